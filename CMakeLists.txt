@@ -24,6 +24,7 @@ list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 
 include(AtomixOptions)
 include(AtomixDependencies)
+include(AtomixCompileTime)
 include(AtomixTargets)
 include(AtomixResourceTypes)
 

@@ -1,4 +1,4 @@
-set(ATOMIX_PRECOMPILED <caf/all.hpp> <google/protobuf/message.h>)
+set(ATOMIX_LIBRARY_PROFILE actors)
 atomix_library(
   atomix_actors
   SOURCES applier.cpp

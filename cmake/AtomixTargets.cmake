@@ -22,48 +22,8 @@ function(atomix_protos name)
   add_library(${name} STATIC ${outputs})
   target_include_directories(${name} SYSTEM PUBLIC $<BUILD_INTERFACE:${root}>)
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
-  list(LENGTH outputs count)
-  if(PROJECT_IS_TOP_LEVEL AND count GREATER 4)
-    target_precompile_headers(
-      ${name} PRIVATE <algorithm> <google/protobuf/extension_set.h> <google/protobuf/generated_message_reflection.h>
-                      <google/protobuf/reflection_ops.h> <google/protobuf/repeated_field.h>
-                      <google/protobuf/unknown_field_set.h> <google/protobuf/wire_format.h> <limits> <string>)
-  endif()
+  atomix_use_precompiled(${name} library)
   set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES ${name})
-endfunction()
-
-# Headers take most of the time. What most sources include is read once for the whole target. With ATOMIX_UNITY
-# several sources are compiled as one, too. Sources still include what they use.
-function(atomix_read_headers_once target)
-  get_target_property(sources ${target} SOURCES)
-  list(FILTER sources INCLUDE REGEX "\\.cpp$")
-  list(LENGTH sources count)
-  set(worth_it 4)
-  if(ATOMIX_UNITY)
-    atomix_compile_together(count ${target} ${sources})
-    set(worth_it 10)
-  endif()
-  if(PROJECT_IS_TOP_LEVEL AND count GREATER worth_it)
-    target_precompile_headers(
-      ${target} PRIVATE <absl/status/statusor.h> <absl/strings/str_cat.h> <algorithm> <chrono> <deque> <functional>
-                        <map> <memory> <mutex> <optional> <set> <string> <unordered_map> <vector> ${ARGN})
-  endif()
-endfunction()
-
-# In batches in which no source mentions a name that belongs to another one; says how many there are.
-function(atomix_compile_together result target)
-  list(FILTER ARGN EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/")  # not written yet
-  list(TRANSFORM ARGN PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/" REGEX "^[^/]")
-  execute_process(
-    COMMAND python3 -B "${PROJECT_SOURCE_DIR}/tools/source_batches.py" ${ARGN}
-    OUTPUT_VARIABLE batches COMMAND_ERROR_IS_FATAL ANY)
-  foreach(source batch IN ZIP_LISTS ARGN batches)
-    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${target}_${batch}")
-  endforeach()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  list(REMOVE_DUPLICATES batches)
-  list(LENGTH batches count)
-  set(${result} ${count} PARENT_SCOPE)
 endfunction()
 
 # The library `NAME` of production, and `NAME_sim`: the same sources for the simulator, with fault points
@@ -76,7 +36,7 @@ function(atomix_library name)
     target_link_libraries(${name}_common PRIVATE ${arg_DEPENDS} atomix_options ${arg_PRIVATE_DEPENDS})
     target_compile_definitions(${name}_common PRIVATE ATOMIX_COMMON)
     target_compile_features(${name}_common PRIVATE cxx_std_20)
-    atomix_read_headers_once(${name}_common ${ATOMIX_PRECOMPILED})
+    atomix_compile_as(${name}_common ${ATOMIX_LIBRARY_PROFILE})
     list(APPEND arg_SOURCES $<TARGET_OBJECTS:${name}_common>)
   endif()
   atomix_library_variant(${name} real "${arg_SOURCES}" "${arg_DEPENDS}" "${arg_PRIVATE_DEPENDS}")
@@ -116,7 +76,7 @@ function(atomix_library_variant name world sources depends private_depends)
   target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
   target_link_libraries(${name} PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:atomix_options> ${private_depends})
   target_compile_features(${name} PUBLIC cxx_std_20)
-  atomix_read_headers_once(${name} ${ATOMIX_PRECOMPILED})
+  atomix_compile_as(${name} ${ATOMIX_LIBRARY_PROFILE})
   set_target_properties(${name} PROPERTIES INTERFACE_ATOMIX_WORLD ${world} COMPATIBLE_INTERFACE_STRING ATOMIX_WORLD)
 endfunction()
 
@@ -129,9 +89,7 @@ function(atomix_test name)
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gtest_main atomix_options rapidcheck)
   target_compile_definitions(${name} PRIVATE ATOMIX_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-  atomix_read_headers_once(${name} <gtest/gtest.h> ${ATOMIX_PRECOMPILED})
-  # Test code runs once; the libraries, where the time goes, are optimised as ever.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  atomix_compile_as(${name} ${ATOMIX_TEST_PROFILE})
   include(GoogleTest)
   gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_MODE PRE_TEST
                        PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}")

@@ -1,4 +1,3 @@
-set(ATOMIX_PRECOMPILED <google/protobuf/message.h> <google/protobuf/generated_message_util.h>)
 set(protos session.proto)
 foreach(type IN LISTS ATOMIX_RESOURCE_TYPES)
   list(APPEND protos ${type}/${type}.proto)

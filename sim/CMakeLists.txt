@@ -1,4 +1,3 @@
-set(ATOMIX_PRECOMPILED <google/protobuf/message.h> <google/protobuf/generated_message_util.h>)
 # The simulated disk: needs nothing of the rest of sim/, and is used by the tests of raft/storage.
 atomix_library(
   atomix_disk

@@ -17,7 +17,7 @@ target_compile_definitions(atomix_command_line PRIVATE ATOMIX_COMMON)
 target_link_libraries(
   atomix_command_line PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json absl::status absl::statusor absl::str_format absl::time
   PRIVATE atomix_options)
-atomix_read_headers_once(atomix_command_line <CLI/CLI.hpp>)
+atomix_compile_as(atomix_command_line program)
 
 # The atomix program.
 set(atomix_commands
@@ -93,11 +93,8 @@ set(simulator_commands
 add_executable(atomix-sim ${simulator_commands})
 target_link_libraries(atomix-sim PRIVATE atomix_command_line atomix_checker atomix_sim atomix_options atomix::asio
                                          Threads::Threads)
-foreach(each ${program} atomix-sim)
-  atomix_read_headers_once(${each} <CLI/CLI.hpp> <google/protobuf/message.h>)
-  # What reads arguments and prints runs once; the libraries, where the time goes, are optimised as ever.
-  target_compile_options(${each} PRIVATE $<$<CONFIG:Release>:-O1>)
-endforeach()
+atomix_compile_as(${program} program)
+atomix_compile_as(atomix-sim program)
 # The clients of `atomix bench` should cost little beside the servers.
 set_source_files_properties(load.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
 atomix_fast_allocator(${program})

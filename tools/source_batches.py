@@ -10,15 +10,15 @@ As a program, for CMake: reads names of sources as arguments, and prints a numbe
 
 from __future__ import annotations
 
-import collections
 import re
 import sys
 from dataclasses import dataclass, field
 
-BATCH = 8  # sources; more of them save little
+BATCH = 20  # sources; more of them save little
 PER_FILE = re.compile(r" -o \S+| -c \S+")
 COMMENT_OR_STRING = re.compile(r'//.*|"(?:[^"\\\n]|\\.)*"')
-WORD = re.compile(r"[A-Za-z_]\w*")
+# A name behind `.`, `->` or `std::` is not looked up in a namespace of the project.
+WORD = re.compile(r"(?<![\w.])(?<!->)(?<!std::)[A-Za-z_]\w*")
 NAMESPACE = re.compile(r"^namespace ([\w:]+) \{$", re.M)
 UNNAMED_NAMESPACE = re.compile(r"^namespace \{\n(.*?)^\}(?=  // namespace$)", re.M | re.S)
 ALIAS = re.compile(r"^(?:using|namespace|#define) (\w+)(?: =|\()", re.M)
@@ -46,17 +46,25 @@ def owned_names(text: str) -> set[str]:
     return {match[1] for match in found if match} | set(ALIAS.findall(text))
 
 
+def names_of(text: str) -> tuple[set[str], set[str]]:
+    """The names that a source owns, and all that it may refer to, each with its namespace."""
+    namespaces = NAMESPACE.findall(text)
+    first = NAMESPACE.search(text)
+    start = first.start() if first and len(set(namespaces)) == 1 and "#define" not in text else len(text)
+    end = max(start, text.rfind("}  // namespace ")) if "}  // namespace " in text else len(text)
+    owned = {f"::{name}" for name in owned_names(text[:start] + text[end:])}
+    owned |= {f"{namespaces[0]}::{name}" for name in owned_names(text[start:end])}
+    scopes = {""} | {name.rsplit("::", up)[0] for name in namespaces for up in range(name.count("::") + 1)}
+    words = set(WORD.findall(COMMENT_OR_STRING.sub("", text)))
+    return owned, {f"{scope}::{word}" for scope in scopes for word in words}
+
+
 def batches_of(sources: dict[str, str], commands: dict[str, str], size: int = BATCH) -> list[Batch]:
     """Puts each source (path -> text) into the first batch that can take it."""
-    namespaces = collections.Counter(name for text in sources.values() for name in set(NAMESPACE.findall(text)))
     batches: list[Batch] = []
     for path, text in sources.items():
-        # What is in a namespace that no other source has clashes with nothing.
-        first = NAMESPACE.search(text)
-        is_apart = first and all(namespaces[name] == 1 for name in NAMESPACE.findall(text))
-        owned = owned_names(text[: first.start()] if first and is_apart else text)
+        owned, mentioned = names_of(text)
         options = PER_FILE.sub("", commands[path])
-        mentioned = set(WORD.findall(COMMENT_OR_STRING.sub("", text)))
         batch = next((b for b in batches if len(b.files) < size and b.can_take(options, owned, mentioned)), None)
         if batch is None:
             batch = Batch(options)

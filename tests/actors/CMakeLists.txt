@@ -1,4 +1,4 @@
-set(ATOMIX_PRECOMPILED <google/protobuf/message.h> <google/protobuf/generated_message_util.h>)
+set(ATOMIX_TEST_PROFILE actors_test)
 # Tests of actors/.
 atomix_test(
   actors_test

@@ -3,6 +3,7 @@ atomix_test(raft_crc32c_test SOURCES crc32c_test.cpp DEPENDS atomix_base)
 add_library(atomix_raft_lab STATIC lab.cpp script.cpp script_input.cpp)
 target_include_directories(atomix_raft_lab PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(atomix_raft_lab PUBLIC atomix_core PRIVATE atomix_options)
+atomix_compile_as(atomix_raft_lab test)
 
 atomix_test(raft_script_test SOURCES script_test.cpp DEPENDS atomix_raft_lab)
 atomix_test(raft_paper_test SOURCES paper_test.cpp DEPENDS atomix_raft_lab)
@@ -15,6 +16,7 @@ atomix_test(raft_core_property_test SOURCES core_property_test.cpp DEPENDS atomi
 add_library(atomix_storage_lab STATIC storage_lab.cpp)
 target_include_directories(atomix_storage_lab PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(atomix_storage_lab PUBLIC atomix_storage atomix_disk PRIVATE atomix_options)
+atomix_compile_as(atomix_storage_lab test)
 
 atomix_test(storage_record_test SOURCES storage_record_test.cpp DEPENDS atomix_storage)
 atomix_test(storage_log_test SOURCES storage_log_test.cpp DEPENDS atomix_storage_lab)

@@ -1,4 +1,3 @@
-set(ATOMIX_PRECOMPILED <google/protobuf/message.h> <google/protobuf/generated_message_util.h>)
 # Tests of resources/: what is common to all types here, and each type in a folder of its own.
 atomix_test(
   resources_test

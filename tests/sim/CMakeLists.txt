@@ -1,4 +1,3 @@
-set(ATOMIX_PRECOMPILED <google/protobuf/message.h> <google/protobuf/generated_message_util.h>)
 # Tests of sim/.
 atomix_test(
   sim_test
@@ -30,6 +29,7 @@ atomix_test(
   LABELS sim)
 add_executable(sim_one_seed run/one_seed.cpp)
 target_link_libraries(sim_one_seed PRIVATE atomix_sim atomix_options)
+atomix_compile_as(sim_one_seed library)
 atomix_test(
   sim_run_test
   SOURCES run/run_test.cpp
@@ -57,6 +57,7 @@ add_custom_command(
   VERBATIM)
 add_executable(sim_written_test "${written_test}")
 target_link_libraries(sim_written_test PRIVATE atomix_sim atomix_options GTest::gtest_main)
+atomix_compile_as(sim_written_test test)
 add_test(NAME sim.written_test COMMAND sim_written_test)
 set_tests_properties(sim.written_test PROPERTIES LABELS sim PASS_REGULAR_EXPRESSION "Failure.*votes and acknowledgements are durable")
 

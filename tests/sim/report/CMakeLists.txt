@@ -11,6 +11,7 @@ set_tests_properties(report.words PROPERTIES LABELS sim TIMEOUT 30)
 
 add_executable(write_sample_report ${sample} write_sample.cpp)
 target_link_libraries(write_sample_report PRIVATE atomix_report atomix_options absl::strings absl::str_format)
+atomix_compile_as(write_sample_report test)
 add_test(NAME report.browser COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/browser_test.py")
 set_tests_properties(
   report.browser PROPERTIES LABELS e2e TIMEOUT 300 RUN_SERIAL ON

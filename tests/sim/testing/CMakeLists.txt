@@ -7,6 +7,7 @@ add_custom_command(
 add_library(example_bank_protos STATIC ${bank_code})
 target_include_directories(example_bank_protos SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(example_bank_protos PUBLIC protobuf::libprotobuf)
+atomix_compile_as(example_bank_protos test)
 
 atomix_test(
   testing_test
@@ -24,6 +25,7 @@ target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/doors")
 # What failures print, pasted into a shell.
 add_executable(testing_failures failing_experiments.cpp)
 target_link_libraries(testing_failures PRIVATE atomix_testing atomix_options GTest::gtest_main)
+atomix_compile_as(testing_failures test)
 add_test(NAME testing.replay COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/replay_test.py")
 set_tests_properties(testing.replay PROPERTIES LABELS "e2e;sim" TIMEOUT 120
                                                ENVIRONMENT "ATOMIX_FAILING=$<TARGET_FILE:testing_failures>")

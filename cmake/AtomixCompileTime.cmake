@@ -1,0 +1,77 @@
+# What keeps builds short: precompiled headers that targets share, unity builds, and less optimisation of cold code.
+# Each target has one of these profiles. Sources still include what they use; tools/lint checks that.
+#
+#   library, actors     optimised as the build type says
+#   program             parses arguments and prints: -O1
+#   test, actors_test   runs once: -Og, and line numbers only with a sanitizer
+set(ATOMIX_HEADERS_library
+    <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_format.h> <absl/strings/str_join.h> <algorithm>
+    <chrono> <condition_variable> <deque> <functional> <google/protobuf/extension_set.h>
+    <google/protobuf/generated_message_bases.h> <google/protobuf/message.h> <google/protobuf/wire_format.h> <map> <memory>
+    <mutex> <optional> <set> <span> <string> <thread> <unordered_map> <variant> <vector>)
+set(ATOMIX_HEADERS_actors ${ATOMIX_HEADERS_library} <caf/all.hpp>)
+set(ATOMIX_HEADERS_program ${ATOMIX_HEADERS_library} <CLI/CLI.hpp> <filesystem>)
+set(ATOMIX_HEADERS_test ${ATOMIX_HEADERS_library} <filesystem> <fstream> <gtest/gtest.h>)
+set(ATOMIX_HEADERS_actors_test ${ATOMIX_HEADERS_test} <caf/all.hpp>)
+set(ATOMIX_RELEASE_FLAGS_program -O1)
+if(NOT ATOMIX_SANITIZER)
+  set(ATOMIX_RELEASE_FLAGS_test -Og -g0)
+  set(ATOMIX_RELEASE_FLAGS_actors_test -Og -g0)
+endif()
+# The profiles of `atomix_library` and `atomix_test`; a folder may set others.
+set(ATOMIX_LIBRARY_PROFILE library)
+set(ATOMIX_TEST_PROFILE test)
+
+function(atomix_compile_as target profile)
+  atomix_use_precompiled(${target} ${profile})
+  if(ATOMIX_UNITY)
+    get_target_property(sources ${target} SOURCES)
+    list(FILTER sources INCLUDE REGEX "\\.cpp$")
+    list(LENGTH sources count)
+    if(count GREATER 1)
+      atomix_compile_together(${target} ${sources})
+    endif()
+  endif()
+endfunction()
+
+function(atomix_use_precompiled target profile)
+  set(flags "$<$<CONFIG:Release>:${ATOMIX_RELEASE_FLAGS_${profile}}>")
+  target_compile_options(${target} PRIVATE "${flags}")
+  if(NOT PROJECT_IS_TOP_LEVEL)
+    return()
+  endif()
+  set(headers atomix_headers_${profile})
+  target_compile_options(${target} PRIVATE -Wpedantic)  # changes predefined macros, which must match
+  if(NOT TARGET ${headers})
+    file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/empty.cpp" CONTENT "")
+    add_library(${headers} OBJECT EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/empty.cpp")
+    target_compile_options(${headers} PRIVATE "${flags}" -Wpedantic)
+    # Only their folders: a macro that is defined here would have to be defined in every target.
+    foreach(library absl::strings atomix::caf CLI11::CLI11 GTest::gtest protobuf::libprotobuf)
+      if(TARGET ${library})
+        target_include_directories(${headers} SYSTEM PRIVATE $<TARGET_PROPERTY:${library},INTERFACE_INCLUDE_DIRECTORIES>)
+      endif()
+    endforeach()
+    if(profile MATCHES test)
+      target_link_libraries(${headers} PRIVATE GTest::gtest)
+    endif()
+    target_precompile_headers(${headers} PRIVATE ${ATOMIX_HEADERS_${profile}})
+  endif()
+  if(profile MATCHES test)
+    target_link_libraries(${target} PRIVATE GTest::gtest)
+  endif()
+  target_precompile_headers(${target} REUSE_FROM ${headers})
+endfunction()
+
+# In batches in which no source mentions a name that belongs to another one.
+function(atomix_compile_together target)
+  list(FILTER ARGN EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/")  # not written yet
+  list(TRANSFORM ARGN PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/" REGEX "^[^/]")
+  execute_process(
+    COMMAND python3 -B "${PROJECT_SOURCE_DIR}/tools/source_batches.py" ${ARGN}
+    OUTPUT_VARIABLE batches COMMAND_ERROR_IS_FATAL ANY)
+  foreach(source batch IN ZIP_LISTS ARGN batches)
+    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${target}_${batch}")
+  endforeach()
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+endfunction()
