@@ -19,22 +19,26 @@ atomix_library(
           session_traffic.cpp
           snapshot_keeper.cpp
           snapshot_transfer.cpp
-  COMMON callback_strand.cpp
+  COMMON applier_snapshots.cpp
+         callback_strand.cpp
          callback_thread.cpp
          client.cpp
          direct_port.cpp
          disk_threads.cpp
          door.cpp
+         free_memory.cpp
          gateway_members.cpp
          gateway_status.cpp
          greeting.cpp
          greeting_check.cpp
+         log_replay.cpp
          member_question.cpp
          membership.cpp
          node_members.cpp
          peer_links.cpp
          peer_lists.cpp
          reactor.cpp
+         recovery.cpp
          repeated_warnings.cpp
          replica.cpp
          replica_actors.cpp
@@ -51,4 +55,4 @@ atomix_library(
          timer.cpp
          unheard_leader.cpp
   DEPENDS atomix_core atomix_storage atomix_net atomix_resources atomix::caf
-  PRIVATE_DEPENDS atomix::asio)
+  PRIVATE_DEPENDS absl::time atomix::asio)

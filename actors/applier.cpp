@@ -18,6 +18,7 @@ namespace atomix::actors {
 namespace {
 
 void go_on(applier_self self);
+void resume(applier_self self, const resume_session& r);
 
 /// A reply or event and where it belongs in the log.
 template <class Item>
@@ -69,22 +70,9 @@ void publish_events(applier_self self, run_in_flight& run) {
   }
 }
 
-log_time next_deadline(const applier_state& s) {
-  std::optional<log_time> first = s.sessions.next_deadline();
-  if (!s.deadlines.empty() && (!first || s.deadlines.begin()->first < *first))
-    first = s.deadlines.begin()->first;
-  return first.value_or(log_time{});
-}
-
-applied_state state_now(const applier_state& s) {
-  applied_state now{s.applied, s.sessions.state_hash(), s.hash_of_resources, s.sessions.size()};
-  now.hash = (now.hash ^ now.resources) * 0x100000001b3ULL;
-  return now;
-}
-
-// While a run is under way, or the state is being encoded, queries wait.
+// While a run is under way, or the state is being encoded or loaded, queries wait.
 void answer_waiting(applier_self self) {
-  if (self->state.run || self->state.is_encoding) return;
+  if (self->state.run || self->state.is_paused) return;
   for (auto& orders : std::exchange(self->state.queries, {}))
     answer_queries(self, orders);
 }
@@ -175,7 +163,7 @@ std::vector<raft::entry> take_backlog(applier_state& s) {
 
 void start_run(applier_self self) {
   auto& s = self->state;
-  if (s.run || s.is_encoding || s.backlog.empty()) return;
+  if (s.run || s.is_paused || s.backlog.empty()) return;
   const auto entries = take_backlog(s);
   if (entries.size() > 1) sometimes(probe::entries_applied_together);
   s.run.emplace();
@@ -184,49 +172,15 @@ void start_run(applier_self self) {
   if (s.run->awaited == 0) finish_run(self);
 }
 
-// Nobody touches it until that is done.
-void encode(applier_self self) {
-  auto& s = self->state;
-  s.state_wanted.reset();
-  s.is_encoding = true;
-  state_to_save what{s.reached, &s.sessions, &s.directory, {}};
-  for (const auto& [number, slot] : s.slots)
-    what.machines.emplace(number, slot.host);
-  const auto saved = std::make_shared<saved_state>();
-  s.outside.disk->run(
-      disk_lane::snapshots,
-      [saved, what = std::move(what), shared = s.shared] { *saved = save_state(what); },
-      [me = applier_actor{self}, saved] { caf::anon_send(me, state_encoded{saved}); });
-}
-
-void take_over(applier_self self, loaded_state& from) {
-  auto& s = self->state;
-  s.slots.clear();
-  s.deadlines.clear();
-  s.hash_of_resources = 0;
-  s.sessions = std::move(from.sessions);
-  s.directory = std::move(from.directory);
-  s.reached = from.start;
-  s.applied = from.start.id.index;
-  s.now = from.start.time;
-  use_configuration(s, from.start.members);
-  const bool is_observed = s.outside.observer != nullptr;
-  for (const auto& [number, host] : from.machines) {
-    const std::uint64_t hash = is_observed ? host->state_hash() : 0;
-    const auto deadline = host->next_deadline();
-    note_state(s, open_slot(self, number, host), deadline, resources::share_of_hash(number, hash));
-  }
-  if (is_observed) s.outside.observer->applied(s.self_id, state_now(s));
-  self->send(s.others.node, applied_upto{s.applied, next_deadline(s), {}});
-}
-
 // Between two runs.
 void go_on(applier_self self) {
   auto& s = self->state;
-  if (s.run || s.is_encoding) return;
-  if (const auto from = std::exchange(s.installed, nullptr)) take_over(self, *from);
+  if (s.run || s.is_paused) return;
+  if (s.to_install) return install(self);
+  for (const resume_session& r : std::exchange(s.resumes, {}))
+    resume(self, r);
   const bool is_wanted = s.state_wanted && *s.state_wanted <= s.applied;
-  if (is_wanted && snapshots_are_on(s)) return encode(self);
+  if (is_wanted && snapshots_are_on(s)) return encode_for_snapshot(self);
   answer_waiting(self);
   start_run(self);
 }
@@ -242,6 +196,8 @@ void on_results(applier_self self, resource_results& in) {
 
 void resume(applier_self self, const resume_session& r) {
   auto& s = self->state;
+  // Its events may be in the snapshot.
+  if (s.to_install || s.is_paused) return s.resumes.push_back(r);
   applied_output out;
   out.resumed.push_back({r.session, s.sessions.timeout_ms(r.session)});
   for (auto& e : s.sessions.events_after(r.session, r.events_seen))
@@ -258,6 +214,13 @@ void forget_queries(applier_self self, net::connection_id connection) {
   std::erase_if(waiting, [](const auto& orders) { return orders.queries.empty(); });
 }
 
+void on_loaded(applier_self self, const state_loaded& in) {
+  if (!in.state.ok()) return self->send(self->state.others.node, log_failed{in.state.status()});
+  self->state.is_paused = false;
+  take_over(self, **in.state);
+  go_on(self);
+}
+
 void add_entries(applier_self self, committed_entries& in) {
   auto& backlog = self->state.backlog;
   if (!backlog.empty()) sometimes(probe::applier_behind);
@@ -266,6 +229,19 @@ void add_entries(applier_self self, committed_entries& in) {
 }
 
 }  // namespace
+
+log_time next_deadline(const applier_state& s) {
+  std::optional<log_time> first = s.sessions.next_deadline();
+  if (!s.deadlines.empty() && (!first || s.deadlines.begin()->first < *first))
+    first = s.deadlines.begin()->first;
+  return first.value_or(log_time{});
+}
+
+applied_state state_now(const applier_state& s) {
+  applied_state now{s.applied, s.sessions.state_hash(), s.hash_of_resources, s.sessions.size()};
+  now.hash = (now.hash ^ now.resources) * 0x100000001b3ULL;
+  return now;
+}
 
 void note_state(
     applier_state& s,
@@ -301,7 +277,7 @@ applier_actor::behavior_type applier(
   self->state.self_id = parts.id;
   self->state.registry = parts.registry;
   self->state.sessions = resources::session_table{parts.limits};
-  self->state.installed = parts.begins_with;
+  self->state.begins_with = parts.begins_with;
   return {
       [=](committed_entries& in) { add_entries(self, in); },
       [=](resource_results& in) { on_results(self, in); },
@@ -311,6 +287,7 @@ applier_actor::behavior_type applier(
       },
       [=](colleagues& others) {
         self->state.others = std::move(others);
+        if (const auto from = std::exchange(self->state.begins_with, {})) take_over(self, *from);
         go_on(self);
       },
       [=](const asker_gone& a) { forget_queries(self, a.connection); },
@@ -325,15 +302,16 @@ applier_actor::behavior_type applier(
         go_on(self);
       },
       [=](const state_encoded& saved) {
-        self->state.is_encoding = false;
+        self->state.is_paused = false;
         self->send(self->state.others.snapshots, saved);
         go_on(self);
       },
       [=](state_installed& in) {
-        self->state.installed = std::move(in.state);
+        self->state.to_install = std::move(in.state);
         self->state.backlog.clear();
         go_on(self);
       },
+      [=](const state_loaded& in) { on_loaded(self, in); },
       [=](const view_request&) {
         const auto& s = self->state;
         return applier_view{s.applied, s.sessions.size(), s.directory.size()};

@@ -73,10 +73,12 @@ struct applier_state {
   bool leads = false;  // only then clients wait for results
   std::deque<raft::entry> backlog;
   std::optional<run_in_flight> run;
-  std::optional<index_t> state_wanted;      // as bytes, once this is applied
-  bool is_encoding = false;                 // no run begins meanwhile
-  std::shared_ptr<loaded_state> installed;  // to go on from, as above
-  std::vector<query_orders> queries;        // wait for an index, a sequence, or the end of a run
+  std::optional<index_t> state_wanted;                // as bytes, once this is applied
+  bool is_paused = false;                             // another thread encodes or loads the state
+  std::shared_ptr<loaded_state> begins_with;          // until the colleagues are known
+  std::shared_ptr<raft::snapshot_reader> to_install;  // replaces the state after this run
+  std::vector<resume_session> resumes;                // wait for the end of a pause
+  std::vector<query_orders> queries;  // wait for an index, a sequence, or the end of a run
 };
 
 /// A fresh machine, or null. Whether there is such a type follows from the log, whatever this
@@ -113,6 +115,17 @@ void note_state(
     resource_slot& slot,
     std::optional<log_time> deadline,
     std::uint64_t hash_share);
+
+[[nodiscard]] log_time next_deadline(const applier_state& s);
+[[nodiscard]] applied_state state_now(const applier_state& s);
+
+/// Pauses until `state_encoded`. Requires: no run in flight.
+void encode_for_snapshot(applier_self self);
+/// Frees the state, then loads `to_install`: the two are never in memory together. Pauses until
+/// `state_loaded`. Requires: no run in flight.
+void install(applier_self self);
+/// Continues from a snapshot. Requires: there are no resources.
+void take_over(applier_self self, loaded_state& from);
 
 /// Sends queries to their resources. Requires: no run in flight.
 void answer_queries(applier_self self, query_orders& orders);

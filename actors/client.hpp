@@ -52,9 +52,10 @@ struct member_status {
   std::uint64_t term = 0, commit = 0, applied = 0, last = 0;
   std::uint64_t log_time_ms = 0, sessions = 0, resources = 0;
   std::vector<peer> members;
-  std::uint64_t log_bytes = 0;       ///< that its files take
-  std::uint64_t snapshot = 0;        ///< log index of the newest one; 0: none
-  std::uint64_t snapshot_bytes = 0;  ///< about the size of the state
+  std::uint64_t log_bytes = 0;        ///< that its files take
+  std::uint64_t snapshot = 0;         ///< log index of the newest one; 0: none
+  std::uint64_t snapshot_bytes = 0;   ///< about the size of the state
+  bool snapshot_in_progress = false;  ///< one is being taken or fetched
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.

@@ -33,6 +33,7 @@ void fill(
   out.set_log_bytes(snapshot.log_bytes);
   out.set_snapshot(snapshot.newest.index.value());
   out.set_snapshot_bytes(snapshot.bytes);
+  out.set_snapshot_in_progress(snapshot.is_busy);
   for (const known_member& m : s.known.members) {
     auto* member = out.add_members();
     member->set_id(m.id.value());

@@ -69,7 +69,8 @@ absl::Status check_greeting(
   if (!g.is_new && g.cluster.empty() && !known.settled.is_none() && !is_listed)
     return refused(me, g, " is no member any more of the cluster of ");
   const bool is_same = g.cluster.empty() || cluster.empty() || g.cluster == cluster;
-  if (is_same || !g.is_certain || !known.mine.is_certain) return absl::OkStatus();
+  // A member may hold a first configuration that was never committed. A stranger cannot.
+  if (is_same || (!g.is_certain && is_listed) || !known.mine.is_certain) return absl::OkStatus();
   return refused(
       me,
       g,

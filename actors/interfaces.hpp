@@ -72,6 +72,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<encode_state>,
     caf::reacts_to<state_encoded>,
     caf::reacts_to<state_installed>,
+    caf::reacts_to<state_loaded>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
     caf::reacts_to<colleagues>,
@@ -154,6 +155,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_ready)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_plan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::encode_state)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::state_installed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::state_loaded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_view)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::query_orders)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::asker_gone)

@@ -348,7 +348,8 @@ std::string membership::what_is_missing(const raft::core& core) const {
       names.size() == 1 ? " has" : " have",
       " lost the data directory, and too few of the other members of ",
       names_of(c),
-      " are running to go on. Start those, or bring the old data directories back.");
+      " are running to go on. Start those, or bring the old data directories back. If they are "
+      "lost for good, see: atomix recover --help");
 }
 
 }  // namespace atomix::actors

@@ -101,7 +101,7 @@ void use_snapshot(self_pointer self, snapshot_ready& ready) {
   auto& s = self->state;
   if (ready.state != nullptr) {
     flush(self);  // of the old log
-    step(self, raft::snapshot_kept{ready.state->start});
+    step(self, raft::snapshot_kept{ready.state->start()});
     const bool begins_anew = !s.gathered.save.begins_behind.is_none();
     flush(self);
     if (begins_anew || planted(bug::old_snapshot_installed))

@@ -197,7 +197,6 @@ snapshot_keeper_parts assembled::parts_of_keeper(const raft::opened_log& found) 
   parts.durable = setup_.durability == raft::durability::disk;
   parts.log_bytes = setup_.snapshot_bytes;
   parts.part_bytes = std::max(setup_.frame_bytes_max, part_bytes_min);
-  parts.registry = setup_.registry;
   parts.newest = found.recovered.start.id;
   parts.newest_bytes = found.snapshot_bytes;
   parts.older = found.older_snapshot;

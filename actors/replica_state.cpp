@@ -43,11 +43,8 @@ absl::Status malformed(const std::string& path) {
 class state_loader {
  public:
   state_loader(
-      raft::snapshot_reader& from,
-      const std::string& path,
-      const resources::machine_registry& registry,
-      loaded_state& into)
-      : from_(from), path_(path), registry_(registry), into_(into) {}
+      raft::snapshot_reader& from, const resources::machine_registry& registry, loaded_state& into)
+      : from_(from), path_(from.path()), registry_(registry), into_(into) {}
 
   absl::Status run() {
     if (auto s = load_tables(); !s.ok()) return s;
@@ -60,6 +57,8 @@ class state_loader {
 
   /// Sessions and directory.
   absl::Status load_tables() {
+    into_.start = from_.start();
+    into_.bytes = from_.bytes();
     const auto shape = part();
     if (!shape.ok()) return shape.status();
     if (*shape != resources::shape_of<replica_parts>())
@@ -88,11 +87,20 @@ class state_loader {
     std::shared_ptr<resources::machine_host> host = registry_.make(type);
     if (host == nullptr || host->state_shape() != label.shape)
       return of_another_program(path_, absl::StrCat("resources of type '", type, "'"));
-    const auto state = part();
-    if (!state.ok()) return state.status();
-    const bool fits =
-        host->load(*state) && into_.machines.emplace(label.number, std::move(host)).second;
-    return fits ? absl::OkStatus() : malformed(path_);
+    if (!into_.machines.emplace(label.number, host).second) return malformed(path_);
+    return read_into(*host);
+  }
+
+  absl::Status read_into(resources::machine_host& host) {
+    absl::Status status = from_.begin_part().status();
+    if (!status.ok()) return status;
+    resources::state_reader pieces{[&] {
+      const auto piece = from_.piece();
+      status.Update(piece.status());
+      return piece.value_or(std::string_view{});
+    }};
+    if (!host.read(pieces)) status.Update(malformed(path_));
+    return status;
   }
 
   raft::snapshot_reader& from_;
@@ -122,45 +130,44 @@ saved_state save_state(const state_to_save& what) {
   return saved;
 }
 
-namespace {
-
-/// `load` does it.
-template <class Load>
-absl::StatusOr<std::shared_ptr<loaded_state>> load_with(
-    raft::file_system& files,
-    const std::string& path,
-    const resources::machine_registry& registry,
-    Load load) {
+absl::StatusOr<std::shared_ptr<loaded_state>> load_tables(
+    raft::file_system& files, const std::string& path) {
   const auto reader = raft::snapshot_reader::open(files, path);
   if (!reader.ok()) return reader.status();
   auto loaded = std::make_shared<loaded_state>();
-  loaded->start = (*reader)->start();
-  loaded->bytes = (*reader)->bytes();
-  state_loader loader{**reader, path, registry, *loaded};
-  if (auto s = load(loader); !s.ok()) return s;
+  if (auto s = state_loader{**reader, {}, *loaded}.load_tables(); !s.ok()) return s;
   return loaded;
 }
 
-}  // namespace
-
-absl::StatusOr<std::shared_ptr<loaded_state>> load_tables(
-    raft::file_system& files, const std::string& path) {
-  return load_with(files, path, {}, [](state_loader& from) { return from.load_tables(); });
+absl::StatusOr<std::shared_ptr<loaded_state>> load_state(
+    raft::snapshot_reader& from, const resources::machine_registry& registry) {
+  auto loaded = std::make_shared<loaded_state>();
+  if (auto s = state_loader{from, registry, *loaded}.run(); !s.ok()) return s;
+  sometimes(probe::snapshot_loaded);
+  return loaded;
 }
 
 absl::StatusOr<std::shared_ptr<loaded_state>> load_state(
     raft::file_system& files,
     const std::string& path,
     const resources::machine_registry& registry) {
-  auto loaded = load_with(files, path, registry, [](state_loader& from) { return from.run(); });
-  if (!loaded.ok()) return loaded;
-  sometimes(probe::snapshot_loaded);
-  return loaded;
+  const auto reader = raft::snapshot_reader::open(files, path);
+  if (!reader.ok()) return reader.status();
+  return load_state(**reader, registry);
 }
 
 absl::StatusOr<bool> snapshot_writing::go_on() {
-  constexpr std::size_t bytes_at_once = 4U << 20U;
   const std::string draft = absl::StrCat(directory_, "/taken.snapshot.new");
+  auto is_complete = write_some(draft);
+  if (is_complete.ok()) return is_complete;
+  // On a full disk the log needs the room.
+  writer_.reset();
+  files_.remove(draft).IgnoreError();
+  return is_complete;
+}
+
+absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
+  constexpr std::size_t bytes_at_once = 4U << 20U;
   if (writer_ == nullptr) {
     auto writer = raft::snapshot_writer::create(files_, draft, state_.start, durable_);
     if (!writer.ok()) return writer.status();
@@ -176,7 +183,7 @@ absl::StatusOr<bool> snapshot_writing::go_on() {
     offset_ += piece.size();
     room -= piece.size();
     if (offset_ < part.size()) return false;
-    part = {};
+    std::string{}.swap(part);
   }
   fault_point("snapshot.before_end");
   if (auto s = writer_->finish(); !s.ok()) return s;

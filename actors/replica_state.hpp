@@ -52,6 +52,8 @@ struct loaded_state {
 /// Errors: data_loss – damaged; failed_precondition – of another program.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<loaded_state>> load_state(
     raft::file_system& files, const std::string& path, const resources::machine_registry& registry);
+[[nodiscard]] absl::StatusOr<std::shared_ptr<loaded_state>> load_state(
+    raft::snapshot_reader& from, const resources::machine_registry& registry);
 
 /// The same without the machines, whatever their types.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<loaded_state>> load_tables(
@@ -66,12 +68,14 @@ class snapshot_writing {
         state_(std::move(state)),
         durable_(durable) {}
 
-  /// True: it is complete, durable and in place. Errors: nothing has changed; a draft may be left.
+  /// True: it is complete, durable and in place. Errors: nothing has changed.
   [[nodiscard]] absl::StatusOr<bool> go_on();
   [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
   [[nodiscard]] std::uint64_t bytes() const { return writer_ ? writer_->bytes() : 0; }
 
  private:
+  [[nodiscard]] absl::StatusOr<bool> write_some(const std::string& draft);
+
   raft::file_system& files_;
   const std::string directory_;
   saved_state state_;  // without the parts that are written

@@ -9,7 +9,9 @@
 #include "raft/storage/text_file.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/time/clock.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::actors {
@@ -17,13 +19,8 @@ namespace {
 
 /// What held in the old cluster, and its only member.
 raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
-  const node_id number = id_of(as.uuid);
-  raft::configuration& c = old.members;
-  c.voters = {number};
-  c.outgoing.clear();
-  c.learners.clear();
-  c.cluster = as.cluster_uuid;
-  c.members = {{number, {as.uuid, as.name, as.address}}};
+  old.members = cluster_of_one(
+      std::move(old.members), as.cluster_uuid, id_of(as.uuid), {as.uuid, as.name, as.address});
   old.id.index = old.configured = as.begins_behind;
   return old;
 }
@@ -48,6 +45,24 @@ absl::Status set_up(raft::file_system& files, const restored_member& as) {
 }
 
 }  // namespace
+
+raft::configuration cluster_of_one(
+    raft::configuration old,
+    const std::string& uuid,
+    node_id id,
+    const raft::member_facts& member) {
+  old.voters = {id};
+  old.outgoing.clear();
+  old.learners.clear();
+  old.cluster = uuid;
+  old.members = {{id, member}};
+  return old;
+}
+
+index_t first_index_above(std::uint64_t highest_known) {
+  const auto now = std::max<std::int64_t>(absl::ToUnixMicros(absl::Now()), 0);
+  return index_t{std::max(highest_known, static_cast<std::uint64_t>(now)) + 1};
+}
 
 absl::StatusOr<snapshot_summary> inspect_snapshot(
     raft::file_system& files, const std::string& path) {

@@ -25,6 +25,15 @@ struct snapshot_summary {
 [[nodiscard]] absl::StatusOr<snapshot_summary> inspect_snapshot(
     raft::file_system& files, const std::string& path);
 
+/// The configuration of a new cluster, with the features and limits of the old one.
+[[nodiscard]] raft::configuration cluster_of_one(
+    raft::configuration old, const std::string& uuid, node_id id, const raft::member_facts& member);
+/// Where the log of such a cluster begins: at the microseconds since 1970, at least. No cluster has
+/// written so many entries, and each new one begins higher than the one before it.
+[[nodiscard]] index_t first_index_above(std::uint64_t highest_known);
+inline constexpr std::uint64_t first_index_max = 1ULL
+                                                 << 53U;  ///< JSON readers round larger numbers
+
 struct restored_member {
   std::string directory;     ///< absent or empty
   std::string cluster_name;  ///< that members and clients must name

@@ -146,7 +146,7 @@ void take_in(
     snapshots_self self,
     raft::entry_id last,
     std::uint64_t bytes,
-    std::shared_ptr<loaded_state> state) {
+    std::shared_ptr<raft::snapshot_reader> state) {
   auto& s = self->state;
   if (last.index > s.parts.newest.index) {
     s.parts.older = std::exchange(s.parts.newest, last);
@@ -198,8 +198,9 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const part_stored& done) { note_stored(self, done); },
       [=](snapshot_fetched& done) { note_fetched(self, done); },
       [=](const view_request&) {
-        const auto& p = self->state.parts;
-        return snapshot_view{p.newest, p.newest_bytes, p.log->bytes()};
+        const auto& s = self->state;
+        const auto& p = s.parts;
+        return snapshot_view{p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || s.coming};
       },
   };
 }

@@ -12,8 +12,6 @@
 #include "actors/snapshot_transfer.hpp"
 #include "actors/world.hpp"
 
-#include "resources/machine_registry.hpp"
-
 #include "raft/storage/log.hpp"
 
 #include <cstddef>
@@ -31,7 +29,6 @@ struct snapshot_keeper_parts {
   bool durable = true;
   std::uint64_t log_bytes = 0;  ///< the log grows by so much at least between two snapshots
   std::size_t part_bytes = 0;   ///< of what is sent at once
-  resources::machine_registry registry;
   std::shared_ptr<const raft::log> log;  ///< for its size
   // What the directory holds.
   raft::entry_id newest;
@@ -62,13 +59,13 @@ struct snapshot_keeper_state {
 
 using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
 
-/// There is another snapshot, in place and durable. `state` is what it holds, if this member is to
+/// There is another snapshot, in place and durable. `state` reads it, if this member is to
 /// go on from there.
 void take_in(
     snapshots_self self,
     raft::entry_id last,
     std::uint64_t bytes,
-    std::shared_ptr<loaded_state> state);
+    std::shared_ptr<raft::snapshot_reader> state);
 void complain(snapshots_self self, const absl::Status& why);
 void take_snapshot(snapshots_self self, index_t at_least);
 

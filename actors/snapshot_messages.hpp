@@ -28,9 +28,13 @@ struct encode_state {
 struct state_encoded {
   std::shared_ptr<saved_state> state;
 };
-/// The log has begun anew behind a snapshot: this is what that holds.
+/// The log has begun anew behind this snapshot, which was checked and is not loaded yet.
 struct state_installed {
-  std::shared_ptr<loaded_state> state;
+  std::shared_ptr<raft::snapshot_reader> state;
+};
+/// From the disk worker.
+struct state_loaded {
+  absl::StatusOr<std::shared_ptr<loaded_state>> state;
 };
 /// When the next snapshot is due: once so many bytes of the log were applied in all.
 struct snapshot_plan {
@@ -43,8 +47,8 @@ struct snapshot_plan {
 /// There is a new snapshot.
 struct snapshot_ready {
   raft::entry_id newest;
-  raft::entry_id log_begins;            ///< entries up to there may go
-  std::shared_ptr<loaded_state> state;  ///< not null: of another member, for one that is far behind
+  raft::entry_id log_begins;                     ///< entries up to there may go
+  std::shared_ptr<raft::snapshot_reader> state;  ///< not null: this member continues from it
 };
 struct cut_order {
   raft::entry_id upto;
@@ -111,7 +115,7 @@ struct snapshot_fetched {
   std::uint64_t transfer = 0;
   raft::entry_id last;
   absl::StatusOr<std::uint64_t> bytes;
-  std::shared_ptr<loaded_state> state;  ///< if it was asked for
+  std::shared_ptr<raft::snapshot_reader> state;  ///< if it was asked for
 };
 
 // ---- questions
@@ -120,6 +124,7 @@ struct snapshot_view {
   raft::entry_id newest;
   std::uint64_t bytes = 0;
   std::uint64_t log_bytes = 0;
+  bool is_busy = false;  ///< a snapshot is being taken or fetched
 };
 
 }  // namespace atomix::actors

@@ -63,6 +63,12 @@ absl::Status store(
   return to.data->sync();
 }
 
+// On a full disk the log needs the room.
+void discard(raft::file_system& files, transferred_file& draft) {
+  draft.data.reset();
+  files.remove(draft.path).IgnoreError();
+}
+
 void on_part(self_pointer self, node_id from, const wire::SnapshotPart& part) {
   auto& s = self->state;
   if (!s.coming || s.coming->from != from || s.coming->is_storing) return;
@@ -91,51 +97,35 @@ void on_part(self_pointer self, node_id from, const wire::SnapshotPart& part) {
        file = t.file,
        offset = t.offset,
        data = part.data(),
-       durable = s.parts.durable] { done->result = store(*files, *file, offset, data, durable); },
+       durable = s.parts.durable] {
+        done->result = store(*files, *file, offset, data, durable);
+        if (!done->result.ok()) discard(*files, *file);
+      },
       [done, me = snapshots_actor{self}] { caf::anon_send(me, std::move(*done)); });
   t.offset += part.data().size();
 }
 
-/// From a draft to a snapshot.
-void put_in_place(
+/// From a draft to a snapshot; returns its size.
+absl::StatusOr<std::uint64_t> put_in_place(
     raft::file_system& files,
     const snapshot_keeper_parts& parts,
     transferred_file& from,
     bool is_needed,
     snapshot_fetched& done) {
-  if (auto s = parts.durable ? from.data->sync() : absl::OkStatus(); !s.ok()) {
-    done.bytes = s;
-    return;
-  }
+  if (auto s = parts.durable ? from.data->sync() : absl::OkStatus(); !s.ok()) return s;
   from.data.reset();
-  // Either way all of it is read.
-  raft::snapshot_facts facts;
-  if (is_needed) {
-    auto state = load_state(files, from.path, parts.registry);
-    if (!state.ok()) {
-      done.bytes = state.status();
-      return;
-    }
-    done.state = *std::move(state);
-    facts = {done.state->start, done.state->bytes};
-  } else {
-    auto whole = raft::check_snapshot(files, from.path);
-    if (!whole.ok()) {
-      done.bytes = whole.status();
-      return;
-    }
-    facts = *std::move(whole);
-  }
+  const auto facts = raft::check_snapshot(files, from.path);
+  if (!facts.ok()) return facts.status();
   fault_point("snapshot.before_rename_fetched");
-  const std::string path =
-      absl::StrCat(parts.directory, "/", raft::snapshot_name(facts.start.id.index));
-  if (auto s = raft::put_in_place(files, parts.directory, from.path, path, parts.durable);
-      !s.ok()) {
-    done.bytes = s;
-    return;
-  }
-  done.last = facts.start.id;
-  done.bytes = facts.bytes;
+  done.last = facts->start.id;
+  const std::string path = absl::StrCat(parts.directory, "/", raft::snapshot_name(done.last.index));
+  if (auto s = raft::put_in_place(files, parts.directory, from.path, path, parts.durable); !s.ok())
+    return s;
+  if (!is_needed) return facts->bytes;
+  auto reader = raft::snapshot_reader::open(files, path);
+  if (!reader.ok()) return reader.status();
+  done.state = *std::move(reader);
+  return facts->bytes;
 }
 
 void finish(self_pointer self) {
@@ -147,7 +137,8 @@ void finish(self_pointer self) {
   s.outside.disk->run(
       disk_lane::snapshots,
       [done, files = s.outside.files, parts = s.parts, file = t.file, is_needed = t.is_needed] {
-        put_in_place(*files, parts, *file, is_needed, *done);
+        done->bytes = put_in_place(*files, parts, *file, is_needed, *done);
+        if (!done->bytes.ok()) discard(*files, *file);
       },
       [done, me = snapshots_actor{self}] { caf::anon_send(me, std::move(*done)); });
 }

@@ -33,6 +33,7 @@ member_status translate(const wire::StatusReply& r) {
   s.log_bytes = r.log_bytes();
   s.snapshot = r.snapshot();
   s.snapshot_bytes = r.snapshot_bytes();
+  s.snapshot_in_progress = r.snapshot_in_progress();
   return s;
 }
 

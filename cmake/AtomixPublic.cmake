@@ -6,6 +6,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # show Protobuf; the CTest `examples.installed` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/client.hpp
+    actors/recovery.hpp
     actors/replica.hpp
     actors/version.hpp
     raft/base/check.hpp
@@ -32,6 +33,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/session_table.hpp
     resources/state.hpp
     resources/state_hash.hpp
+    resources/state_reader.hpp
     resources/subscription.hpp
     resources/time_to_live.hpp
     resources/timers.hpp
@@ -79,7 +81,7 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
 endforeach()
 
 # Umbrella headers, <atomix/lock.hpp> and so on: what users write.
-foreach(door client replica version)
+foreach(door client recovery replica version)
   set(atomix_door_${door} actors/${door}.hpp)
 endforeach()
 set(atomix_door_local_replica resources/local_invoker.hpp)
@@ -92,7 +94,7 @@ set(plain_doors codec consistency future handle listeners machine machine_regist
 foreach(plain IN LISTS plain_doors)
   set(atomix_door_${plain} resources/${plain}.hpp)
 endforeach()
-set(ATOMIX_DOORS client local_replica replica testing testing_rapidcheck version ${ATOMIX_RESOURCE_TYPES} ${plain_doors})
+set(ATOMIX_DOORS client local_replica recovery replica testing testing_rapidcheck version ${ATOMIX_RESOURCE_TYPES} ${plain_doors})
 foreach(door IN LISTS ATOMIX_DOORS)
   set(ATOMIX_DOOR_TARGET "${atomix_door_${door}}")
   configure_file("${PROJECT_SOURCE_DIR}/cmake/door.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${door}.hpp" @ONLY)

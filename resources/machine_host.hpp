@@ -3,6 +3,8 @@
 /// one resource actor; fed with batches in log order.
 #pragma once
 
+#include "resources/state_reader.hpp"
+
 #include "raft/base/ids.hpp"
 #include "raft/base/shared_bytes.hpp"
 
@@ -102,6 +104,8 @@ class machine_host {
   /// Takes over what another host of this type saved. False if that is malformed: this host is of
   /// no use then. Requires: nothing was run here.
   [[nodiscard]] virtual bool load(std::string_view /*saved*/) { return false; }
+  /// The same, piece by piece.
+  [[nodiscard]] virtual bool read(state_reader& saved) { return load(saved.remainder()); }
 };
 
 /// A fresh resource of the type, or null if the catalog has no such type.

@@ -10,6 +10,8 @@
 /// from others is left out; `void on_loaded()`, if there is one, makes it again after loading.
 #pragma once
 
+#include "resources/state_reader.hpp"
+
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -145,42 +147,6 @@ class state_writer final : public state_walk {
 
  private:
   std::string written_;  // numbers with seven bits a byte, the lowest first
-};
-
-/// Reads what a `state_writer` wrote. What is malformed is found, and read as 0 or "".
-class state_reader {
- public:
-  explicit state_reader(std::string_view written) : rest_(written) {}
-
-  [[nodiscard]] std::uint64_t number() {
-    std::uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-      const auto next = static_cast<unsigned char>(rest_.front());
-      rest_.remove_prefix(1);
-      value |= std::uint64_t{next & 0x7fU} << shift;
-      if (next < 0x80) return value;
-    }
-    fail();
-    return 0;
-  }
-  [[nodiscard]] std::string_view bytes() {
-    const std::uint64_t size = number();
-    if (size > rest_.size()) fail();
-    const std::string_view found = rest_.substr(0, size);
-    rest_.remove_prefix(found.size());
-    return found;
-  }
-  void fail() {
-    ok_ = false;
-    rest_ = {};
-  }
-  [[nodiscard]] bool ok() const { return ok_; }
-  /// All was read, and none of it is malformed.
-  [[nodiscard]] bool ended_well() const { return ok_ && rest_.empty(); }
-
- private:
-  std::string_view rest_;
-  bool ok_ = true;
 };
 
 /// Puts what `from` has in place of `value`. Whether it fits is known by `from` in the end.

@@ -153,8 +153,15 @@ class typed_machine_host final : public machine_host {
     return {};
   }
   [[nodiscard]] bool load(std::string_view bytes) override {
-    auto all = std::tie(machine_, timers_);
-    if constexpr (describes_state<M>) return load_from(bytes, all);
+    state_reader from{bytes};
+    return read(from);
+  }
+  [[nodiscard]] bool read(state_reader& from) override {
+    if constexpr (describes_state<M>) {
+      auto all = std::tie(machine_, timers_);
+      load_state(all, from);
+      return from.ended_well();
+    }
     return false;
   }
 

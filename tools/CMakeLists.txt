@@ -44,6 +44,7 @@ set(atomix_commands
     message_commands.cpp
     partner.cpp
     process_tree.cpp
+    recover_command.cpp
     resource_command.cpp
     server_command.cpp
     server_run.cpp

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix bench write|read|mixed|failover`
+// `atomix bench write|read|mixed|type|snapshot|failover`
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -10,6 +10,7 @@
 #include "tools/failover.hpp"
 #include "tools/load.hpp"
 #include "tools/local_cluster.hpp"
+#include "tools/members.hpp"
 #include "tools/quantities.hpp"
 #include "tools/strict_arguments.hpp"
 
@@ -52,6 +53,19 @@ record report_of(const std::string& op, const arguments& a, const load_result& r
   return line;
 }
 
+record snapshot_report_of(const arguments& a, const load_result& r) {
+  return {
+      {"state", std::string(a.load.counters ? "counters" : "map")},
+      {"keys", a.load.keys},
+      {"errors", r.errors},
+      {"ops", r.latencies.count()},
+      {"p99_us", micros(r.latencies.quantile(0.99))},
+      {"max_us", micros(r.latencies.largest())},
+      {"snapshot_ops", r.in_snapshot.count()},
+      {"snapshot_p99_us", micros(r.in_snapshot.quantile(0.99))},
+      {"snapshot_max_us", micros(r.in_snapshot.largest())}};
+}
+
 void print_one(output_format format, const record& line) {
   if (format == output_format::json) {
     print_record(format, line);
@@ -74,6 +88,11 @@ int run_with_servers(const std::string& op, arguments& a) {
   }
   const absl::StatusOr<load_result> result = run_load(clients, a.load);
   if (!result.ok()) return fail(result.status());
+  if (a.load.in_snapshot) {
+    print_one(a.output, snapshot_report_of(a, *result));
+    if (result->in_snapshot.count() > 0) return exit_ok;
+    return fail("No snapshot was taken during the run: give a longer --time.");
+  }
   print_one(a.output, report_of(op, a, *result));
   return result->latencies.count() > 0 ? exit_ok : exit_failed;
 }
@@ -183,6 +202,26 @@ void add_load_of(CLI::App& noun, int& exit_code, const char* op, const char* wha
   add_load(noun, exit_code, op, what, a);
 }
 
+void add_snapshot(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<arguments>();
+  a->load.keys = 1'000'000;
+  a->value_bytes = 100;
+  a->load.time = std::chrono::minutes{1};
+  a->load.in_snapshot = [&servers = a->servers] {
+    const member_answers all = ask_members(servers, milliseconds{1'000});
+    return std::any_of(all.begin(), all.end(), [](const auto& member) {
+      return member.second.ok() && member.second->snapshot_in_progress;
+    });
+  };
+  add_load(
+      noun,
+      exit_code,
+      "snapshot",
+      "Write to a large state; latency between snapshots and during them",
+      a)
+      .add_flag("--counters", a->load.counters, "Each key is a counter, not an entry of a map");
+}
+
 void add_type(CLI::App& noun, int& exit_code) {
   const auto a = std::make_shared<arguments>();
   CLI::App& command =
@@ -208,6 +247,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_load_of(noun, exit_code, "read", "Read entries of a map, linearizably", load_kind::read);
   add_load_of(noun, exit_code, "mixed", "Half writes, half reads", load_kind::mixed);
   add_type(noun, exit_code);
+  add_snapshot(noun, exit_code);
   const auto a = std::make_shared<arguments>();
   CLI::App* failover = noun.add_subcommand(
       "failover", "Kill or stop the leader of a local cluster; time until writes succeed again");

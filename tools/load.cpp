@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/load.hpp"
 
+#include "resources/counter/counter.hpp"
 #include "resources/map/map.hpp"
 
 #include "raft/base/prng.hpp"
@@ -31,6 +32,17 @@ std::string key_of(std::uint64_t number) {
   return absl::StrFormat("k%08d", number);
 }
 
+counter counter_of(const std::shared_ptr<invoker>& session, std::uint64_t number) {
+  return counter{session, absl::StrCat(table_name, " ", number)};
+}
+
+typical_write write_of(const client& c, const load_options& options) {
+  if (!options.counters) return options.write == nullptr ? typical_write{} : options.write(c);
+  return [session = c.session()](std::uint64_t number, std::function<void(bool)> done) {
+    counter_of(session, number).increment_and_get().then(tells(std::move(done)));
+  };
+}
+
 struct schedule {
   steady::time_point begin;  // of what counts
   steady::time_point end;
@@ -46,7 +58,7 @@ class lane : public std::enable_shared_from_this<lane> {
         when_(when),
         random_(seed),
         value_(options.value_bytes, 'v'),
-        write_(options.write == nullptr ? typical_write{} : options.write(c)) {}
+        write_(write_of(c, options)) {}
 
   void start(std::size_t outstanding) {
     wanted_ = outstanding;
@@ -57,6 +69,8 @@ class lane : public std::enable_shared_from_this<lane> {
   }
   [[nodiscard]] bool done() const { return done_; }
   [[nodiscard]] const histogram& latencies() const { return latencies_; }
+  [[nodiscard]] const histogram& in_snapshot() const { return in_snapshot_; }
+  void note_snapshot(bool in_progress) { is_in_snapshot_ = in_progress; }
   [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
  private:
@@ -103,7 +117,8 @@ class lane : public std::enable_shared_from_this<lane> {
     failures_in_a_row_ = ok ? 0 : failures_in_a_row_ + 1;
     if (now >= when_.begin && now < when_.end) {
       if (ok) {
-        latencies_.add(static_cast<std::uint64_t>((now - started) / std::chrono::nanoseconds{1}));
+        (is_in_snapshot_ ? in_snapshot_ : latencies_)
+            .add(static_cast<std::uint64_t>((now - started) / std::chrono::nanoseconds{1}));
       } else {
         ++errors_;
       }
@@ -123,6 +138,8 @@ class lane : public std::enable_shared_from_this<lane> {
   bool filling_ = false;
   bool ending_ = false;
   histogram latencies_;
+  histogram in_snapshot_;
+  std::atomic<bool> is_in_snapshot_{false};
   std::uint64_t errors_ = 0;
   std::atomic<bool> done_{false};
 };
@@ -138,7 +155,8 @@ absl::Status fill(const client& c, const load_options& options) {
     pending.pop_front();
   };
   for (std::uint64_t i = 0; i < options.keys && all.ok(); ++i) {
-    pending.push_back(t.set(key_of(i), value));
+    pending.push_back(
+        options.counters ? counter_of(c.session(), i).set(1) : t.set(key_of(i), value));
     if (pending.size() >= 256) take_oldest();
   }
   while (!pending.empty())
@@ -182,6 +200,12 @@ absl::StatusOr<load_result> run_load(
   load_result result;
   sleep_until(when.begin);
   const double cpu_before = cpu_seconds(options.pids);
+  while (options.in_snapshot && steady::now() < when.end) {
+    const bool in_progress = options.in_snapshot();
+    for (const auto& one : lanes)
+      one->note_snapshot(in_progress);
+    sleep_until(steady::now() + std::chrono::milliseconds{100});
+  }
   sleep_until(when.end);
   result.server_cpu_seconds = cpu_seconds(options.pids) - cpu_before;
   result.seconds = std::chrono::duration<double>(options.time).count();
@@ -192,6 +216,7 @@ absl::StatusOr<load_result> run_load(
     if (!one->done())
       return absl::DeadlineExceededError("Operations are still unanswered after 15 s.");
     result.latencies.add(one->latencies());
+    result.in_snapshot.add(one->in_snapshot());
     result.errors += one->errors();
   }
   return result;

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -36,10 +37,14 @@ struct load_options {
   std::vector<pid_t> pids;  ///< the servers, for their CPU time
   /// Instead of entries of a map; see `typical_write.hpp`.
   typical_write (*write)(const client& c) = nullptr;
+  bool counters = false;  ///< each key is a counter, not an entry of a map
+  /// Whether a snapshot is in progress; asked ten times a second. Null: not asked.
+  std::function<bool()> in_snapshot;
 };
 
 struct load_result {
-  histogram latencies;  ///< of successes, in nanoseconds
+  histogram latencies;    ///< of successes, in nanoseconds
+  histogram in_snapshot;  ///< the same during snapshots; these are not in `latencies`
   std::uint64_t errors = 0;
   double seconds = 0;
   double server_cpu_seconds = 0;

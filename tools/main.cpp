@@ -44,6 +44,7 @@ int run(int argc, char** argv) {
 #undef ATOMIX_ADD_COMMAND
   resource_command::add_to(app, exit_code);
   snapshot_command::add_to(app, exit_code);
+  recover_command::add_to(app, exit_code);
   log_command::add_to(app, exit_code);
   bench_command::add_to(app, exit_code);
   list_simulator_commands(app);

@@ -51,6 +51,7 @@ int fail_in_log(const absl::Status& why) {
 int run_server(replica_options options) {
   const stop_signals signals;
   allow_all_open_files();
+  std::signal(SIGXFSZ, SIG_IGN);  // a limit on file sizes is handled like a full disk
   // It would print a line for each message that is malformed.
   google::protobuf::SetLogHandler(nullptr);
   options.log = [](std::string_view severity, std::string_view sentence) {

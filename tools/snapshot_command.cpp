@@ -128,14 +128,6 @@ std::string drawn_uuid(prng& random) {
   return actors::uuid_of(first, random.next());
 }
 
-// Microseconds since 1970: no cluster has written so many entries, and each restored one begins
-// higher than the one before it.
-std::uint64_t beginning(std::uint64_t last, std::uint64_t above) {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  const auto passed = std::chrono::duration_cast<std::chrono::microseconds>(now).count();
-  return std::max({last, above, static_cast<std::uint64_t>(std::max<std::int64_t>(passed, 0))}) + 1;
-}
-
 int restore(restore_arguments& a) {
   if (const auto address = net::parse_address(a.as.address); !address.ok())
     return fail(absl::StrCat("--address: ", std::string(address.status().message())));
@@ -145,7 +137,7 @@ int restore(restore_arguments& a) {
   prng random = random_numbers();
   a.as.uuid = drawn_uuid(random);
   a.as.cluster_uuid = drawn_uuid(random);
-  a.as.begins_behind = index_t{beginning(found->start.id.index.value(), a.above)};
+  a.as.begins_behind = actors::first_index_above(std::max(found->start.id.index.value(), a.above));
   if (auto s = actors::restore_snapshot(*files, a.file, a.as); !s.ok()) return fail(s);
   print_record(
       output_format::table, {{"directory", a.as.directory}, {"index", a.as.begins_behind.value()}});

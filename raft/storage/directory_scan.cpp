@@ -5,6 +5,7 @@
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <utility>
@@ -61,7 +62,11 @@ absl::StatusOr<scanned_directory> scan_directory(
   if (!snapshots.ok()) return snapshots.status();
   auto log = scan_log(
       files, directory, owner.uuid, {owner.first, *last, snapshots->newest, snapshots->older.id});
-  if (!log.ok()) return log.status();
+  if (!log.ok()) {
+    // A damaged snapshot may be why the log is of no use.
+    snapshots->damaged.emplace_back(log.status().message());
+    return absl::Status{log.status().code(), absl::StrJoin(snapshots->damaged, " ")};
+  }
   return scanned_directory{*std::move(snapshots), *std::move(log)};
 }
 

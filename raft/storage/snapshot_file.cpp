@@ -33,6 +33,13 @@ constexpr std::size_t at_last = 9;
 constexpr std::size_t number_bytes = 8;
 constexpr std::size_t start_numbers = 4;
 
+std::string file_header() {
+  std::string header(file_header_bytes, '\0');
+  std::copy(magic.begin(), magic.end(), header.begin());
+  put(header.data() + at_version, version_known);
+  return header;
+}
+
 std::string encode_start(const log_start& start) {
   std::string bytes(start_numbers * number_bytes, '\0');
   put(bytes.data(), start.id.term.value());
@@ -88,9 +95,7 @@ absl::StatusOr<std::unique_ptr<snapshot_writer>> snapshot_writer::create(
   auto opened = files.open(path, open_mode::create);
   if (!opened.ok()) return opened.status();
   std::unique_ptr<snapshot_writer> made{new snapshot_writer(*std::move(opened), durable)};
-  std::string header(file_header_bytes, '\0');
-  std::copy(magic.begin(), magic.end(), header.begin());
-  put(header.data() + at_version, version_known);
+  const std::string header = file_header();
   if (auto s = made->target_->write(0, header); !s.ok()) return s;
   made->position_ = header.size();
   made->crc_ = crc32c(header);
@@ -170,6 +175,12 @@ absl::Status snapshot_reader::read_start() {
     return damaged_here("it does not begin as snapshots do");
   const auto version = get<std::uint32_t>(header->data() + at_version);
   if (version != version_known) {
+    // The first checksum covers the version: it tells a flipped bit from another format.
+    position_ = file_header_bytes;
+    crc_ = crc32c(file_header());
+    const bool was_known = read_block().ok();
+    position_ = at_version;
+    if (was_known) return damaged_here("its version does not match the checksum");
     return absl::FailedPreconditionError(absl::StrCat(
         path_,
         " has version ",
@@ -212,41 +223,58 @@ absl::Status snapshot_reader::read_block() {
   return absl::OkStatus();
 }
 
-absl::Status snapshot_reader::read(std::string& out, std::uint64_t size) {
-  // No part is larger than the file.
-  if (size > size_) return damaged_here("a part is too large");
-  out.reserve(size);
-  while (out.size() < size) {
-    if (used_ == block_.size()) {
-      if (is_last_) return damaged_here("a part is cut off");
-      if (auto s = read_block(); !s.ok()) return s;
-      continue;
-    }
-    const std::size_t taken = std::min<std::size_t>(size - out.size(), block_.size() - used_);
-    out.append(block_, used_, taken);
-    used_ += taken;
+absl::StatusOr<std::string_view> snapshot_reader::piece() {
+  while (left_ > 0 && used_ == block_.size()) {
+    if (is_last_) return damaged_here("a part is cut off");
+    if (auto s = read_block(); !s.ok()) return s;
   }
-  return absl::OkStatus();
+  const std::string_view taken = std::string_view(block_).substr(used_, left_);
+  used_ += taken.size();
+  left_ -= taken.size();
+  return taken;
+}
+
+absl::StatusOr<std::string> snapshot_reader::rest_of_part() {
+  std::string all;
+  all.reserve(std::min(left_, size_));
+  while (left_ > 0) {
+    const auto more = piece();
+    if (!more.ok()) return more.status();
+    all += *more;
+  }
+  return all;
+}
+
+absl::StatusOr<bool> snapshot_reader::begin_part() {
+  while (used_ == block_.size() && !is_last_)
+    if (auto s = read_block(); !s.ok()) return s;
+  if (used_ == block_.size()) return false;
+  left_ = number_bytes;
+  const auto size = rest_of_part();
+  if (!size.ok()) return size.status();
+  left_ = get<std::uint64_t>(size->data());
+  return true;
 }
 
 absl::StatusOr<std::optional<std::string>> snapshot_reader::next() {
-  while (used_ == block_.size() && !is_last_)
-    if (auto s = read_block(); !s.ok()) return s;
-  if (used_ == block_.size()) return std::optional<std::string>{};
-  std::string size;
-  if (auto s = read(size, number_bytes); !s.ok()) return s;
-  std::string part;
-  if (auto s = read(part, get<std::uint64_t>(size.data())); !s.ok()) return s;
-  return std::optional<std::string>{std::move(part)};
+  const auto is_there = begin_part();
+  if (!is_there.ok()) return is_there.status();
+  if (!*is_there) return std::optional<std::string>{};
+  auto part = rest_of_part();
+  if (!part.ok()) return part.status();
+  return std::optional<std::string>{*std::move(part)};
 }
 
 absl::StatusOr<snapshot_facts> check_snapshot(file_system& files, const std::string& path) {
-  auto reader = snapshot_reader::open(files, path);
-  if (!reader.ok()) return reader.status();
-  for (;;) {
-    const auto part = (*reader)->next();
-    if (!part.ok()) return part.status();
-    if (!part->has_value()) return snapshot_facts{(*reader)->start(), (*reader)->bytes()};
+  const auto opened = snapshot_reader::open(files, path);
+  if (!opened.ok()) return opened.status();
+  for (snapshot_reader& reader = **opened;;) {
+    const auto piece = reader.piece();
+    if (!piece.ok()) return piece.status();
+    if (!piece->empty()) continue;
+    const auto has_more = reader.begin_part();
+    if (!has_more.ok()) return has_more.status();
+    if (!*has_more) return snapshot_facts{reader.start(), reader.bytes()};
   }
 }
 

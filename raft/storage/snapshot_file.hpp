@@ -67,13 +67,19 @@ class snapshot_reader {
   [[nodiscard]] const log_start& start() const { return start_; }
   /// None: there are no more, and all of the file was as it was written.
   [[nodiscard]] absl::StatusOr<std::optional<std::string>> next();
+  /// The same without a copy of the whole part: false if there are no more. Its data follow from
+  /// `piece`. Requires: the part before was read to its end.
+  [[nodiscard]] absl::StatusOr<bool> begin_part();
+  /// Empty at the end of the part. Valid until the next call.
+  [[nodiscard]] absl::StatusOr<std::string_view> piece();
+  [[nodiscard]] const std::string& path() const { return path_; }
   /// Of the file.
   [[nodiscard]] std::uint64_t bytes() const { return size_; }
 
  private:
   snapshot_reader(std::unique_ptr<file> source, std::string path, std::uint64_t size);
   [[nodiscard]] absl::Status read_start();
-  [[nodiscard]] absl::Status read(std::string& out, std::uint64_t size);
+  [[nodiscard]] absl::StatusOr<std::string> rest_of_part();
   [[nodiscard]] absl::Status read_block();
   [[nodiscard]] absl::Status damaged_here(const char* what) const;
 
@@ -82,8 +88,9 @@ class snapshot_reader {
   const std::uint64_t size_;
   log_start start_;
   std::string block_;
-  std::size_t used_ = 0;  // of the block
-  bool is_last_ = false;  // nothing follows the block
+  std::size_t used_ = 0;    // of the block
+  std::uint64_t left_ = 0;  // of the part
+  bool is_last_ = false;    // nothing follows the block
   std::uint32_t crc_ = 0;
   std::uint64_t position_ = 0;
 };

@@ -58,6 +58,7 @@ class checked_machine_host final : public resources::machine_host {
   [[nodiscard]] std::string_view type_name() const override { return host_.type_name(); }
   [[nodiscard]] resources::batch_results run(const resources::batch& work) override {
     resources::batch_results results = host_.run(work);
+    if (work.clock->empty()) return results;
     for (const claim_on<M>& each : claims_) {
       if (!each.holds(host_.machine())) broken_(each.claim, work.clock->back().index);
     }
@@ -72,6 +73,7 @@ class checked_machine_host final : public resources::machine_host {
   }
   [[nodiscard]] std::uint64_t state_hash() const override { return host_.state_hash(); }
   [[nodiscard]] std::optional<std::string> save() const override { return host_.save(); }
+  [[nodiscard]] std::string state_shape() const override { return host_.state_shape(); }
   [[nodiscard]] bool load(std::string_view saved) override { return host_.load(saved); }
 
  private:

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Machines of the user's, written as a user would, on real replicas.
+#include "actors/recovery.hpp"
+
 #include "resources/counter/counter.pb.h"
 #include "resources/machine_registry.hpp"
 #include "resources/reply.hpp"
@@ -69,6 +71,39 @@ TEST(users_machine, is_served_by_replicas_that_know_it) {
   const auto m = c.get<maximum>("m");
   EXPECT_EQ(*await(m.offer(3)), 3);
   EXPECT_EQ(*await(m.offer(2)), 3);
+}
+
+TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once) {
+  running_cluster servers{1};
+  start_with<maximum_machine>(servers);
+  {
+    const auto c = servers.connect();
+    ASSERT_EQ(*await(c.get<maximum>("m").offer(7)), 7);
+    for (int i = 0; i < 50; ++i)
+      ASSERT_TRUE(await(c.get<map<>>("filler").set("k", std::string(100'000, 'x'))).ok());
+  }
+  const std::string warning =
+      "'maximum' do not describe their state. Add a member function state()";
+  ASSERT_TRUE(servers.said(warning));
+  EXPECT_EQ(client::status_of(servers.server(0), long_enough)->snapshot, 0U);
+  servers.stop(0);
+  std::size_t count = 0;
+  for (const std::string& sentence : servers.sentences.all())
+    if (sentence.find(warning) != std::string::npos) ++count;
+  EXPECT_EQ(count, 1U);
+  servers.start(0);
+  EXPECT_EQ(*await(servers.connect().get<maximum>("m").offer(1)), 7);
+}
+
+TEST(users_machine, is_not_dropped_by_a_recovery_that_does_not_have_it) {
+  running_cluster servers{1};
+  start_with<maximum_machine>(servers);
+  ASSERT_TRUE(await(servers.connect().get<maximum>("m").offer(7)).ok());
+  servers.stop(0);
+  const auto outcome = recover(
+      {servers.options(0).directory, 0, nullptr}, [](const survivor&) { return absl::OkStatus(); });
+  EXPECT_NE(outcome.status().message().find("type 'maximum'"), std::string::npos)
+      << outcome.status();
 }
 
 TEST(users_machine, is_refused_by_servers_that_do_not_have_it) {

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -78,7 +79,7 @@ TEST(snapshot_files, with_a_byte_altered_or_missing_are_refused) {
     std::string altered = bytes;
     altered[i] = static_cast<char>(altered[i] ^ 4);
     const absl::Status why = refusal_of(altered);
-    EXPECT_TRUE(absl::IsDataLoss(why) || absl::IsFailedPrecondition(why)) << i << ": " << why;
+    EXPECT_TRUE(absl::IsDataLoss(why)) << i << ": " << why;
     EXPECT_FALSE(refusal_of(bytes.substr(0, i)).ok()) << i;
   }
   EXPECT_FALSE(refusal_of(bytes + "x").ok());
@@ -240,6 +241,44 @@ TEST(a_damaged_snapshot, is_refused_if_the_log_does_not_go_back_far_enough) {
   const absl::Status why = open_log(*d).writer.status();
   EXPECT_TRUE(absl::IsDataLoss(why)) << why;
   EXPECT_NE(why.message().find("no whole snapshot"), std::string::npos) << why;
+  EXPECT_NE(why.message().find("30.snapshot at offset 16"), std::string::npos) << why;
+  EXPECT_NE(why.message().find("Restore this member"), std::string::npos) << why;
+}
+
+TEST(a_damaged_snapshot, loses_nothing_whichever_bit_is_flipped) {
+  const auto whole = disk_with_log();
+  ASSERT_TRUE(take(*whole, start_at(30), {"state"}).ok());
+  { ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok()); }
+  const contents files = contents_of(*whole);
+  const std::string name = snapshot_name(index_t{30});
+  for (std::size_t bit = 0; bit < 8 * files.at(name).size(); ++bit) {
+    contents flipped = files;
+    flipped.at(name)[bit / 8] ^= static_cast<char>(1U << (bit % 8));
+    const auto d = disk_with(flipped);
+    const opened o = open_log(*d);
+    ASSERT_TRUE(o.writer.ok()) << bit << ": " << o.writer.status();
+    expect_entries(o.found.recovered, 21, 40);
+  }
+}
+
+TEST(snapshots_and_cuts, lose_nothing_in_a_crash_at_any_call) {
+  std::set<std::uint64_t> places;  // by the number of calls that never happened
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    const auto d = disk_with_log(seed);
+    {
+      const opened o = open_log(*d);
+      d->complete_syncs();
+      ASSERT_TRUE(take(*d, start_at(30), {std::string(9'000, 's')}).ok());
+      ASSERT_TRUE((*o.writer)->cut(start_at(30).id, start_at(30).id).ok());
+      d->crash();
+    }
+    places.insert(d->counts().cut_off);
+    const opened o = open_log(*d);
+    ASSERT_TRUE(o.writer.ok()) << seed << ": " << o.writer.status();
+    expect_entries(o.found.recovered, o.found.recovered.start.id.index.value() + 1, 40);
+  }
+  EXPECT_GT(places.size(), 10U);
+  EXPECT_EQ(places.size(), *places.rbegin() + 1) << "a place was left out";
 }
 
 enum class fault { sync, write };
@@ -263,7 +302,9 @@ std::uint64_t work_until_failure(sim::disk& d) {
 /// A disk that fails once, then the power is cut: everything promised is there.
 void fail_once(fault kind, std::size_t nth, bool& fired) {
   sim::disk d{prng{nth}};
-  const absl::Status error = absl::UnavailableError("The disk is broken.");
+  const absl::Status error = kind == fault::sync
+                                 ? absl::UnavailableError("The disk is broken.")
+                                 : absl::ResourceExhaustedError("The disk is full.");
   kind == fault::sync ? d.fail_next_sync(error, nth) : d.fail_next_write(error, nth);
   const std::uint64_t promised = work_until_failure(d);
   const auto& counts = d.counts();

@@ -50,6 +50,26 @@ struct everything {
   void on_loaded() { texts = text.size(); }
 };
 
+TEST(state_reader, reads_input_that_comes_in_pieces_of_any_size) {
+  const std::map<std::string, std::uint64_t> original{
+      {"", 1}, {std::string(200, 'k'), 1ULL << 60U}};
+  const std::string whole = saved(original);
+  for (std::size_t size = 1; size <= whole.size(); ++size) {
+    for (const std::string& input : {whole, whole + "x", whole.substr(0, 100)}) {
+      std::string_view rest = input;
+      state_reader from{[&] {
+        const std::string_view piece = rest.substr(0, size);
+        rest.remove_prefix(piece.size());
+        return piece;
+      }};
+      std::map<std::string, std::uint64_t> loaded;
+      load_state(loaded, from);
+      ASSERT_EQ(from.ended_well(), input == whole) << size;
+      ASSERT_TRUE(input != whole || loaded == original) << size;
+    }
+  }
+}
+
 TEST(state, is_the_same_after_saving_and_loading) {
   const everything before{
       true,

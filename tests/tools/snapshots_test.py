@@ -3,6 +3,7 @@
 
 import os
 import random
+import resource
 import signal
 import threading
 import unittest
@@ -66,6 +67,24 @@ class Snapshots(unittest.TestCase):
             cluster.start(away)
             until(lambda: all(m["lag"] is not None and m["lag"] < 5 for m in cluster.status()), "in sync")
             self.assertGreater(self.snapshot_of(cluster, away), 0)
+
+    def test_a_snapshot_without_room_is_tried_again(self):
+        def write_until(condition, what):
+            def attempt():
+                done = cluster.call("bench", "write", "--size", "16KiB", "--keys", "400", "--time", "100ms", "--warmup", "0s",
+                                    "--outstanding", "4")
+                self.assertNotIn("session", done.stderr)
+                return condition()
+            until(attempt, what)
+
+        with Cluster(members=1, flags=SMALL) as cluster:
+            server, unlimited = cluster.processes["n1"].pid, resource.RLIM_INFINITY
+            resource.prlimit(server, resource.RLIMIT_FSIZE, (6 << 20, unlimited))
+            write_until(lambda: "a snapshot could not be written" in cluster.log("n1"), "a warning")
+            until(lambda: not os.path.exists(os.path.join(cluster.directory, "n1", "taken.snapshot.new")), "no draft is left")
+            before = self.snapshot_of(cluster, "n1")
+            resource.prlimit(server, resource.RLIMIT_FSIZE, (unlimited, unlimited))
+            write_until(lambda: self.snapshot_of(cluster, "n1") > before, "a snapshot")
 
     def test_a_backup_is_whole_or_refused(self):
         with Cluster(flags=SMALL) as cluster:

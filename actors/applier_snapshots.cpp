@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The applier's state on its way into a snapshot, and out of one.
+#include "actors/applier.hpp"
+#include "actors/free_memory.hpp"
+
+#include "resources/state_hash.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+void encode_for_snapshot(applier_self self) {
+  auto& s = self->state;
+  s.state_wanted.reset();
+  s.is_paused = true;
+  state_to_save what{s.reached, &s.sessions, &s.directory, {}};
+  for (const auto& [number, slot] : s.slots)
+    what.machines.emplace(number, slot.host);
+  const auto saved = std::make_shared<saved_state>();
+  s.outside.disk->run(
+      disk_lane::snapshots,
+      [saved, what = std::move(what), shared = s.shared] { *saved = save_state(what); },
+      [me = applier_actor{self}, saved] { caf::anon_send(me, state_encoded{saved}); });
+}
+
+void take_over(applier_self self, loaded_state& from) {
+  auto& s = self->state;
+  s.sessions = std::move(from.sessions);
+  s.directory = std::move(from.directory);
+  s.reached = from.start;
+  s.applied = from.start.id.index;
+  s.now = from.start.time;
+  use_configuration(s, from.start.members);
+  const bool is_observed = s.outside.observer != nullptr;
+  for (const auto& [number, host] : from.machines) {
+    const std::uint64_t hash = is_observed ? host->state_hash() : 0;
+    const auto deadline = host->next_deadline();
+    note_state(s, open_slot(self, number, host), deadline, resources::share_of_hash(number, hash));
+  }
+  if (is_observed) s.outside.observer->applied(s.self_id, state_now(s));
+  self->send(s.others.node, applied_upto{s.applied, next_deadline(s), {}});
+}
+
+void install(applier_self self) {
+  auto& s = self->state;
+  s.is_paused = true;
+  const auto old = std::make_shared<loaded_state>();
+  old->directory = std::exchange(s.directory, {});
+  for (const auto& [number, slot] : std::exchange(s.slots, {}))
+    old->machines.emplace(number, slot.host);
+  s.deadlines.clear();
+  s.hash_of_resources = 0;
+  const auto done = std::make_shared<state_loaded>();
+  s.outside.disk->run(
+      disk_lane::snapshots,
+      [old, done, from = std::exchange(s.to_install, {}), registry = s.registry] {
+        constexpr std::uint64_t large_bytes = 8U << 20U;
+        *old = {};
+        if (from->bytes() > large_bytes) return_free_memory();
+        done->state = load_state(*from, registry);
+      },
+      [done, me = applier_actor{self}] { caf::anon_send(me, std::move(*done)); });
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`atomix recover`, after a majority of the members is lost."""
+
+import json
+import os
+import shutil
+import tempfile
+import unittest
+
+from cluster import PROGRAM, Cluster, Process, call, free_ports, until
+
+FORMATS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "formats")
+
+
+class Recover(unittest.TestCase):
+    def refusal(self, *arguments):
+        done = call("recover", "--data", *arguments)
+        self.assertEqual((done.returncode, done.stdout), (1, ""))
+        return done.stderr
+
+    def test_the_survivor_becomes_a_new_cluster(self):
+        with Cluster() as cluster:
+            data = os.path.join(cluster.directory, "n1")
+            until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
+            cluster.call("value", "set", "v", "kept")
+            self.assertIn("in use", self.refusal(data, "--accept-data-loss"))
+            cluster.kill("n1")
+            self.assertIn("n2 is running", self.refusal(data, "--accept-data-loss"))
+            cluster.call("value", "set", "v", "lost")
+            highest = max(m["last"] or 0 for m in cluster.status())
+            cluster.kill("n2")
+            cluster.kill("n3")
+            before = sorted(os.listdir(data))
+            self.assertIn("Later writes will be lost", self.refusal(data))
+            self.assertEqual(sorted(os.listdir(data)), before)
+
+            done = call("recover", "--data", data, "--accept-data-loss", "-o", "json")
+            self.assertGreater(json.loads(done.stdout)["index"], highest)
+            cluster.start("n1")
+            self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
+            token = cluster.call("lock", "run", "l", "--", "printenv", "ATOMIX_FENCE").stdout
+            self.assertGreater(int(token), json.loads(done.stdout)["index"])
+
+            cluster.start("n2")
+            until(lambda: "another cluster" in cluster.log("n1"), "a member of the old cluster is refused")
+            cluster.kill("n2")
+            joiner = Process(PROGRAM, "server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join",
+                             cluster.servers, "--data", os.path.join(cluster.directory, "n4"))
+            self.addCleanup(joiner.end)
+            until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
+            self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
+
+    def test_every_format_can_be_recovered(self):
+        for number in sorted(os.listdir(FORMATS)):
+            with self.subTest(format=number), tempfile.TemporaryDirectory() as parent:
+                data = shutil.copytree(os.path.join(FORMATS, number), os.path.join(parent, "data"))
+                done = call("recover", "--data", data, "--accept-data-loss")
+                self.assertEqual(done.returncode, 0, done.stderr)
+                address = f"127.0.0.1:{free_ports(1)[0]}"
+                for expected in ("8\n", "9\n"):
+                    server = Process(PROGRAM, "server", "--id", "a", "--address", address, "--data", data)
+                    answer = call("counter", "increment", "c", "--connect", address)
+                    server.end()
+                    self.assertEqual(answer.stdout, expected, list(server.lines.queue))
+
+    def test_another_directory_is_left_alone(self):
+        with tempfile.TemporaryDirectory() as folder:
+            self.assertIn("not a data directory", self.refusal(folder, "--accept-data-loss"))
+            self.assertEqual(os.listdir(folder), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
