@@ -19,14 +19,20 @@ atomix_library(
           session_traffic.cpp
           snapshot_keeper.cpp
           snapshot_transfer.cpp
-  COMMON applier_snapshots.cpp
+  COMMON access_guard.cpp
+         applier_access.cpp
+         applier_snapshots.cpp
+         applier_view.cpp
          callback_strand.cpp
          callback_thread.cpp
          client.cpp
+         client_administration.cpp
          direct_port.cpp
          disk_threads.cpp
          door.cpp
          free_memory.cpp
+         gateway_access.cpp
+         gateway_limits.cpp
          gateway_members.cpp
          gateway_status.cpp
          greeting.cpp
@@ -35,6 +41,7 @@ atomix_library(
          member_question.cpp
          membership.cpp
          node_members.cpp
+         peer_identity.cpp
          peer_links.cpp
          peer_lists.cpp
          reactor.cpp
@@ -42,7 +49,9 @@ atomix_library(
          repeated_warnings.cpp
          replica.cpp
          replica_actors.cpp
+         replica_options.cpp
          replica_start.cpp
+         request_timer.cpp
          resource.cpp
          runtime.cpp
          session.cpp
@@ -51,7 +60,7 @@ atomix_library(
          shown_text.cpp
          snapshot_backup.cpp
          state_news.cpp
-         status_probe.cpp
+         status_reply.cpp
          timer.cpp
          unheard_leader.cpp
   DEPENDS atomix_core atomix_storage atomix_net atomix_resources atomix::caf

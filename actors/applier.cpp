@@ -117,6 +117,7 @@ void finish_run(applier_self self) {
   if (s.backlog.empty()) run.output.overflowed = s.sessions.overflowed();
   run.output.awaited = s.sessions.take_half_full();
   if (s.outside.observer != nullptr) s.outside.observer->applied(s.self_id, state_now(s));
+  publish_access(self);  // a rule is in force before its command is answered
   if (s.leads) self->send(s.others.gateway, std::move(run.output));
   self->send(
       s.others.node,
@@ -276,6 +277,8 @@ applier_actor::behavior_type applier(
   self->state.outside = outside;
   self->state.self_id = parts.id;
   self->state.registry = parts.registry;
+  self->state.has_tls = parts.has_tls;
+  self->state.last_at_start = parts.last_at_start;
   self->state.sessions = resources::session_table{parts.limits};
   self->state.begins_with = parts.begins_with;
   return {
@@ -312,10 +315,7 @@ applier_actor::behavior_type applier(
         go_on(self);
       },
       [=](const state_loaded& in) { on_loaded(self, in); },
-      [=](const view_request&) {
-        const auto& s = self->state;
-        return applier_view{s.applied, s.sessions.size(), s.directory.size()};
-      },
+      [=](const view_request& wanted) { return view_of(self->state, wanted); },
   };
 }
 

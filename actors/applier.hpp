@@ -70,7 +70,10 @@ struct applier_state {
   raft::log_start reached;          // what a snapshot of the present state would stand for
   std::uint64_t bytes_applied = 0;  // of the log
   snapshot_plan next_snapshot;
-  bool leads = false;  // only then clients wait for results
+  bool has_tls = false;
+  raft::entry_id last_at_start;                 // of the log
+  std::pair<term_t, index_t> published_access;  // term, and last change of the rules
+  bool leads = false;                           // only then clients wait for results
   std::deque<raft::entry> backlog;
   std::optional<run_in_flight> run;
   std::optional<index_t> state_wanted;                // as bytes, once this is applied
@@ -94,6 +97,8 @@ struct applier_parts {
   resources::machine_registry registry;
   resources::session_limits limits;
   std::shared_ptr<loaded_state> begins_with;  ///< a snapshot; null: nothing was applied
+  bool has_tls = false;
+  raft::entry_id last_at_start = {};
 };
 applier_actor::behavior_type applier(
     applier_self self, const world& outside, const applier_parts& parts);
@@ -126,6 +131,10 @@ void encode_for_snapshot(applier_self self);
 void install(applier_self self);
 /// Continues from a snapshot. Requires: there are no resources.
 void take_over(applier_self self, loaded_state& from);
+
+/// Tells gateway and peers of the access rules, if these or the term have changed.
+void publish_access(applier_self self);
+[[nodiscard]] applier_view view_of(const applier_state& s, const view_request& wanted);
 
 /// Sends queries to their resources. Requires: no run in flight.
 void answer_queries(applier_self self, query_orders& orders);

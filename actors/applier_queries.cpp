@@ -22,6 +22,8 @@ resources::query_result list_resources(const applier_state& s, const query_order
   log::Catalog catalog;
   for (const auto& [name, number] : s.directory.names()) {
     if (!q.name.empty() && q.name != name) continue;
+    if (s.directory.at(number).type == resources::access::system_name) continue;
+    if (q.is_visible && !q.is_visible(name)) continue;
     auto* r = catalog.add_resources();
     r->set_name(name);
     r->set_type(s.directory.at(number).type);

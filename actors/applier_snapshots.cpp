@@ -38,6 +38,7 @@ void take_over(applier_self self, loaded_state& from) {
     note_state(s, open_slot(self, number, host), deadline, resources::share_of_hash(number, hash));
   }
   if (is_observed) s.outside.observer->applied(s.self_id, state_now(s));
+  publish_access(self);
   self->send(s.others.node, applied_upto{s.applied, next_deadline(s), {}});
 }
 

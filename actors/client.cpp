@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
-#include "actors/member_question.hpp"
 #include "actors/name_check.hpp"
 #include "actors/runtime.hpp"
 #include "actors/session.hpp"
-#include "actors/session_answers.hpp"
 #include "actors/state_news.hpp"
-#include "actors/status_probe.hpp"
 
 #include "net/address.hpp"
 #include "resources/session.pb.h"
@@ -87,6 +84,7 @@ absl::StatusOr<actors::session_options> translate(const client_options& options)
         "outstanding_max is ", options.outstanding_max, ", not within 1 and ", outstanding_limit));
   }
   out.outstanding_max = options.outstanding_max;
+  out.ends_if_rejected = true;
   out.reopen = options.reopen_session;
   return out;
 }
@@ -118,7 +116,9 @@ client::~client() {
 absl::StatusOr<client> client::connect(const client_options& options) {
   auto p = std::make_unique<parts>();
   p->options = options;
-  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::none, nullptr);
+  const auto credentials = net::tls_credentials::open(options.tls);
+  if (!credentials.ok()) return credentials.status();
+  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::none, nullptr, *credentials);
   return open(std::move(p));
 }
 
@@ -160,102 +160,6 @@ absl::StatusOr<client> client::connect(std::string_view servers) {
   client_options options;
   options.servers = {std::string(servers)};
   return connect(options);
-}
-
-namespace {
-
-/// `ask` gets the network, the server's address and a function for the answer, and returns what
-/// keeps the question alive.
-template <class Answer, class Ask>
-absl::StatusOr<Answer> ask_once(
-    const std::string& server, std::chrono::milliseconds patience, Ask ask) {
-  const auto address = net::parse_address(server);
-  if (!address.ok()) return address.status();
-  actors::runtime runtime{actors::disk_use::none, nullptr};
-  const promise<Answer> answer;
-  std::shared_ptr<void> question;
-  runtime.call([&](caf::actor_system&, const actors::world& outside) {
-    question = ask(*outside.network, *address, [answer](absl::StatusOr<Answer> r) {
-      answer.set(std::move(r));
-    });
-  });
-  const auto result = answer.get_future().get_for(patience);
-  runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });
-  if (result) return *result;
-  return absl::DeadlineExceededError(
-      absl::StrCat(server, " did not answer within ", patience.count(), " ms"));
-}
-
-absl::StatusOr<wire::Response> ask_for(
-    const std::string& server, wire::Request what, std::chrono::milliseconds patience) {
-  using result = std::function<void(absl::StatusOr<wire::Response>)>;
-  return ask_once<wire::Response>(
-      server, patience, [&what](net::transport& network, const net::address& address, result done) {
-        return actors::ask_member(network, address, std::move(what), std::move(done));
-      });
-}
-
-}  // namespace
-
-absl::StatusOr<member_status> client::status_of(
-    const std::string& server, std::chrono::milliseconds patience) {
-  return ask_once<member_status>(server, patience, &actors::probe_status);
-}
-
-absl::StatusOr<std::string> client::transfer_leadership(
-    const std::string& server, const std::string& to, std::chrono::milliseconds patience) {
-  wire::Request what;
-  what.mutable_transfer_leadership()->set_to(to);
-  const auto answer = ask_for(server, std::move(what), patience);
-  if (!answer.ok()) return answer.status();
-  const auto& outcome = answer->leadership_transferred();
-  if (outcome.code() == 0) return outcome.leader();
-  return actors::status_from_wire(outcome.code(), outcome.error());
-}
-
-absl::Status client::remove_member(
-    const std::string& server, const std::string& name, std::chrono::milliseconds patience) {
-  wire::Request what;
-  what.mutable_remove_member()->set_name(name);
-  const auto answer = ask_for(server, std::move(what), patience);
-  if (!answer.ok()) return answer.status();
-  const auto& outcome = answer->member_removed();
-  if (outcome.code() == 0) return absl::OkStatus();
-  return actors::status_from_wire(outcome.code(), outcome.error());
-}
-
-namespace {
-
-std::uint64_t drawn_number() {
-  actors::runtime runtime{actors::disk_use::none, nullptr};
-  std::uint64_t drawn = 0;
-  runtime.call([&](caf::actor_system&, const actors::world& outside) { drawn = outside.seed; });
-  return drawn | 1U;
-}
-
-}  // namespace
-
-absl::Status client::save_snapshot(
-    const std::string& server,
-    std::uint64_t at_least,
-    std::chrono::milliseconds patience,
-    const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take) {
-  wire::Request what;
-  auto& request = *what.mutable_snapshot();
-  request.set_at_least(at_least);
-  request.set_client(drawn_number());
-  for (;;) {
-    const auto answer = ask_for(server, what, patience);
-    if (!answer.ok()) return answer.status();
-    const wire::SnapshotPart& part = answer->snapshot();
-    if (!part.error().empty()) return absl::FailedPreconditionError(part.error());
-    if (part.offset() != request.offset() || part.data().empty())
-      return absl::AbortedError("the server has a newer snapshot by now: begin again");
-    if (auto s = take(part.data(), part.size()); !s.ok()) return s;
-    request.set_index(part.index());
-    request.set_offset(part.offset() + part.data().size());
-    if (request.offset() >= part.size()) return absl::OkStatus();
-  }
 }
 
 absl::StatusOr<std::shared_ptr<invoker>> client::open_session() const {

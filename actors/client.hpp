@@ -2,6 +2,9 @@
 /// \file The public door of a client: a process of its own, stateless, with a session.
 #pragma once
 
+#include "actors/member_status.hpp"
+
+#include "net/tls_options.hpp"
 #include "resources/future.hpp"
 #include "resources/invoker.hpp"
 
@@ -37,25 +40,7 @@ struct client_options {
   /// False: callbacks run on the thread that keeps the session alive. That saves a change of
   /// threads for each batch of answers, but they must not wait for anything, nor take long.
   bool callback_threads = true;
-};
-
-/// What a member says of itself and, if it leads, of the others.
-struct member_status {
-  struct peer {
-    std::string name;
-    std::string address;
-    std::uint64_t match = 0;  ///< last log index durable there, as the leader knows
-    bool active = false;      ///< heard from within an election timeout
-    bool learns = false;      ///< catches up, and has no vote yet
-  };
-  std::string cluster, name, role, leader, version;
-  std::uint64_t term = 0, commit = 0, applied = 0, last = 0;
-  std::uint64_t log_time_ms = 0, sessions = 0, resources = 0;
-  std::vector<peer> members;
-  std::uint64_t log_bytes = 0;        ///< that its files take
-  std::uint64_t snapshot = 0;         ///< log index of the newest one; 0: none
-  std::uint64_t snapshot_bytes = 0;   ///< about the size of the state
-  bool snapshot_in_progress = false;  ///< one is being taken or fetched
+  tls_options tls = {};
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
@@ -67,7 +52,7 @@ class client {
  public:
   /// Connects and opens a session.
   /// Errors: invalid_argument – an address that is none, with what is expected;
-  ///         failed_precondition – every server refuses us (another cluster's), at once;
+  ///         failed_precondition – every server refuses us (another cluster's, TLS), at once;
   ///         unavailable – no session in time; each with every server's own reason.
   [[nodiscard]] static absl::StatusOr<client> connect(const client_options& options);
   /// Same, with defaults: `connect("127.0.0.1:5001,127.0.0.1:5002")`.
@@ -77,7 +62,10 @@ class client {
   [[nodiscard]] absl::StatusOr<client> another() const;
   /// Asks one server (which needs no leader for it).
   [[nodiscard]] static absl::StatusOr<member_status> status_of(
-      const std::string& server, std::chrono::milliseconds patience);
+      const std::string& server, std::chrono::milliseconds patience, const tls_options& tls = {});
+  /// The same with `holders`, as far as this client may read them.
+  [[nodiscard]] static absl::StatusOr<member_status> overview_of(
+      const std::string& server, std::chrono::milliseconds patience, const tls_options& tls = {});
 
   /// Asks the server, which must lead, to hand leadership over to the member called `to`; empty: to
   /// the one that is best prepared. The name of the member that leads now.
@@ -85,7 +73,10 @@ class client {
   /// no such member; unavailable – that member is not connected; deadline_exceeded – nobody took
   /// over, and it still leads. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::string> transfer_leadership(
-      const std::string& server, const std::string& to, std::chrono::milliseconds patience);
+      const std::string& server,
+      const std::string& to,
+      std::chrono::milliseconds patience,
+      const tls_options& tls = {});
 
   /// Asks the server for a snapshot of everything that the log did up to entry `at_least`, and
   /// gives its bytes to `take` in order; `size` is that of the whole. `take` may end it with an
@@ -95,7 +86,8 @@ class client {
       const std::string& server,
       std::uint64_t at_least,
       std::chrono::milliseconds patience,
-      const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take);
+      const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take,
+      const tls_options& tls = {});
 
   /// Asks the server, which must lead, to remove the member called `name` from the cluster. Returns
   /// once it is removed.
@@ -103,7 +95,10 @@ class client {
   /// not lead, or the members that are left could not go on; unavailable – another member leads by
   /// now, as if the leader itself is removed: ask that one. May be repeated.
   [[nodiscard]] static absl::Status remove_member(
-      const std::string& server, const std::string& name, std::chrono::milliseconds patience);
+      const std::string& server,
+      const std::string& name,
+      std::chrono::milliseconds patience,
+      const tls_options& tls = {});
 
   client(client&&) noexcept;
   client& operator=(client&&) noexcept;

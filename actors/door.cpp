@@ -4,6 +4,7 @@
 #include "actors/peers.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/strip.h>
 
 #include <utility>
 
@@ -36,7 +37,9 @@ void door::shut() {
 void door::complain(const visitor& v, const absl::Status& why) const {
   if (outside_.log) {
     outside_.log(
-        severity::warning, absl::StrCat("refused ", v.remote, ": ", std::string(why.message())));
+        severity::warning,
+        absl::StrCat(
+            "refused ", v.remote, ": ", absl::StripPrefix(why.message(), v.remote + ": ")));
   }
 }
 
@@ -85,7 +88,8 @@ void door::introduce(net::connection_id connection, visitor& v, const net::frame
     v.who = side::peer;
   } else if (first.type == net::frame_type::client_hello) {
     v.who = side::client;
-    caf::anon_send(gateway_, connection_opened{connection, v.remote});
+    caf::anon_send(
+        gateway_, connection_opened{connection, v.remote, outside_.network->principal(connection)});
   } else {
     turn_away(connection, v, absl::InvalidArgumentError("a hello must come first"));
   }

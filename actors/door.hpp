@@ -43,6 +43,9 @@ class door final : public net::connection_handler {
   void show_out(net::connection_id connection);
   /// Closes connections that have not sent a hello, and refuses new ones.
   void shut();
+  [[nodiscard]] queue_level queue() const {
+    return {"connections_before_hello", limits_.strangers_max, strangers_.size()};
+  }
 
   void opened(net::connection_id connection, const std::string& remote) override;
   void received(net::connection_id connection, std::vector<net::frame> frames) override;

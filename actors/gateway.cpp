@@ -2,11 +2,12 @@
 #include "actors/gateway.hpp"
 
 #include "actors/batch_frames.hpp"
+#include "actors/gateway_access.hpp"
 #include "actors/gateway_keep_alives.hpp"
 #include "actors/gateway_members.hpp"
 #include "actors/gateway_requests.hpp"
-
-#include "resources/session.pb.h"
+#include "actors/gateway_status.hpp"
+#include "actors/session_token.hpp"
 
 #include "raft/base/fault_point.hpp"
 #include "raft/base/planted.hpp"
@@ -40,7 +41,10 @@ void flush(self_pointer self) {
   auto& s = self->state;
   if (!s.commands.empty()) fault_point("gateway.before_proposal");
   if (s.commands.size() > 1) sometimes(probe::commands_proposed_together);
-  if (!s.commands.empty()) self->send(s.others.node, proposals{std::exchange(s.commands, {})});
+  if (!s.commands.empty())
+    self->send(
+        s.others.node,
+        proposals{std::exchange(s.commands, {}), std::exchange(s.first_received, {})});
   if (planted(bug::leadership_checked_early) && !s.reads.empty())
     self->send(s.others.applier, query_orders{index_t{}, std::exchange(s.reads, {})});
   if (!s.reads.empty()) {
@@ -65,7 +69,10 @@ void on_leadership(self_pointer self, const leadership& now) {
   auto& s = self->state;
   if (!s.commands.empty()) sometimes(probe::commands_given_up);
   if (!s.waiting.empty() || !s.reads.empty()) sometimes(probe::reads_given_up);
-  s.lead = now;
+  s.elected = s.lead = now;
+  // A new leader knows all rules and sessions once it has applied an entry of its own term.
+  if (s.leads() && s.is_guarded() && s.access.term != now.term) s.lead.leader = {};
+  s.first_received = {};
   s.sessions.clear();
   s.opening.clear();
   s.commands.clear();
@@ -79,6 +86,18 @@ void on_leadership(self_pointer self, const leadership& now) {
     client.openings = 0;
     if (client.greeted) redirect(self, id);
   }
+}
+
+void on_access(self_pointer self, access_guard& now) {
+  const auto& s = self->state;
+  use_rules(self, std::move(now));
+  if (s.lead.leader != s.elected.leader) on_leadership(self, leadership{s.elected});
+}
+
+void on_client(self_pointer self, const connection_opened& c) {
+  client_connection& client = self->state.clients[c.connection];
+  client.remote = c.remote;
+  client.principal = c.principal;
 }
 
 attachment* attached(self_pointer self, session_id session) {
@@ -121,8 +140,8 @@ void add_reply(self_pointer self, session_reply& r) {
 }
 
 void add_event(self_pointer self, event_for& e) {
-  const attachment* const a = attached(self, e.session);
-  if (a == nullptr || !a->resumed) return;
+  attachment* const a = attached(self, e.session);
+  if (a == nullptr || !a->resumed || !may_deliver(self, *a, e)) return;
   auto* event = respond(self, a->connection).mutable_event();
   event->set_session(e.session.value());
   event->set_number(e.event.number);
@@ -157,7 +176,7 @@ void add_session_news(self_pointer self, const applied_output& out) {
     s.opening.erase(i);
     --s.clients[connection].openings;
     auto* opened = respond(self, connection).mutable_session_opened();
-    opened->set_token(o.token);
+    opened->set_token(session_token::parse(o.token).chosen);
     opened->set_session(o.session.value());
     opened->set_timeout_ms(o.timeout_ms);
   }
@@ -205,11 +224,7 @@ void end_overflowed(self_pointer self, const std::vector<session_id>& sessions) 
               resources::session_limits{}.event_bytes_max,
               " bytes. Its session ends."));
     }
-    log::Entry entry;
-    entry.mutable_close_session()->set_session(session.value());
-    entry.mutable_close_session()->set_let_expire(true);
-    s.commands.emplace_back(entry.SerializeAsString());
-    self->state.this_turn.gather();
+    propose_expiry(self, session);
   }
 }
 
@@ -223,6 +238,7 @@ void ask_to_acknowledge(self_pointer self, const std::vector<session_id>& sessio
 }
 
 void on_applied(self_pointer self, applied_output& out) {
+  note_owners(self->state, out);
   note_resumed(self, out);
   add_results(self, out);
   add_session_news(self, out);
@@ -344,7 +360,7 @@ gateway_actor::behavior_type gateway(
       [=](query_answers& in) { in_turn([&] { on_answers(self, in); }); },
       [=](const read_granted& granted) { on_granted(self, granted); },
       [=](colleagues& others) { self->state.others = std::move(others); },
-      [=](const connection_opened& c) { self->state.clients[c.connection].remote = c.remote; },
+      [=](const connection_opened& c) { on_client(self, c); },
       [=](const connection_closed& c) { on_closed(self, c); },
       [=](const leadership& now) { in_turn([&] { on_leadership(self, now); }); },
       [=](const handed_over& h) { in_turn([&] { answer_transfer(self, h); }); },
@@ -355,6 +371,8 @@ gateway_actor::behavior_type gateway(
           s.outside.network->send(part.client, std::move(part.bytes));
       },
       [=](const keep_alives_due&) { in_turn([&] { propose_gathered(self); }); },
+      [=](access_guard& now) { in_turn([&] { on_access(self, now); }); },
+      [=](status_wanted& wanted) { answer_status(self, std::move(wanted)); },
       [=](roster& now) { on_roster(self, std::move(now)); },
       [=](const turn_ends&) { self->state.this_turn.ended([=] { flush(self); }); },
   };

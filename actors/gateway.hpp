@@ -11,6 +11,7 @@
 
 #include "net/wire.pb.h"
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -47,6 +48,7 @@ struct sign_of_life {
 
 struct client_connection {
   std::string remote;
+  std::string principal;  // empty without TLS
   bool greeted = false;
   std::set<session_id> sessions;                 // whose attachments are to this connection
   std::map<std::uint64_t, std::size_t> queries;  // sizes of those without an answer, by their id
@@ -66,15 +68,19 @@ struct gateway_state {
   closing hang_up;
   node_id self_id;
   roster known;
-  leadership lead;
+  leadership elected;  // as the node says
+  leadership lead;     // as clients are told
+  access_guard access;
+  std::uint64_t denied = 0;                     // requests
+  caf::actor_clock::time_point first_received;  // of `commands`; none: no client has sent one
   std::map<net::connection_id, client_connection> clients;
   std::map<session_id, attachment> sessions;
   std::map<std::string, net::connection_id> opening;  // by token
   std::vector<net::connection_id> dirty;
-  std::vector<net::connection_id> status_askers;  // of the next look; once for each question
-  bool looks_for_status = false;                  // a look is under way
-  std::vector<shared_bytes> commands;             // to be proposed at the next flush
-  std::map<session_id, sign_of_life> alive;       // go into the log together, at `alive_due`
+  std::vector<status_wanted> status_askers;  // of the next look; once for each question
+  bool looks_for_status = false;             // a look is under way
+  std::vector<shared_bytes> commands;        // to be proposed at the next flush
+  std::map<session_id, sign_of_life> alive;  // go into the log together, at `alive_due`
   caf::actor_clock::time_point alive_due;
   std::vector<query_order> reads;  // to get a read point at the next flush
   std::map<std::uint64_t, std::vector<query_order>> waiting;  // by read id
@@ -86,6 +92,17 @@ struct gateway_state {
   gateway_state& operator=(const gateway_state&) = delete;
   /// Its clients look for another server at once.
   ~gateway_state();
+  /// Whether it reads what clients send, instead of passing it on.
+  [[nodiscard]] bool is_guarded() const { return setup.tls || access.rules.are_on(); }
+  /// False while this member may lack rules that are in force.
+  [[nodiscard]] bool knows_rules() const {
+    const bool learns = std::any_of(known.members.begin(), known.members.end(), [&](const auto& m) {
+      return m.id == self_id && !m.votes;
+    });
+    return !is_guarded()
+           || (!access.term.is_none() && access.term >= elected.term && !learns
+               && !known.mine.is_new);
+  }
   [[nodiscard]] bool leads() const { return !self_id.is_none() && lead.leader == self_id; }
 };
 

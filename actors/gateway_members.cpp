@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway_members.hpp"
 
+#include "actors/gateway_access.hpp"
 #include "actors/greeting.hpp"
 #include "actors/shown_text.hpp"
 
@@ -34,6 +35,7 @@ void introduce(gateway_self self, net::connection_id connection) {
 
 void transfer_leadership(
     gateway_self self, net::connection_id connection, const wire::TransferLeadership& r) {
+  if (!may_administer(self, connection)) return;
   auto& s = self->state;
   const auto answer = [me = gateway_actor{self}, connection](const absl::Status& outcome) {
     caf::anon_send(me, handed_over{connection, outcome});
@@ -51,6 +53,7 @@ void transfer_leadership(
 }
 
 void remove_member(gateway_self self, net::connection_id connection, const wire::RemoveMember& r) {
+  if (!may_administer(self, connection)) return;
   const auto answer = [me = gateway_actor{self}, connection](const absl::Status& outcome) {
     caf::anon_send(me, member_removed{connection, outcome});
   };
@@ -59,6 +62,7 @@ void remove_member(gateway_self self, net::connection_id connection, const wire:
 
 void send_snapshot(
     gateway_self self, net::connection_id connection, const wire::SnapshotRequest& r) {
+  if (!may_administer(self, connection)) return;
   const auto& s = self->state;
   // Who has just started does not know yet: its applier will, once it has come that far.
   if (s.known.features.contains(feature_snapshots) || s.known.settled.is_none()) {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway_requests.hpp"
 
+#include "actors/gateway_access.hpp"
 #include "actors/gateway_keep_alives.hpp"
+#include "actors/gateway_limits.hpp"
 #include "actors/gateway_members.hpp"
 #include "actors/gateway_status.hpp"
 #include "actors/peers.hpp"
@@ -23,65 +25,14 @@
 namespace atomix::actors {
 namespace {
 
-// What one connection may have here at once, beside its calls (`connection_limits`). One that wants
-// more is told so and cut off.
-constexpr std::size_t entry_bytes_max = 8U << 20U;
-constexpr std::size_t small_entry_bytes_max = 1U << 10U;  // keep-alives and their like
-constexpr std::size_t token_bytes_max = 64;
-constexpr unsigned keep_alives_max = 1'000;
-constexpr unsigned openings_max = 1'000;
-constexpr std::size_t sessions_max = 10'000;
-constexpr unsigned statuses_max = 1'000;
-// Of what one read brings. A client's frames have at most 1 MiB, or one request.
-constexpr std::size_t requests_max = 262'144;
-
-void refuse(gateway_self self, net::connection_id connection, const absl::Status& why) {
-  auto& s = self->state;
-  if (s.outside.log) {
-    s.outside.log(
-        severity::warning,
-        absl::StrCat(
-            "refused client ",
-            s.clients[connection].remote,
-            ": ",
-            std::string(why.message()),
-            "."));
-  }
-  s.outside.network->send(connection, refusal_frame(why));
-  s.hang_up(connection);
-  forget(self, connection);
-}
-
-// False, and the connection is over, if it asks for too much.
-bool within(gateway_self self, net::connection_id connection, bool fits, const std::string& what) {
-  if (!fits) {
-    refuse(
-        self,
-        connection,
-        absl::ResourceExhaustedError(absl::StrCat("too much at once on one connection: ", what)));
-  }
-  return fits;
-}
-
-bool within_size(
-    gateway_self self, net::connection_id connection, std::size_t size, std::size_t size_max) {
-  if (size <= size_max) return true;
-  refuse(
-      self,
-      connection,
-      absl::InvalidArgumentError(
-          absl::StrCat("a request of ", size, " bytes exceeds the limit of ", size_max)));
-  return false;
-}
-
 void greet(gateway_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
   wire::ClientHello hello;
   const auto bytes = f.payload.view();
   if (!hello.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return refuse(self, connection, absl::InvalidArgumentError("malformed hello"));
+    return refuse_client(self, connection, absl::InvalidArgumentError("malformed hello"));
   if (!hello.cluster().empty() && hello.cluster() != s.setup.cluster) {
-    return refuse(
+    return refuse_client(
         self,
         connection,
         absl::FailedPreconditionError(absl::StrCat(
@@ -93,7 +44,7 @@ void greet(gateway_self self, net::connection_id connection, const net::frame& f
   }
   const std::string& cluster = s.known.mine.cluster;
   if (!hello.cluster_uuid().empty() && !cluster.empty() && hello.cluster_uuid() != cluster) {
-    return refuse(
+    return refuse_client(
         self,
         connection,
         absl::FailedPreconditionError(absl::StrCat(
@@ -108,6 +59,7 @@ void open_session(gateway_self self, net::connection_id connection, wire::OpenSe
   if (!s.leads()) return redirect(self, connection);
   if (!within_size(self, connection, r.token().size(), token_bytes_max)) return;
   if (!within_size(self, connection, r.entry().size(), small_entry_bytes_max)) return;
+  if (!may_open(self, connection, r)) return;
   auto& openings = s.clients[connection].openings;
   if (!within(self, connection, openings < openings_max, "sessions being opened")) return;
   auto& asked_by = s.opening[r.token()];
@@ -125,6 +77,7 @@ void attach(gateway_self self, net::connection_id connection, const wire::Attach
   auto& s = self->state;
   if (!s.leads()) return redirect(self, connection);
   const session_id session{r.session()};
+  if (!may_attach(self, connection, session)) return;
   auto& mine = s.clients[connection].sessions;
   if (!within(self, connection, mine.size() < sessions_max, "sessions")) return;
   attachment& a = s.sessions[session];
@@ -169,7 +122,9 @@ void hold_back_new_type(std::string& entry) {
   log::Entry e;
   if (!e.ParseFromString(entry) || !e.has_command()) return;
   const std::string type = e.command().type();
-  if (first.contains(type) || !resources::builtin_machines().knows(type)) return;
+  const bool is_ours =
+      resources::builtin_machines().knows(type) || type == resources::access::system_name;
+  if (first.contains(type) || !is_ours) return;
   sometimes(probe::type_held_back);
   e.mutable_command()->set_type(held_back(type));
   entry = e.SerializeAsString();
@@ -194,6 +149,8 @@ void command(gateway_self self, net::connection_id connection, wire::Command& r)
   const connection_limits& limits = s.setup.connection;
   const bool fits = a->sizes.size() < limits.calls_max && a->bytes + size <= limits.bytes_max;
   if (!within(self, connection, fits, "commands without an answer")) return;
+  if (!may_propose(self, connection, r)) return;
+  if (s.first_received == decltype(s.first_received){}) s.first_received = self->clock().now();
   if (s.known.mine.cluster.empty()) hold_back_new_type(*r.mutable_entry());
   ++a->expected;
   a->sizes.push_back(size);
@@ -218,6 +175,7 @@ attachment* admit(
   if (a == nullptr || !within_size(self, connection, entry.size(), small_entry_bytes_max))
     return nullptr;
   if (!within(self, connection, a->keep_alives < keep_alives_max, "keep-alives")) return nullptr;
+  if (!may_maintain(self, connection, session_id{session}, entry)) return nullptr;
   ++a->keep_alives;
   return a;
 }
@@ -252,16 +210,12 @@ bool count_query(gateway_self self, net::connection_id connection, const wire::Q
 
 void query(gateway_self self, net::connection_id connection, const wire::Query& r) {
   auto& s = self->state;
-  if (r.consistency() == wire::ATOMIC && !s.leads()) return redirect(self, connection);
+  // Only the leader is sure of the access rules.
+  if ((r.consistency() == wire::ATOMIC || s.is_guarded()) && !s.leads())
+    return redirect(self, connection);
   log::Query what;
-  if (!what.ParseFromString(r.query())) {
-    auto* reply = respond(self, connection).mutable_query_reply();
-    reply->set_id(r.id());
-    reply->set_code(static_cast<std::uint32_t>(absl::StatusCode::kInvalidArgument));
-    reply->set_error("malformed query");
-    return;
-  }
-  if (!count_query(self, connection, r)) return;
+  if (!what.ParseFromString(r.query()))
+    return fail_query(self, connection, r.id(), absl::InvalidArgumentError("malformed query"));
   query_order order;
   order.connection = connection;
   order.id = r.id();
@@ -269,6 +223,7 @@ void query(gateway_self self, net::connection_id connection, const wire::Query& 
   order.name = std::move(*what.mutable_resource());
   order.type = std::move(*what.mutable_type());
   order.operation = std::move(*what.mutable_operation());
+  if (!may_query(self, order) || !count_query(self, connection, r)) return;
   if (r.consistency() == wire::ATOMIC) {
     order.after_sequence = r.after_sequence();
     s.reads.push_back(std::move(order));
@@ -284,11 +239,11 @@ void query(gateway_self self, net::connection_id connection, const wire::Query& 
   self->send(s.others.applier, query_orders{at_least, std::move(one)});
 }
 
-void status(gateway_self self, net::connection_id connection) {
+void ask_status(gateway_self self, net::connection_id connection, const wire::StatusRequest& r) {
   unsigned& asked = self->state.clients[connection].statuses;
   if (!within(self, connection, asked < statuses_max, "questions for the status")) return;
   ++asked;
-  answer_status(self, connection);
+  answer_status(self, {{r.with_holders(), self->state.clients[connection].principal}, connection});
 }
 
 void pong(gateway_self self, net::connection_id connection, std::uint64_t id) {
@@ -315,7 +270,7 @@ void handle(gateway_self self, net::connection_id connection, wire::Request& r) 
     case body::kCloseSession:
       return close_session(self, connection, *r.mutable_close_session());
     case body::kStatus:
-      return status(self, connection);
+      return ask_status(self, connection, r.status());
     case body::kPing:
       return pong(self, connection, r.ping().id());
     case body::kTransferLeadership:
@@ -325,11 +280,20 @@ void handle(gateway_self self, net::connection_id connection, wire::Request& r) 
     case body::kSnapshot:
       return send_snapshot(self, connection, r.snapshot());
     case body::BODY_NOT_SET:
-      return refuse(self, connection, absl::UnimplementedError("a request of a newer version"));
+      return refuse_client(
+          self, connection, absl::UnimplementedError("a request of a newer version"));
   }
 }
 
 }  // namespace
+
+void fail_query(
+    gateway_self self, net::connection_id to, std::uint64_t id, const absl::Status& why) {
+  auto* reply = respond(self, to).mutable_query_reply();
+  reply->set_id(id);
+  reply->set_code(static_cast<std::uint32_t>(why.code()));
+  reply->set_error(std::string(why.message()));
+}
 
 void handle_frames(gateway_self self, inbound& in) {
   const auto& s = self->state;
@@ -350,7 +314,7 @@ void handle_frames(gateway_self self, inbound& in) {
       if (!s.clients.contains(in.connection)) return;  // refused
     }
     if (!is_expected || requests.is_malformed())
-      return refuse(self, in.connection, absl::InvalidArgumentError("malformed requests"));
+      return refuse_client(self, in.connection, absl::InvalidArgumentError("malformed requests"));
   }
 }
 

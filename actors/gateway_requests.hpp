@@ -22,5 +22,7 @@ void settle(attachment& a, std::uint64_t sequence);
 
 /// Takes what one read brought from a client.
 void handle_frames(gateway_self self, inbound& in);
+void fail_query(
+    gateway_self self, net::connection_id to, std::uint64_t id, const absl::Status& why);
 
 }  // namespace atomix::actors

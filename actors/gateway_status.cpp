@@ -1,13 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway_status.hpp"
 
+#include "actors/gateway_limits.hpp"
+#include "actors/status_reply.hpp"
 #include "actors/version.hpp"
 
+#include <set>
 #include <utility>
 #include <vector>
 
 namespace atomix::actors {
 namespace {
+
+void set_latencies(wire::Latencies& out, const latency_histogram& from) {
+  out.mutable_counts()->Add(from.counts.begin(), from.counts.end());
+  out.set_sum_us(from.sum_us);
+}
+
+void add_holders(
+    const gateway_state& s,
+    const status_scope& scope,
+    const applier_view& applier,
+    wire::StatusReply& out) {
+  if (scope.reader && !s.knows_rules()) return;
+  for (const resource_holder& h : applier.holders) {
+    if (scope.reader && !s.access.rules.may_read(*scope.reader, h.name)) continue;
+    wire::Holder& row = *out.add_holders();
+    row.set_type(h.type);
+    row.set_name(h.name);
+    row.set_holder(h.holder);
+    row.set_token(h.token);
+    row.set_count(h.count);
+    row.mutable_members()->Add(h.members.begin(), h.members.end());
+  }
+}
+
+local_figures local_figures_of(
+    const gateway_state& s, const node_view& node, const applier_view& applier) {
+  local_figures found{s.clients.size(), s.denied, queues_of(s)};
+  for (const auto& more : {node.queues, applier.queues, s.outside.network->queues()})
+    found.queues.insert(found.queues.end(), more.begin(), more.end());
+  return found;
+}
 
 void fill(
     gateway_self self,
@@ -34,6 +68,10 @@ void fill(
   out.set_snapshot(snapshot.newest.index.value());
   out.set_snapshot_bytes(snapshot.bytes);
   out.set_snapshot_in_progress(snapshot.is_busy);
+  out.set_leader_for_ms(node.activity.leader_for_ms);
+  out.set_leader_changes(node.activity.leader_changes);
+  set_latencies(*out.mutable_writes(), node.activity.writes);
+  set_latencies(*out.mutable_syncs(), node.activity.syncs);
   for (const known_member& m : s.known.members) {
     auto* member = out.add_members();
     member->set_id(m.id.value());
@@ -49,17 +87,26 @@ void fill(
 
 void tell_all(
     gateway_self self,
-    const std::vector<net::connection_id>& askers,
+    const std::vector<status_wanted>& askers,
     const node_view& node,
     const applier_view& applier,
     const snapshot_view& snapshot) {
   wire::StatusReply reply;
   fill(self, reply, node, applier, snapshot);
-  for (const auto connection : askers) {
-    const auto i = self->state.clients.find(connection);
-    if (i == self->state.clients.end()) continue;
-    --i->second.statuses;
-    *respond(self, connection).mutable_status() = reply;
+  auto& s = self->state;
+  std::set<net::connection_id> served;  // with holders, which may be large
+  for (const status_wanted& asker : askers) {
+    reply.clear_holders();
+    if (asker.scope.with_holders && (asker.done || served.insert(asker.connection).second))
+      add_holders(s, asker.scope, applier, reply);
+    if (asker.done) {
+      member_status found = read_status(reply);
+      found.local = local_figures_of(s, node, applier);
+      asker.done(std::move(found));
+    } else if (const auto i = s.clients.find(asker.connection); i != s.clients.end()) {
+      --i->second.statuses;
+      *respond(self, asker.connection).mutable_status() = reply;
+    }
   }
 }
 
@@ -70,7 +117,7 @@ void ignore(const caf::error& /*why*/) {}
 
 // Asks the rest of its colleagues.
 void look_further(
-    gateway_self self, const std::vector<net::connection_id>& askers, const node_view& node) {
+    gateway_self self, const std::vector<status_wanted>& askers, const node_view& node) {
   const auto answer = [=](const applier_view& applier, const snapshot_view& snapshot) {
     tell_all(self, askers, node, applier, snapshot);
     end_message(self);
@@ -80,7 +127,12 @@ void look_further(
     self->request(self->state.others.snapshots, caf::infinite, view_request{})
         .then([=](const snapshot_view& snapshot) { answer(applier, snapshot); }, ignore);
   };
-  self->request(self->state.others.applier, caf::infinite, view_request{}).then(ask_keeper, ignore);
+  view_request wanted;
+  for (const status_wanted& asker : askers) {
+    wanted.with_holders |= asker.scope.with_holders;
+    wanted.with_queues |= asker.done != nullptr;
+  }
+  self->request(self->state.others.applier, caf::infinite, wanted).then(ask_keeper, ignore);
 }
 
 // Asks once for all who are waiting. Those who come meanwhile wait for the next time: what they
@@ -99,8 +151,8 @@ void look(gateway_self self) {
 
 }  // namespace
 
-void answer_status(gateway_self self, net::connection_id connection) {
-  self->state.status_askers.push_back(connection);
+void answer_status(gateway_self self, status_wanted wanted) {
+  self->state.status_askers.push_back(std::move(wanted));
   if (!self->state.looks_for_status) look(self);
 }
 

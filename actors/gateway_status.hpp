@@ -7,6 +7,6 @@
 namespace atomix::actors {
 
 /// `connection` gets an answer that is not older than this call.
-void answer_status(gateway_self self, net::connection_id connection);
+void answer_status(gateway_self self, status_wanted wanted);
 
 }  // namespace atomix::actors

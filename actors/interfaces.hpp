@@ -27,6 +27,7 @@ using peers_actor = caf::typed_actor<
     caf::reacts_to<snapshot_frames>,
     caf::reacts_to<roster>,
     caf::reacts_to<turn_away>,
+    caf::reacts_to<access_guard>,
     caf::reacts_to<connection_opened>,
     caf::reacts_to<inbound>,
     caf::reacts_to<connection_closed>>;
@@ -59,6 +60,8 @@ using gateway_actor = caf::typed_actor<
     caf::reacts_to<member_removed>,
     caf::reacts_to<client_frame>,
     caf::reacts_to<keep_alives_due>,
+    caf::reacts_to<access_guard>,
+    caf::reacts_to<status_wanted>,
     caf::reacts_to<turn_ends>>;
 using applier_actor = caf::typed_actor<
     caf::reacts_to<colleagues>,
@@ -165,3 +168,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::resource_queries)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::view_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::node_view)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::applier_view)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::access_guard)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::status_wanted)

@@ -3,9 +3,11 @@
 /// commit advance, per flush. Plain structs, moved through the mailbox, never serialised.
 #pragma once
 
+#include "actors/access_guard.hpp"
 #include "actors/greeting.hpp"
 #include "actors/membership.hpp"
 #include "actors/snapshot_messages.hpp"
+#include "actors/status_messages.hpp"
 
 #include "net/frame.hpp"
 #include "net/transport.hpp"
@@ -20,6 +22,7 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -39,6 +42,7 @@ struct peer_messages {
 };
 struct proposals {
   std::vector<shared_bytes> commands;
+  std::chrono::steady_clock::time_point received = {};  ///< the first of them; none: not of clients
 };
 struct read_request {
   std::uint64_t id = 0;
@@ -133,6 +137,7 @@ struct turn_away {
 struct connection_opened {
   net::connection_id connection;
   std::string remote;
+  std::string principal = {};  ///< of an accepted connection with TLS
 };
 struct inbound {
   net::connection_id connection;
@@ -237,6 +242,8 @@ struct query_order {
   std::string operation;
   /// For `until_events_are_handled`: the last event of each session that is waited for.
   std::optional<std::map<session_id, std::uint64_t>> awaited;
+  /// For the list of resources: which of them the client may see. Null: all.
+  std::function<bool(const std::string& name)> is_visible = nullptr;
 };
 struct query_orders {
   index_t at_least;
@@ -261,19 +268,6 @@ struct resource_queries {
   index_t index;
   log_time now;
   std::vector<query_order> queries;
-};
-
-// ---- questions
-
-struct view_request {};
-struct node_view {
-  raft::status status;
-  std::map<node_id, raft::peer_status> peers;
-};
-struct applier_view {
-  index_t applied;
-  std::uint64_t sessions = 0;
-  std::uint64_t resources = 0;
 };
 
 }  // namespace atomix::actors

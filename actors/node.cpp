@@ -67,6 +67,7 @@ void publish_leadership(self_pointer self) {
   const raft::status& now = s.parts.view->raft;
   if (!is_news(s.told, now)) return;
   s.told = {now.state.term, now.leader};
+  s.timing.leader_changed(now);
   // The applier first: sessions that attach to a leader's gateway wait for what it applies.
   self->send(s.others.applier, s.told);
   self->send(s.others.gateway, s.told);
@@ -124,6 +125,7 @@ void release(self_pointer self, const log_saved& done) {
   auto& s = self->state;
   fault_point("node.before_promise");
   s.slow_wakes = 0;
+  if (!s.held.empty()) s.timing.saved(done.last.index, s.held.front().since);
   if (!done.last.index.is_none() && !std::exchange(s.has_log, true)) s.configured.reset();
   for (std::size_t i = 0; i < done.orders; ++i) {
     auto messages = std::move(s.held.front().messages);
@@ -187,12 +189,18 @@ void propose(self_pointer self, proposals& batch) {
   in.proposals.reserve(batch.commands.size());
   for (auto& c : batch.commands)
     in.proposals.push_back({raft::entry_kind::command, std::move(c)});
+  auto& s = self->state;
+  const index_t before = s.core->view().last.index;
   step(self, std::move(in));
+  const index_t last = s.core->view().last.index;
+  if (last > before && batch.received != alarm::time_point{})
+    s.timing.proposed(last, batch.commands.size(), batch.received);
 }
 
 void note_applied(self_pointer self, const applied_upto& a) {
   auto& s = self->state;
   s.parts.view->applied = a.index;
+  s.timing.applied(a.index);
   step(self, raft::applied{a.index, a.deadline});
   if (a.overdue.empty()) return;
   proposals closings{closings_of(a.overdue, s.core->unapplied())};
@@ -236,7 +244,9 @@ void end_message(self_pointer self) {
 // what others have said lies unread until they have run.
 template <class Act>
 void in_time(self_pointer self, Act act) {
-  count_ticks(self, std::min(self->clock().now(), self->state.next_ticks.due()));
+  const auto now = self->clock().now();
+  self->state.timing.set_time(now);
+  count_ticks(self, std::min(now, self->state.next_ticks.due()));
   act();
   end_message(self);
 }
@@ -268,6 +278,7 @@ void leave_slow_disk(self_pointer self) {
 
 void wake(self_pointer self, const tick_due& ring) {
   if (!self->state.next_ticks.rings(ring)) return;
+  self->state.timing.set_time(self->clock().now());
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);
   end_message(self);
@@ -284,6 +295,14 @@ void lose(self_pointer self, const peer_down& p) {
   step(self, raft::peer_lost{p.peer});
 }
 
+node_view view_of_node(const node_state& s) {
+  node_view view{s.core->view(), s.core->peers(), s.timing.activity()};
+  view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
+  for (const auto& [id, peer] : view.peers)
+    view.queues.back().note(peer.inflight_bytes);
+  return view;
+}
+
 void begin(self_pointer self, colleagues& others) {
   auto& s = self->state;
   s.others = std::move(others);
@@ -295,6 +314,7 @@ void begin(self_pointer self, colleagues& others) {
 void step(node_self self, const raft::input& in) {
   auto& s = self->state;
   auto out = s.core->step(in);
+  s.timing.stepped(in, out);
   if (s.handing_over && s.core->view().role == raft::role_name::leader) end_hand_over(self);
   if (s.parts.observer != nullptr) s.parts.observer->stepped(*s.core, in, out);
   // Most ticks of an idle node.
@@ -315,6 +335,7 @@ node_actor::behavior_type node(
     const node_parts& parts,
     const std::shared_ptr<raft::recovered_state>& recovered) {
   self->state.parts = parts;
+  self->state.timing = request_timer{parts.slow};
   self->state.counted = self->clock().now();
   self->state.has_log = !recovered->entries.empty() || !recovered->start.id.index.is_none();
   self->state.core.emplace(parts.options, std::move(*recovered));
@@ -343,7 +364,7 @@ node_actor::behavior_type node(
       [=](snapshot_ready& ready) { in_time(self, [&] { use_snapshot(self, ready); }); },
       [=](const view_request&) {
         in_time(self, [] {});
-        return node_view{self->state.core->view(), self->state.core->peers()};
+        return view_of_node(self->state);
       },
   };
 }

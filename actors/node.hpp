@@ -11,6 +11,7 @@
 #include "actors/alarm.hpp"
 #include "actors/interfaces.hpp"
 #include "actors/replica_actors.hpp"
+#include "actors/request_timer.hpp"
 #include "actors/turn.hpp"
 #include "actors/world.hpp"
 
@@ -28,6 +29,7 @@ struct node_parts {
   membership_setup members;  ///< without a UUID for a new cluster members never change
   core_observer* observer = nullptr;
   log_sink log;
+  slow_request_log slow;
   std::shared_ptr<replica_view> view;           ///< kept up to date for the outside
   std::function<std::string(node_id)> name_of;  ///< for messages
   std::function<void(const absl::Status&)> on_failure;
@@ -59,6 +61,7 @@ struct node_state {
   std::optional<raft::core> core;
   raft::effects gathered;
   turn this_turn;
+  request_timer timing;
   std::deque<pending_save> held;  // by save order
   leadership told;                // what its colleagues know
   alarm::time_point counted;      // the core has counted the ticks until then

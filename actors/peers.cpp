@@ -2,6 +2,7 @@
 #include "actors/peers.hpp"
 
 #include "actors/greeting_check.hpp"
+#include "actors/peer_identity.hpp"
 #include "actors/peer_links.hpp"
 #include "actors/peer_lists.hpp"
 #include "actors/shown_text.hpp"
@@ -142,6 +143,7 @@ void on_hello(self_pointer self, net::connection_id connection, const net::frame
   if (!hello.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return refuse(self, connection, absl::InvalidArgumentError("malformed hello"));
   greeting g = read_greeting(hello);
+  if (auto ok = check_identity(s, connection, g); !ok.ok()) return refuse(self, connection, ok);
   if (auto ok = check_greeting(s.known, s.setup.cluster, hello, g); !ok.ok())
     return refuse(self, connection, ok);
   if (was_removed(s.known, g)) return refuse_removed(self, connection, g);
@@ -311,6 +313,7 @@ peers_actor::behavior_type peers(
       },
       [=](snapshot_frames& out) { send_frames(self, out); },
       [=](roster& now) { on_roster(self, now); },
+      [=](access_guard& now) { self->state.access = std::move(now); },
       [=](const turn_away& t) { turn_newcomer_away(self, t); },
       [=](const redial_due& due) {
         if (due.link.empty() && std::exchange(self->state.repeats, false))

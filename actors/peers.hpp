@@ -81,6 +81,7 @@ struct peers_state {
   closing hang_up;  // on accepted connections
   std::unique_ptr<net::connection_handler> handler;
   roster known;
+  access_guard access;
   std::vector<inbound> early;              // what came before the roster
   bool repeats = false;                    // will introduce itself again
   std::vector<known_member> told;          // members that others named, as long as the log does not

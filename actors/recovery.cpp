@@ -7,6 +7,7 @@
 #include "actors/replica_start.hpp"
 #include "actors/snapshot_backup.hpp"
 
+#include "resources/access/machine.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/core/configuration.hpp"
@@ -24,7 +25,8 @@ class forced_recovery {
  public:
   explicit forced_recovery(const recovery_options& options)
       : options_(options),
-        machines_(options.machines ? *options.machines : resources::builtin_machines()) {
+        machines_(resources::access::with_rules(
+            options.machines ? *options.machines : resources::builtin_machines())) {
     host_.call([this](caf::actor_system&, const actors::world& outside) { outside_ = outside; });
   }
 

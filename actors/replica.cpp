@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
-#include "actors/name_check.hpp"
-#include "actors/replica_actors.hpp"
+#include "actors/replica_options.hpp"
 #include "actors/runtime.hpp"
 #include "actors/session.hpp"
 #include "actors/unheard_leader.hpp"
@@ -22,6 +21,8 @@ struct replica::parts {
   replica_options options;
   promise<void> over;
   std::string address;
+  std::vector<net::address> servers;  // for its own session
+  std::shared_ptr<net::tls_credentials> tls;
   // Held for a moment only, never during a call into the runtime: its thread may want it too.
   std::mutex mutex;  // guards what is below
   std::shared_ptr<actors::runtime> runtime;
@@ -31,6 +32,8 @@ struct replica::parts {
   actors::user_queues queues;                     // of that session; never changes
   bool stopped = false;
 
+  /// Runs `task` on the actors' thread; false if the replica was stopped.
+  bool call(const std::function<void(actors::replica_actors&)>& task);
   [[nodiscard]] actors::unheard_leader::parts what_to_watch(
       const actors::replica_setup& setup) const;
 };
@@ -63,90 +66,16 @@ actors::log_sink sink_of(const replica_options& options) {
   };
 }
 
-absl::StatusOr<actors::member> parse_member(const std::string& text) {
-  const auto equals = text.find('=');
-  auto address = net::parse_address(equals == std::string::npos ? text : text.substr(equals + 1));
-  if (!address.ok()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("member '", text, "': ", std::string(address.status().message())));
-  }
-  return actors::member{equals == std::string::npos ? text : text.substr(0, equals), *address};
-}
-
-absl::Status check_timing(const replica_options& options) {
-  const auto election = options.election_timeout.count();
-  const auto heartbeat = options.heartbeat.count();
-  if (election < 50 || election > 60'000) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("an election timeout of ", election, " ms is outside of 50 ms to 60 s"));
-  }
-  if (heartbeat < 10 || heartbeat * 2 >= election) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "a heartbeat of ",
-        heartbeat,
-        " ms must be at least 10 ms and less than half of the "
-        "election timeout (",
-        election,
-        " ms)"));
-  }
-  return absl::OkStatus();
-}
-
-absl::StatusOr<net::address> read_address(const char* what, const std::string& text) {
-  auto address = net::parse_address(text);
-  if (address.ok()) return address;
-  return absl::InvalidArgumentError(
-      absl::StrCat(what, " '", text, "': ", std::string(address.status().message())));
-}
-
-absl::Status read_addresses(const replica_options& options, actors::replica_setup& setup) {
-  for (const std::string& text : {options.address, options.listen}) {
-    if (text.empty()) continue;
-    const char* const what = text == options.listen ? "listen address" : "address";
-    auto address = read_address(what, text);
-    if (!address.ok()) return address.status();
-    setup.listen = *address;  // the last one counts
-  }
-  for (const std::string& text : options.join) {
-    auto address = read_address("member to join", text);
-    if (!address.ok()) return address.status();
-    setup.join.push_back(*address);
-  }
-  setup.address = options.address;
-  setup.replaces = options.replace;
-  if (!options.replace.empty() && options.join.empty()) {
-    return absl::InvalidArgumentError(
-        "a member can replace another only in a cluster that it joins");
-  }
-  if (setup.listen.host.empty() && setup.members.empty())
-    return absl::InvalidArgumentError("a member needs an address, or to be in the list of members");
-  return absl::OkStatus();
-}
-
-absl::StatusOr<actors::replica_setup> translate(const replica_options& options) {
-  actors::replica_setup setup;
-  if (auto ok = check_timing(options); !ok.ok()) return ok;
-  if (options.directory.empty())
-    return absl::InvalidArgumentError("a replica needs a data directory");
-  if (auto ok = actors::check_name("cluster", options.cluster); !ok.ok()) return ok;
-  setup.cluster = options.cluster;
-  setup.name = options.name;
-  setup.directory = options.directory;
-  setup.segment_bytes = setup.snapshot_bytes = options.segment_bytes;
-  setup.durability = options.sync ? raft::durability::disk : raft::durability::memory;
-  for (const auto& text : options.members) {
-    auto m = parse_member(text);
-    if (!m.ok()) return m.status();
-    if (auto ok = actors::check_name("member", m->name); !ok.ok()) return ok;
-    if (m->name == options.name) setup.listen = m->address;
-    setup.members.push_back(std::move(*m));
-  }
-  if (auto ok = read_addresses(options, setup); !ok.ok()) return ok;
-  if (options.machines != nullptr) setup.registry = *options.machines;
-  const auto tick = static_cast<std::int64_t>(setup.timing.tick_ms);
-  setup.timing.election_ticks = static_cast<unsigned>(options.election_timeout.count() / tick);
-  setup.timing.heartbeat_ticks = static_cast<unsigned>(options.heartbeat.count() / tick);
-  return setup;
+// Its own address first. With TLS the one that others use: the certificate names that.
+std::vector<net::address> servers_for_own_session(
+    const actors::replica_setup& setup, const net::address& bound) {
+  std::vector<net::address> servers;
+  if (const auto told = net::parse_address(setup.address); setup.tls && told.ok())
+    servers.push_back(*told);
+  for (const actors::member& m : setup.members)
+    servers.push_back(m.address);
+  if (!setup.tls || servers.empty()) servers.insert(servers.begin(), bound);
+  return servers;
 }
 
 // It binds without an error, and nobody else ever comes.
@@ -197,16 +126,19 @@ actors::unheard_leader::parts replica::parts::what_to_watch(
 }
 
 absl::StatusOr<replica> replica::start(const replica_options& options) {
-  auto setup = translate(options);
+  auto setup = actors::setup_from(options);
   if (!setup.ok()) return setup.status();
   auto p = std::make_unique<parts>();
   p->options = options;
+  auto tls = net::tls_credentials::open(options.tls, options.name);
+  if (!tls.ok()) return tls.status();
+  p->tls = *std::move(tls);
   setup->on_failure = [over = p->over](const absl::Status& why) {
     if (absl::IsFailedPrecondition(why)) return over.set(why);
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
-  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::posix, sink_of(options));
+  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::posix, sink_of(options), p->tls);
   p->queues = p->runtime->queues();
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;
@@ -221,6 +153,7 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   if (!started.ok()) return started;
   p->runtime->keep(p->actors);
   p->address = p->actors->listening_on().to_string();
+  p->servers = servers_for_own_session(*setup, p->actors->listening_on());
   return replica{std::move(p)};
 }
 
@@ -234,10 +167,7 @@ std::shared_ptr<invoker> replica::session() const {
     runtime = p.runtime;
   }
   actors::session_options options;
-  // Its own address first; the others as it lists them.
-  options.servers.push_back(*net::parse_address(p.address));
-  for (const auto& m : p.options.members)
-    if (auto parsed = parse_member(m); parsed.ok()) options.servers.push_back(parsed->address);
+  options.servers = p.servers;
   options.cluster = p.options.cluster;
   options.timeout_ms = static_cast<std::uint64_t>(p.options.session_timeout.count());
   options.callbacks = p.queues.callbacks;
@@ -256,20 +186,41 @@ std::string replica::address() const {
   return parts_->address;
 }
 
-bool replica::is_leader() const {
-  std::shared_ptr<actors::runtime> runtime;
-  std::shared_ptr<actors::replica_actors> actors;  // goes before the runtime
+bool replica::parts::call(const std::function<void(actors::replica_actors&)>& task) {
+  std::shared_ptr<actors::runtime> host;
+  std::shared_ptr<actors::replica_actors> member;  // goes before the runtime
   {
-    const std::lock_guard lock{parts_->mutex};
-    if (parts_->stopped) return false;
-    runtime = parts_->runtime;
-    actors = parts_->actors;
+    const std::lock_guard lock{mutex};
+    if (stopped) return false;
+    host = runtime;
+    member = actors;
   }
+  host->call([&](caf::actor_system&, const actors::world&) { task(*member); });
+  return true;
+}
+
+bool replica::is_leader() const {
   bool leads = false;
-  runtime->call([&](caf::actor_system&, const actors::world&) {
-    leads = actors->view().raft.role == raft::role_name::leader;
-  });
+  parts_->call(
+      [&](const auto& member) { leads = member.view().raft.role == raft::role_name::leader; });
   return leads;
+}
+
+absl::StatusOr<member_status> replica::status(
+    std::chrono::milliseconds patience, const status_scope& scope) const {
+  const promise<member_status> answer;
+  const auto ask = [&](actors::replica_actors& member) {
+    member.report(scope, [answer](member_status found) { answer.set(std::move(found)); });
+  };
+  if (!parts_->call(ask)) return absl::UnavailableError("this member has stopped");
+  auto result = answer.get_future().get_for(patience).value_or(
+      absl::UnavailableError("this member does not answer"));
+  if (!result.ok() || !parts_->tls) return result;
+  const auto files = parts_->tls->current();
+  result->local.certificate_expires_s = files.expires_s;
+  result->local.ca_expires_s = files.ca_expires_s;
+  result->local.tls_reload_failed = files.is_stale;
+  return result;
 }
 
 namespace {

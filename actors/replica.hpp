@@ -47,6 +47,8 @@ struct replica_options {
   /// With `join`: takes the place of this member, which must be away.
   std::string replace;
   std::string address;  ///< "host:port" where others reach it; empty: as `members` say, or `listen`
+  tls_options tls = {};                         ///< the certificate's common name must be `name`
+  std::chrono::milliseconds slow_request{250};  ///< requests that take longer are logged; 0: none
 };
 
 /// A running member. Thread-safe. Moves, does not copy.
@@ -76,6 +78,9 @@ class replica {
 
   [[nodiscard]] std::string address() const;  ///< where it listens
   [[nodiscard]] bool is_leader() const;
+  /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
+  [[nodiscard]] absl::StatusOr<member_status> status(
+      std::chrono::milliseconds patience, const status_scope& scope = {}) const;
   /// Leaves in order: closes its own session, hands leadership over if it leads, and closes its
   /// connections; then the log. Data stay.
   void stop();

@@ -59,6 +59,13 @@ class assembled final : public replica_actors {
     if (!all_.node) return done(absl::UnavailableError("this replica has stopped"));
     caf::anon_send(all_.node, removal{name, std::move(done)});
   }
+  void report(const status_scope& scope, std::function<void(member_status)> done) override {
+    auto with_door = [level = door_->queue(), done = std::move(done)](member_status found) {
+      found.local.queues.push_back(level);
+      done(std::move(found));
+    };
+    caf::anon_send(all_.gateway, status_wanted{scope, {}, std::move(with_door)});
+  }
   void stop() override {
     if (door_) door_->shut();
     const auto bye = caf::exit_reason::user_shutdown;
@@ -227,6 +234,7 @@ absl::Status assembled::start(caf::actor_system& system) {
   view_->names[parts.options.self] = setup_.name;
   self_ = parts.options.self;
   outside_.log = gather_repeated_warnings(system, outside_.log);
+  parts.slow = {setup_.slow_request, outside_.log, parts.name_of};
   snapshot_keeper_parts keeper = parts_of_keeper(found);
   keeper.log = log;
   auto recovered = std::make_shared<raft::recovered_state>(std::move(found.recovered));
@@ -241,7 +249,13 @@ absl::Status assembled::start(caf::actor_system& system) {
   all_.applier = system.spawn(
       applier,
       outside_,
-      applier_parts{self_, setup_.registry, setup_.sessions, *std::move(snapshot)});
+      applier_parts{
+          self_,
+          setup_.registry,
+          setup_.sessions,
+          *std::move(snapshot),
+          setup_.tls.has_value(),
+          recovered->entries.empty() ? recovered->start.id : recovered->entries.back().id});
   all_.snapshots = system.spawn(snapshot_keeper, outside_, keeper);
   all_.node = system.spawn(node, parts, std::move(recovered));
   door_ = std::make_unique<door>(system, all_.peers, all_.gateway, outside_);

@@ -2,10 +2,12 @@
 /// \file Assembles the actors of one replica in a world, real or simulated.
 #pragma once
 
+#include "actors/member_status.hpp"
 #include "actors/membership.hpp"
 #include "actors/world.hpp"
 
 #include "net/address.hpp"
+#include "net/tls_options.hpp"
 #include "resources/machine_registry.hpp"
 #include "resources/session_table.hpp"
 
@@ -15,10 +17,12 @@
 
 #include <absl/status/statusor.h>
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -69,6 +73,8 @@ struct replica_setup {
   raft::options timing;                  ///< `self`, `initial` and `seed` are filled in
   /// A snapshot is taken once the log has grown by so much, and by as much as the last one has.
   std::uint64_t snapshot_bytes = 64U << 20U;
+  std::optional<tls_mode> tls;                ///< of the transport; none: it has no TLS
+  std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
   /// Told once why the replica cannot go on: its disk failed.
   std::function<void(const absl::Status& why)> on_failure;
 };
@@ -109,6 +115,8 @@ class replica_actors {
   /// outcome as above.
   virtual void remove_member(
       const std::string& name, std::function<void(const absl::Status&)> done) = 0;
+  /// `done` hears the status as above.
+  virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
   /// Ends the actors in order: no new work, connections closed.
   virtual void stop() = 0;
 };

@@ -13,6 +13,7 @@
 
 #include <asio/post.hpp>
 
+#include <cstdio>
 #include <random>
 #include <thread>
 #include <utility>
@@ -48,11 +49,27 @@ std::uint64_t seed_of_process() {
   return (std::uint64_t{device()} << 32U) | device();
 }
 
+void report_reload(const log_sink& log, const absl::Status& outcome) {
+  if (outcome.ok()) {
+    if (log) log(severity::info, "the TLS files have changed, and are in use now.");
+    return;
+  }
+  const std::string text = std::string(outcome.message()) + ". The old files stay in use.";
+  if (log) return log(severity::warning, text);
+  std::fprintf(stderr, "atomix: %s\n", text.c_str());  // clients have no log
+}
+
 }  // namespace
 
-runtime::runtime(disk_use disk, log_sink log) : parts_(std::make_unique<parts>()) {
+runtime::runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentials> tls)
+    : parts_(std::make_unique<parts>()) {
   auto& p = *parts_;
-  p.network = net::make_tcp_transport(p.loop);
+  net::tcp_options tcp;
+  tcp.tls = std::move(tls);
+  tcp.on_reload = [log](const absl::Status& outcome) {
+    report_reload(log, outcome);
+  };
+  p.network = net::make_tcp_transport(p.loop, tcp);
   if (disk == disk_use::posix) {
     p.files = raft::posix_file_system();
     p.disk = std::make_unique<disk_threads>(p.loop);

@@ -6,6 +6,8 @@
 #include "actors/callback_strand.hpp"
 #include "actors/world.hpp"
 
+#include "net/tls_credentials.hpp"
+
 #include <caf/fwd.hpp>
 
 #include <functional>
@@ -33,7 +35,7 @@ struct user_queues {
 class runtime {
  public:
   /// Starts the thread. `log` gets sentences from that thread.
-  runtime(disk_use disk, log_sink log);
+  runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentials> tls = nullptr);
   runtime(const runtime&) = delete;
   runtime& operator=(const runtime&) = delete;
   /// Stops the thread; actors that are left are ended without running. Then callbacks that wait are

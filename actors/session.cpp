@@ -67,7 +67,7 @@ void on_frames(session_self self, inbound& in) {
 void on_gone(session_self self, const connection_closed& c) {
   auto& s = self->state;
   if (c.connection != s.link.connection || s.link.phase == link_phase::idle) return;
-  abandon(self, c.why);
+  on_link_ended(self, c.why);
 }
 
 // What came is done; the session sleeps until something else comes or may be due.

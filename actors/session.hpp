@@ -32,6 +32,7 @@ struct session_options {
   /// After the session has expired, open the next one: handles and listeners go on in it. False:
   /// the end is final.
   bool reopen = true;
+  bool ends_if_rejected = false;  ///< if all servers reject the certificate at the first opening
   /// Where users' callbacks run. Null, here and below: on the session's thread.
   std::shared_ptr<callback_queue> callbacks;
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run

@@ -202,11 +202,16 @@ void on_news(session_self self, const wire::Leadership& news) {
 }
 
 void on_refusal(session_self self, const wire::Refusal& refusal) {
+  on_link_ended(self, status_from_wire(refusal.code(), refusal.message()));
+}
+
+void on_link_ended(session_self self, const absl::Status& why) {
   auto& s = self->state;
-  const auto why = status_from_wire(refusal.code(), refusal.message());
-  record_trouble(self, s.link.server, shown(refusal.message(), sentence_bytes_max));
+  const bool is_rejected = s.options.ends_if_rejected && !s.opening.follows_another
+                           && (absl::IsUnauthenticated(why) || absl::IsPermissionDenied(why));
+  record_trouble(self, s.link.server, shown(std::string(why.message()), sentence_bytes_max));
   // A server of another cluster will not change its mind. Who opens a session hears it at once.
-  if (!s.live && absl::IsFailedPrecondition(why)) {
+  if (!s.live && (absl::IsFailedPrecondition(why) || is_rejected)) {
     s.search.refused_by.insert(s.link.server);
     const auto& given = s.options.servers;
     if (std::all_of(given.begin(), given.end(), [&](const auto& at) {

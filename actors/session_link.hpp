@@ -19,6 +19,7 @@ void on_server_hello(session_self self, const wire::ServerHello& hello);
 /// Leadership as some server sees it: goes where the leader is.
 void on_news(session_self self, const wire::Leadership& news);
 /// The server says why it closes the connection.
+void on_link_ended(session_self self, const absl::Status& why);
 void on_refusal(session_self self, const wire::Refusal& refusal);
 /// Time-outs of every kind of waiting, pings, keep-alives.
 void on_tick(session_self self);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/unheard_leader.hpp"
 
-#include "actors/status_probe.hpp"
+#include "actors/member_question.hpp"
+#include "actors/status_reply.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -29,11 +30,13 @@ void unheard_leader::look() {
 }
 
 void unheard_leader::ask_others() {
+  wire::Request question;
+  question.mutable_status();
   for (const member& other : parts_.members) {
     if (other.name == parts_.name) continue;
-    probes_.push_back(probe_status(
-        *outside_.network, other.address, [this](const absl::StatusOr<member_status>& answer) {
-          if (answer.ok() && !parts_.is_content()) compare(*answer);
+    probes_.push_back(ask_member(
+        *outside_.network, other.address, question, [this](const absl::StatusOr<wire::Response>& answer) {
+          if (answer.ok() && !parts_.is_content()) compare(read_status(answer->status()));
         }));
   }
 }

@@ -10,7 +10,8 @@ set(ATOMIX_HEADERS_library
     <google/protobuf/generated_message_bases.h> <google/protobuf/message.h> <google/protobuf/wire_format.h> <map> <memory>
     <mutex> <optional> <set> <span> <string> <thread> <unordered_map> <variant> <vector>)
 set(ATOMIX_HEADERS_actors ${ATOMIX_HEADERS_library} <caf/all.hpp>)
-set(ATOMIX_HEADERS_program ${ATOMIX_HEADERS_library} <CLI/CLI.hpp> <filesystem>)
+# Not CLI11: g++ would instantiate its templates in every source, also in those that do not use it.
+set(ATOMIX_HEADERS_program ${ATOMIX_HEADERS_library} <filesystem> <fstream> <future>)
 set(ATOMIX_HEADERS_test ${ATOMIX_HEADERS_library} <filesystem> <fstream> <gtest/gtest.h>)
 set(ATOMIX_HEADERS_actors_test ${ATOMIX_HEADERS_test} <caf/all.hpp>)
 set(ATOMIX_RELEASE_FLAGS_program -O1)
@@ -47,7 +48,7 @@ function(atomix_use_precompiled target profile)
     add_library(${headers} OBJECT EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/empty.cpp")
     target_compile_options(${headers} PRIVATE "${flags}" -Wpedantic)
     # Only their folders: a macro that is defined here would have to be defined in every target.
-    foreach(library absl::strings atomix::caf CLI11::CLI11 GTest::gtest protobuf::libprotobuf)
+    foreach(library absl::strings atomix::caf GTest::gtest protobuf::libprotobuf)
       if(TARGET ${library})
         target_include_directories(${headers} SYSTEM PRIVATE $<TARGET_PROPERTY:${library},INTERFACE_INCLUDE_DIRECTORIES>)
       endif()

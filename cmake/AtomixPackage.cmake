@@ -16,6 +16,7 @@ install(
   COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES "${files}/debian/atomix.service" DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES "${files}/debian/server.toml" DESTINATION /etc/atomix COMPONENT service EXCLUDE_FROM_ALL)
+install(DIRECTORY "${files}/monitoring" DESTINATION share/atomix-server COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES "${files}/debian/copyright" DESTINATION share/doc/atomix-server COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES "${files}/debian/copyright" DESTINATION share/doc/libatomix-dev COMPONENT dev_documents
         EXCLUDE_FROM_ALL)
@@ -61,7 +62,7 @@ set(CPACK_DEBIAN_BUILD_PACKAGE_SECTION libdevel)
 # Static libraries are linked against the versions that they were compiled with: those of Debian 12.
 set(CPACK_DEBIAN_BUILD_PACKAGE_DEPENDS
     "libabsl-dev (>= 20220623), libabsl-dev (<< 20220624), libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
-libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22)")
+libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
 set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS "cmake, protobuf-compiler")
 set(CPACK_DEBIAN_BUILD_PACKAGE_SUGGESTS "atomix-server, librapidcheck-dev")
 set(CPACK_DEBIAN_BUILD_DESCRIPTION

@@ -6,14 +6,18 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # show Protobuf; the CTest `examples.installed` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/client.hpp
+    actors/member_status.hpp
     actors/recovery.hpp
     actors/replica.hpp
     actors/version.hpp
+    net/tls_options.hpp
     raft/base/check.hpp
     raft/base/ids.hpp
     raft/base/prng.hpp
+    raft/base/queue_level.hpp
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
+    resources/access/access.hpp
     resources/answer_limit.hpp
     resources/callback_queue.hpp
     resources/codec.hpp
@@ -87,14 +91,14 @@ endforeach()
 set(atomix_door_local_replica resources/local_invoker.hpp)
 set(atomix_door_testing sim/testing/testing.hpp)
 set(atomix_door_testing_rapidcheck sim/testing/rapidcheck.hpp)
-foreach(resource IN LISTS ATOMIX_RESOURCE_TYPES)
+foreach(resource IN LISTS ATOMIX_RESOURCE_TYPES ITEMS access)
   set(atomix_door_${resource} resources/${resource}/${resource}.hpp)
 endforeach()
 set(plain_doors codec consistency future handle listeners machine machine_registry reply)
 foreach(plain IN LISTS plain_doors)
   set(atomix_door_${plain} resources/${plain}.hpp)
 endforeach()
-set(ATOMIX_DOORS client local_replica recovery replica testing testing_rapidcheck version ${ATOMIX_RESOURCE_TYPES} ${plain_doors})
+set(ATOMIX_DOORS access client local_replica recovery replica testing testing_rapidcheck version ${ATOMIX_RESOURCE_TYPES} ${plain_doors})
 foreach(door IN LISTS ATOMIX_DOORS)
   set(ATOMIX_DOOR_TARGET "${atomix_door_${door}}")
   configure_file("${PROJECT_SOURCE_DIR}/cmake/door.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${door}.hpp" @ONLY)

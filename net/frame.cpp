@@ -74,15 +74,6 @@ std::string_view foreign_protocol(std::string_view bytes) {
   return "";
 }
 
-/// A TLS record of a handshake or an alert, versions 3.1 to 3.4. Read as a frame of ours it would
-/// be longer than 64 KiB, which the first frame of a connection, a hello, never is.
-bool looks_like_tls(std::string_view bytes) {
-  if (bytes.size() < 3 || byte_at(bytes, 1) != 0x03) return false;
-  const auto kind = byte_at(bytes, 0);
-  const auto minor = byte_at(bytes, 2);
-  return (kind == 0x15 || kind == 0x16) && minor >= 1 && minor <= 4;
-}
-
 absl::Status foreign_error(std::string_view protocol) {
   return absl::InvalidArgumentError(absl::StrCat(
       "The other side speaks ",
@@ -128,6 +119,13 @@ absl::Status check_header(std::string_view bytes, bool first, std::size_t bytes_
 }
 
 }  // namespace
+
+bool looks_like_tls(std::string_view bytes) {
+  if (bytes.size() < tls_mark_bytes || byte_at(bytes, 1) != 0x03) return false;
+  const auto kind = byte_at(bytes, 0);
+  const auto minor = byte_at(bytes, 2);
+  return (kind == 0x15 || kind == 0x16) && minor >= 1 && minor <= 4;
+}
 
 void append_frame(std::string& out, frame_type type, std::string_view payload) {
   const std::size_t start = begin_frame(out);

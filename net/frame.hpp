@@ -51,6 +51,11 @@ void append_frame(std::string& out, frame_type type, std::string_view payload);
 /// Requires: `start` comes from `begin_frame` on `out`; the payload is at most `frame_bytes_max`.
 void end_frame(std::string& out, std::size_t start, frame_type type);
 
+/// A TLS record of a handshake or an alert, versions 3.1 to 3.4. Read as a frame of ours it would
+/// be longer than 64 KiB, which the first frame of a connection, a hello, never is.
+[[nodiscard]] bool looks_like_tls(std::string_view bytes);
+inline constexpr std::size_t tls_mark_bytes = 3;  ///< that it needs
+
 /// Cuts a connection's bytes into frames. After an error the connection is of no more use.
 class frame_parser {
  public:

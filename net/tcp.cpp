@@ -17,7 +17,9 @@ using asio::ip::tcp;
 class tcp_transport final : public transport {
  public:
   tcp_transport(asio::io_context& loop, const tcp_options& options)
-      : all_(std::make_shared<tcp_connections>(loop, options)) {}
+      : all_(std::make_shared<tcp_connections>(loop, options)) {
+    if (options.tls) all_->watch_credentials();
+  }
   ~tcp_transport() override {
     listeners_.clear();
     all_->end();
@@ -46,6 +48,11 @@ class tcp_transport final : public transport {
     for (const auto& [bound, listener] : listeners_)
       listener->resume();
   }
+  [[nodiscard]] std::string principal(connection_id connection) const override {
+    const auto found = all_->find(connection);
+    return found && found->tls() != nullptr ? peer_name(*found->tls()) : std::string{};
+  }
+  [[nodiscard]] std::vector<queue_level> queues() const override { return all_->queues(); }
 
  private:
   std::shared_ptr<tcp_connections> all_;

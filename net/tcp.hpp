@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 
 namespace asio {
@@ -13,6 +14,8 @@ class io_context;
 }  // namespace asio
 
 namespace atomix::net {
+
+class tls_credentials;
 
 struct tcp_options {
   /// For the look-up of the name and all its addresses together. Too short: distant or busy peers
@@ -34,6 +37,10 @@ struct tcp_options {
   /// What all accepted connections together may hold of frames that are not complete. If it is
   /// more, the connection whose frame began first is given up.
   std::size_t unfinished_bytes_max = 256U << 20U;
+  /// Null: plain TCP. Its files are watched; connections with revoked certificates are closed.
+  std::shared_ptr<tls_credentials> tls = nullptr;
+  /// Hears that the files were read again, or why they cannot be used. May be null.
+  std::function<void(const absl::Status&)> on_reload = nullptr;
 };
 
 /// TCP over IPv4 and IPv6. Everything happens on the thread that runs `loop`, except that names are

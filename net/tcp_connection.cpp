@@ -17,7 +17,6 @@ namespace {
 
 using asio::ip::tcp;
 
-constexpr std::size_t read_buffer_bytes = 256U << 10U;
 /// What one connection may read before the others get their turn.
 constexpr std::size_t fair_read_bytes = 1U << 20U;
 /// A buffer that grew beyond this is given back once it is empty.
@@ -55,53 +54,6 @@ void keep_from_children(int socket) {
   ::fcntl(socket, F_SETFD, FD_CLOEXEC);
 }
 
-// ---- all connections ---------------------------------------------------------------------------
-
-tcp_connections::tcp_connections(asio::io_context& loop_, const tcp_options& options_)
-    : loop(loop_),
-      options(options_),
-      read_buffer(read_buffer_bytes),
-      unfinished(options_.unfinished_bytes_max) {}
-
-std::shared_ptr<tcp_connection> tcp_connections::add(
-    connection_handler& handler, std::string remote) {
-  last_ = last_.next();
-  auto connection =
-      std::make_shared<tcp_connection>(shared_from_this(), last_, handler, std::move(remote));
-  open_.emplace(last_, connection);
-  return connection;
-}
-
-std::shared_ptr<tcp_connection> tcp_connections::find(connection_id id) const {
-  const auto at = open_.find(id);
-  return at == open_.end() ? nullptr : at->second;
-}
-
-void tcp_connections::end() {
-  const auto ending = std::exchange(open_, {});
-  for (const auto& [id, connection] : ending)
-    connection->abandon();
-  dirty_.clear();
-}
-
-void tcp_connections::flush_soon(std::weak_ptr<tcp_connection> connection) {
-  dirty_.push_back(std::move(connection));
-  if (dirty_.size() > 1) return;
-  asio::post(loop, [weak = weak_from_this()] {
-    if (const auto self = weak.lock()) self->flush_all();
-  });
-}
-
-void tcp_connections::flush_all() {
-  flushing_.swap(dirty_);
-  for (const auto& weak : flushing_) {
-    if (const auto connection = weak.lock()) connection->flush();
-  }
-  flushing_.clear();
-}
-
-// ---- one connection ----------------------------------------------------------------------------
-
 tcp_connection::tcp_connection(
     std::shared_ptr<tcp_connections> all,
     connection_id id,
@@ -115,6 +67,7 @@ tcp_connection::tcp_connection(
       timer_(all_->loop) {}
 
 void tcp_connection::dial(const address& remote) {
+  dialled_ = remote;
   auto done = [weak = weak_from_this()](const absl::Status& status, tcp::socket socket) {
     const auto self = weak.lock();
     if (!self || self->gone_) return;
@@ -130,14 +83,42 @@ void tcp_connection::open(tcp::socket socket) {
   if (is_accepted_) {
     const tcp_options& options = all_->options;
     parser_ = frame_parser{options.first_frame_bytes_max, options.accepted_frame_bytes_max};
+    stream_ = accepted_stream(options.tls);
   }
   dialling_.reset();
   socket_ = std::move(socket);
   prepare(socket_, all_->options.keep_alive);
-  if (handler_ != nullptr) handler_->opened(id_, remote_);
+  if (!is_accepted_ && all_->options.tls && !falls_back_) {
+    begin_handshake();
+  } else if (handler_ != nullptr) {
+    handler_->opened(id_, remote_);
+  }
   if (gone_) return;
   wait_readable();
   flush();
+}
+
+void tcp_connection::begin_handshake() {
+  stream_ = tls_to(*all_->options.tls, dialled_.host);
+  is_handshaking_ = true;
+  timer_.expires_after(all_->options.connect_timeout);
+  timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
+    const auto self = weak.lock();
+    if (self && !error && self->is_handshaking_)
+      self->finish(dial_error(asio::error::timed_out, self->remote_));
+  });
+}
+
+void tcp_connection::end_handshake() {
+  is_handshaking_ = false;
+  if (handler_ != nullptr) handler_->opened(id_, remote_);
+  flush();
+}
+
+void tcp_connection::close_if_revoked() {
+  if (tls() == nullptr || !all_->options.tls->has_revoked(*tls())) return;
+  finish(absl::UnauthenticatedError(
+      absl::StrCat("the certificate of '", peer_name(*tls()), "' was revoked.")));
 }
 
 std::size_t tcp_connection::waiting_bytes() const {
@@ -203,12 +184,36 @@ void tcp_connection::read() {
   std::vector<frame> frames;
   std::size_t bytes = 0;
   const absl::Status status = read_frames(frames, bytes);
+  // The lists may have changed during the handshake.
+  if (!frames.empty() && !std::exchange(has_frames_, true)) close_if_revoked();
+  if (gone_) return;
   if (is_accepted_) note_unfinished(!frames.empty());
-  const bool alive = !frames.empty() || (bytes > 0 && status.ok());
+  if (is_handshaking_ && stream_->is_established()) end_handshake();
+  const bool alive = !frames.empty() || (bytes > 0 && status.ok() && !is_handshaking_);
   if (alive && handler_ != nullptr) handler_->received(id_, std::move(frames));
   if (gone_) return;
-  if (!status.ok()) return finish(status);
+  if (!status.ok()) return end_after_read(status);
+  if (stream_->has_output()) write();
   wait_readable();
+}
+
+void tcp_connection::end_after_read(const absl::Status& why) {
+  if (handler_ == nullptr) return finish(why);
+  if (is_handshaking_ && !stream_->has_heard_tls()
+      && all_->options.tls->mode() == tls_mode::allow) {
+    is_handshaking_ = false;
+    falls_back_ = true;
+    stream_ = std::make_unique<byte_stream>();
+    return dial(address{dialled_});
+  }
+  if (!stream_->has_output()) return finish(why);
+  // Lingers, so that the other side learns why it is refused.
+  connection_handler* const handler = std::exchange(handler_, nullptr);
+  pending_.clear();
+  finish_after(all_->options.linger);
+  write();
+  wait_readable();
+  handler->closed(id_, why);
 }
 
 // May end another connection, or this one.
@@ -239,7 +244,9 @@ absl::Status tcp_connection::read_frames(std::vector<frame>& frames, std::size_t
     // While lingering, reading on only keeps the kernel from resetting the connection over unread
     // bytes, which could destroy what we sent last.
     if (handler_ != nullptr) {
-      const absl::Status status = parser_.push({buffer.data(), size}, frames);
+      std::string_view data{buffer.data(), size};
+      absl::Status status = stream_->decode(data, all_->decode_buffer);
+      if (!data.empty()) status.Update(parser_.push(data, frames));
       if (!status.ok()) return with_place(status, remote_);
     }
     if (size < buffer.size()) return absl::OkStatus();
@@ -265,7 +272,7 @@ bool tcp_connection::next_buffer() {
   if (written_ < writing_.size()) return true;
   clear(writing_);
   written_ = 0;
-  writing_.swap(pending_);
+  stream_->encode(pending_, writing_);
   return !writing_.empty();
 }
 
@@ -276,7 +283,7 @@ void tcp_connection::write() {
         asio::buffer(writing_.data() + written_, writing_.size() - written_), error);
     if (would_block(error)) return wait_writable();
     if (error) return doom(stream_error(error, remote_));
-    expect_acknowledgement();
+    if (!is_handshaking_) expect_acknowledgement();
   }
   if (!blocked_ && handler_ == nullptr) all_sent();
 }

@@ -3,6 +3,7 @@
 /// Internal to the TCP transport; everything on the event loop's thread.
 #pragma once
 
+#include "net/byte_stream.hpp"
 #include "net/frame.hpp"
 #include "net/tcp.hpp"
 #include "net/tcp_dial.hpp"
@@ -39,19 +40,27 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
   void end();
   /// Has `connection` flushed when the handlers that are ready now have run.
   void flush_soon(std::weak_ptr<tcp_connection> connection);
+  /// Looks at the files of `options.tls` every second.
+  void watch_credentials();
+  [[nodiscard]] std::vector<queue_level> queues() const;
 
   asio::io_context& loop;
   const tcp_options options;
   std::vector<char> read_buffer;  ///< in use during one read only
+  std::string decode_buffer;      ///< likewise
   unfinished_frames unfinished;   ///< of accepted connections
 
  private:
   void flush_all();
+  void reload_credentials();
+  void check_revocations();
 
   std::unordered_map<connection_id, std::shared_ptr<tcp_connection>> open_;
   std::vector<std::weak_ptr<tcp_connection>> dirty_;
   std::vector<std::weak_ptr<tcp_connection>> flushing_;
   connection_id last_;
+  asio::steady_timer reload_;
+  std::vector<connection_id> unchecked_;  // against new revocation lists
 };
 
 /// States:
@@ -78,9 +87,14 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   /// Ends at once and in silence.
   void abandon();
   void flush();
+  void close_if_revoked();
+  [[nodiscard]] const SSL* tls() const { return stream_->tls(); }
+  [[nodiscard]] std::size_t waiting_bytes() const;
 
  private:
-  [[nodiscard]] std::size_t waiting_bytes() const;
+  void begin_handshake();
+  void end_handshake();
+  void end_after_read(const absl::Status& why);
   void wait_readable();
   void read();
   [[nodiscard]] absl::Status read_frames(std::vector<frame>& frames, std::size_t& bytes);
@@ -102,8 +116,13 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   asio::ip::tcp::socket socket_;
   asio::steady_timer timer_;
   std::shared_ptr<dial_attempt> dialling_;
+  address dialled_;
+  std::unique_ptr<byte_stream> stream_ = std::make_unique<byte_stream>();
+  bool is_handshaking_ = false;  // dialled, and `opened` is not reported yet
+  bool falls_back_ = false;      // the other side has no TLS
   frame_parser parser_;
   bool is_accepted_ = false;
+  bool has_frames_ = false;
   std::string writing_;      // being written: up to `written_` the kernel has it
   std::size_t written_ = 0;  // at most writing_.size()
   std::string pending_;      // comes after `writing_`

@@ -34,6 +34,10 @@ bool is_name_of_loopback(const std::string& host) {
   std::error_code is_name;
   (void)asio::ip::make_address(host, is_name);
   if (!is_name || host == "localhost") return false;
+  return is_loopback(host);
+}
+
+bool is_loopback(const std::string& host) {
   const auto found = look_up(host).addresses;
   return !found.empty() && std::all_of(found.begin(), found.end(), [](const auto& address) {
     return address.is_loopback();

@@ -28,6 +28,8 @@ struct found_addresses {
 /// Whether `host` is a name, other than `localhost`, that has addresses of loopback only: no other
 /// machine can connect to them. On Debian a machine's own name is 127.0.1.1. Blocks as `look_up`.
 [[nodiscard]] bool is_name_of_loopback(const std::string& host);
+/// Whether all addresses of this name or number are loopback. May block.
+[[nodiscard]] bool is_loopback(const std::string& host);
 
 /// A look-up that holds up neither others nor the end of the process: each name has a thread of its
 /// own. Those who ask for a name while it is being looked up share the answer.

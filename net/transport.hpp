@@ -7,6 +7,7 @@
 #include "net/address.hpp"
 #include "net/frame.hpp"
 
+#include "raft/base/queue_level.hpp"
 #include "raft/base/strong.hpp"
 
 #include <absl/status/status.h>
@@ -37,7 +38,8 @@ class connection_handler {
   /// The connection is gone (or was never made); no call follows. `why` says what happened:
   /// unavailable – refused, reset, closed by the other side, unreachable, name unknown;
   /// deadline_exceeded – no connection in time; resource_exhausted – the other side reads too
-  /// slowly; data_loss, unimplemented, invalid_argument – what the frame parser said.
+  /// slowly; data_loss, unimplemented, invalid_argument – what the frame parser said;
+  /// unauthenticated – TLS.
   virtual void closed(connection_id connection, const absl::Status& why) = 0;
   /// A listener has no descriptor left for the next connection. It tries again by itself; `why`
   /// says what to do. Told once until it accepts again.
@@ -72,6 +74,9 @@ class transport {
   /// may still be opened. A transport without such a queue goes on.
   virtual void pause_accepting() {}
   virtual void resume_accepting() {}
+  /// The name in the other side's certificate, once a frame has come; empty without TLS.
+  [[nodiscard]] virtual std::string principal(connection_id /*connection*/) const { return {}; }
+  [[nodiscard]] virtual std::vector<queue_level> queues() const { return {}; }
 };
 
 }  // namespace atomix::net

@@ -22,6 +22,7 @@ class unfinished_frames {
   void forget(connection_id connection);
   /// If there are more bytes than allowed: the connection whose frame began first.
   [[nodiscard]] std::optional<connection_id> first_of_too_many() const;
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   struct part {

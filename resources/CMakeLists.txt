@@ -1,4 +1,4 @@
-set(protos session.proto)
+set(protos session.proto access/access.proto)
 foreach(type IN LISTS ATOMIX_RESOURCE_TYPES)
   list(APPEND protos ${type}/${type}.proto)
 endforeach()

@@ -163,13 +163,24 @@ concept has_undo = requires {
   typename M::undo;
 };
 
-/// Whether the encoded `operation` of `Commands` is one of `undo`.
-template <class Commands, class... Undo>
-[[nodiscard]] bool undoes(op_list<Undo...>, std::string_view operation) {
-  static_assert((op_position<Commands, Undo>::found && ...), "what undoes is a command");
+/// Optional: `using read_commands = op_list<...>`, those of its commands for which read access is
+/// enough, such as listening.
+template <class M>
+concept has_read_commands = requires {
+  typename M::read_commands;
+};
+
+/// Whether the encoded `operation` of `Commands` is one of `Some`.
+template <class Commands, class... Some>
+[[nodiscard]] bool is_one_of(op_list<Some...>, std::string_view operation) {
+  static_assert((op_position<Commands, Some>::found && ...), "this message is not a command");
   if (operation.empty()) return false;
   const auto tag = static_cast<unsigned char>(operation.front());
-  return ((op_position<Commands, Undo>::value == tag) || ...);
+  return ((op_position<Commands, Some>::value == tag) || ...);
+}
+template <class Commands, class... Undo>
+[[nodiscard]] bool undoes(op_list<Undo...> undo, std::string_view operation) {
+  return is_one_of<Commands>(undo, operation);
 }
 
 /// Before there was `state()`, machines had `void walk(state_walk&) const`, which shows the state

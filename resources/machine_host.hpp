@@ -90,6 +90,8 @@ class machine_host {
       session_id session, log_time now, std::string_view operation) const = 0;
   /// Whether the command only takes back what an earlier one did: see `has_undo`.
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
+  /// Whether read access is enough for the command: see `has_read_commands`.
+  [[nodiscard]] virtual bool only_reads(std::string_view /*operation*/) const { return false; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
   /// The earliest timer that is set.

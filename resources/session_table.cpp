@@ -314,6 +314,23 @@ std::optional<log_time> session_table::next_deadline() const {
   return by_deadline_.begin()->first;
 }
 
+std::string_view session_table::token_of(session_id id) const {
+  const session* s = find(id);
+  return s == nullptr ? std::string_view{} : s->token;
+}
+
+std::vector<queue_level> session_table::queues() const {
+  queue_level replies{"session_replies", limits_.replies_max};
+  queue_level events{"session_events", limits_.events_max};
+  queue_level event_bytes{"session_event_bytes", limits_.events_bytes_max};
+  for (const auto& [id, s] : sessions_) {
+    replies.note(s.replies.size());
+    events.note(s.events.size());
+    event_bytes.note(s.events_bytes);
+  }
+  return {replies, events, event_bytes};
+}
+
 std::uint64_t session_table::state_hash() const {
   hashing_walk hash;
   walk_state(*this, hash);

@@ -11,6 +11,7 @@
 #include "resources/state.hpp"
 
 #include "raft/base/ids.hpp"
+#include "raft/base/queue_level.hpp"
 
 #include <absl/status/status.h>
 
@@ -155,6 +156,10 @@ class session_table {
   /// No session expires or gets overdue before this; moved closer to the truth by `advance`, and
   /// always later than the time of the last one.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
+  /// Sessions in use, by the token that opened them.
+  [[nodiscard]] const auto& by_token() const { return by_token_; }
+  [[nodiscard]] std::string_view token_of(session_id id) const;  ///< empty: none
+  [[nodiscard]] std::vector<queue_level> queues() const;
   [[nodiscard]] std::uint64_t state_hash() const;
   /// All but the limits.
   auto state() { return std::tuple_cat(std::tie(sessions_), std::tuple{not_compared{overdue_}}); }

@@ -136,6 +136,13 @@ class typed_machine_host final : public machine_host {
     return false;
   }
 
+  [[nodiscard]] bool only_reads(std::string_view operation) const override {
+    using commands = typename M::commands;
+    if constexpr (has_read_commands<M>)
+      return is_one_of<commands>(typename M::read_commands{}, operation);
+    return false;
+  }
+
   [[nodiscard]] const M& machine() const { return machine_; }
 
   [[nodiscard]] std::uint64_t state_hash() const override {

@@ -19,11 +19,32 @@ target_link_libraries(
   PRIVATE atomix_options)
 atomix_compile_as(atomix_command_line program)
 
+# Servers and calls, for both programs: each links them with its own kind of the libraries.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS admin/page.html)
+file(READ admin/page.html admin_page)
+configure_file(admin/page.hpp.in "${PROJECT_BINARY_DIR}/generated/tools/admin/page.hpp" @ONLY)
+add_library(
+  atomix_serving OBJECT
+  admin/admin_server.cpp
+  admin/metrics.cpp
+  admin/overview.cpp
+  admin/readiness.cpp
+  call.cpp
+  local_cluster.cpp
+  members.cpp
+  server_command.cpp
+  server_run.cpp)
+target_include_directories(atomix_serving SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/generated")
+target_compile_definitions(atomix_serving PRIVATE ATOMIX_COMMON)
+target_link_libraries(atomix_serving PRIVATE atomix_command_line atomix_options atomix::asio OpenSSL::SSL
+                                             PkgConfig::ATOMIX_HTTP protobuf::libprotobuf)
+atomix_compile_as(atomix_serving program)
+
 # The atomix program.
 set(atomix_commands
+    access_command.cpp
     bench_command.cpp
     bus_server.cpp
-    call.cpp
     command_input.cpp
     command_work.cpp
     failover.cpp
@@ -33,25 +54,22 @@ set(atomix_commands
     kept_arguments.cpp
     load.cpp
     leader_command.cpp
-    local_cluster.cpp
     lock_hold.cpp
     lock_run.cpp
     lock_wait.cpp
     log_command.cpp
     main.cpp
     member_command.cpp
-    members.cpp
     message_commands.cpp
     partner.cpp
     process_tree.cpp
     recover_command.cpp
     resource_command.cpp
-    server_command.cpp
-    server_run.cpp
     simulator.cpp
     snapshot_command.cpp
     status_command.cpp
     task_runner.cpp
+    top_command.cpp
     value_argument.cpp
     waiting_command.cpp)
 list(TRANSFORM ATOMIX_RESOURCE_TYPES APPEND _command.cpp OUTPUT_VARIABLE verbs_of_types)
@@ -64,16 +82,12 @@ endif()
 add_executable(${program} ${atomix_commands})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME atomix)
 target_link_libraries(
-  ${program} PRIVATE atomix_command_line atomix_actors atomix_options Threads::Threads)
+  ${program} PRIVATE atomix_serving atomix_command_line atomix_actors atomix_options Threads::Threads)
 
 # The simulator: the same libraries, built with fault points and planted bugs.
 # It runs real servers too, of either kind.
 set(simulator_commands
-    call.cpp
     check_command.cpp
-    local_cluster.cpp
-    server_command.cpp
-    server_run.cpp
     sim_campaign.cpp
     sim_command.cpp
     sim_failure.cpp
@@ -92,7 +106,7 @@ set(simulator_commands
     torture/torture_run.cpp
     torture_command.cpp)
 add_executable(atomix-sim ${simulator_commands})
-target_link_libraries(atomix-sim PRIVATE atomix_command_line atomix_checker atomix_sim atomix_options atomix::asio
+target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_command_line atomix_checker atomix_sim atomix_options atomix::asio
                                          Threads::Threads)
 atomix_compile_as(${program} program)
 atomix_compile_as(atomix-sim program)

@@ -58,12 +58,32 @@ void add_no_header(CLI::App& app, output_format& into) {
       "--no-header", leave_out, "For pipes: only the lines, with a tab between their columns");
 }
 
-CLI::Option* add_connect(CLI::App& app, std::string& into) {
-  return app.add_option("--connect", into, "Addresses of members, at least one: HOST:PORT,...")
+void add_tls(CLI::App& app, tls_options& into) {
+  const auto file =
+      [&app](const char* flag, const char* variable, std::string& path, const char* what) {
+        app.add_option(flag, path, what)->type_name("FILE")->envname(variable);
+      };
+  file("--tls-cert", "ATOMIX_TLS_CERT", into.certificate, "Own certificate, PEM; turns TLS on");
+  file("--tls-key", "ATOMIX_TLS_KEY", into.key, "Its private key");
+  file("--tls-ca", "ATOMIX_TLS_CA", into.ca, "Certificate authorities to trust");
+  file("--tls-crl", "ATOMIX_TLS_CRL", into.crl, "Their revocation lists");
+  add_choice<std::optional<tls_mode>>(
+      app,
+      "--tls",
+      into.mode,
+      {{"require", tls_mode::require}, {"allow", tls_mode::allow}},
+      "With --tls-cert: require (the default), or allow connections without TLS too")
+      ->type_name("MODE")
+      ->envname("ATOMIX_TLS");
+}
+
+void add_connect(CLI::App& app, call_arguments& into) {
+  app.add_option("--connect", into.servers, "Addresses of members, at least one: HOST:PORT,...")
       ->type_name("SERVERS")
       ->envname("ATOMIX_CONNECT")
       ->capture_default_str()
       ->check([](const std::string& text) { return complaint_of(net::parse_addresses(text)); });
+  add_tls(app, into.tls);
 }
 
 void add_consistency(CLI::App& app, consistency& into) {
@@ -100,7 +120,7 @@ CLI::App& add_noun(CLI::App& app, const std::string& name, const std::string& de
 CLI::App& add_question(
     CLI::App& noun, const std::string& name, const std::string& description, call_arguments& a) {
   CLI::App* verb = noun.add_subcommand(name, description);
-  add_connect(*verb, a.servers);
+  add_connect(*verb, a);
   add_duration(*verb, "--timeout", a.timeout, "Give up after this long without an answer");
   add_output(*verb, a.output);
   verb->add_option(

@@ -32,8 +32,10 @@ CLI::Option* add_size(
 void add_output(CLI::App& app, output_format& into);
 /// `--no-header`, for commands that print lists. Requires: `-o` was added before.
 void add_no_header(CLI::App& app, output_format& into);
-/// `--connect HOST:PORT,...`, also from ATOMIX_CONNECT; addresses are checked.
-CLI::Option* add_connect(CLI::App& app, std::string& into);
+/// `--connect HOST:PORT,...`, also from ATOMIX_CONNECT; addresses are checked. With `add_tls`.
+void add_connect(CLI::App& app, call_arguments& into);
+/// `--tls-cert` and the others, also from ATOMIX_TLS_CERT and so on.
+void add_tls(CLI::App& app, tls_options& into);
 /// `--consistency atomic|sequential|local`.
 void add_consistency(CLI::App& app, consistency& into);
 /// `--ttl DURATION`.

@@ -100,6 +100,9 @@ int run_with_servers(const std::string& op, arguments& a) {
 int run_op(const std::string& op, arguments& a) {
   a.load.value_bytes = a.value_bytes;
   if (a.local.members == 0) return run_with_servers(op, a);
+  if (a.tls.is_on())
+    return fail(
+        "Local servers have no TLS: leave out the --tls options and ATOMIX_TLS_* variables.");
   const auto cluster = local_cluster::start(a.local);
   if (!cluster.ok()) return fail(cluster.status());
   const auto leader = (*cluster)->wait_until_in_sync(milliseconds{20'000});
@@ -169,7 +172,7 @@ CLI::App& add_load(
   a->local.members = 0;
   a->callback_threads = false;  // its callbacks only count, and call again
   CLI::App* command = noun.add_subcommand(op, what);
-  add_connect(*command, a->servers);
+  add_connect(*command, *a);
   add_local(*command, *a);
   command->add_option("--clients", a->load.clients, "Sessions, 1 to 1000")
       ->capture_default_str()
@@ -207,8 +210,8 @@ void add_snapshot(CLI::App& noun, int& exit_code) {
   a->load.keys = 1'000'000;
   a->value_bytes = 100;
   a->load.time = std::chrono::minutes{1};
-  a->load.in_snapshot = [&servers = a->servers] {
-    const member_answers all = ask_members(servers, milliseconds{1'000});
+  a->load.in_snapshot = [&asked = *a] {
+    const member_answers all = ask_members(asked.servers, milliseconds{1'000}, asked.tls);
     return std::any_of(all.begin(), all.end(), [](const auto& member) {
       return member.second.ok() && member.second->snapshot_in_progress;
     });

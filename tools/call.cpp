@@ -33,6 +33,7 @@ absl::StatusOr<client> open_client(const call_arguments& a) {
   client_options options;
   options.servers = split_list(a.servers);
   options.cluster = a.cluster;
+  options.tls = a.tls;
   options.connect_timeout = a.timeout;
   options.session_timeout = a.session_timeout;
   options.reopen_session = a.reopen;

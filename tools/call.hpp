@@ -23,6 +23,7 @@ namespace atomix::tools {
 struct call_arguments {
   std::string servers = "127.0.0.1:7001";  ///< "host:port,..."
   std::string cluster;                     ///< empty: any
+  tls_options tls;
   std::chrono::milliseconds timeout{5000};
   std::chrono::milliseconds session_timeout{5000};
   bool reopen = false;           ///< go on after the session has expired

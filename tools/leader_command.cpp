@@ -14,9 +14,9 @@ struct arguments : call_arguments {
 };
 
 int transfer(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls);
   if (!leader.ok()) return fail(leader.status());
-  const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout);
+  const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout, a.tls);
   if (absl::IsUnimplemented(successor.status())) {
     return fail(
         leader->status.name
@@ -37,7 +37,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "transfer",
       "Hand leadership over to another member, as before maintenance; print who leads now");
   verb->add_option("NAME", a->to, "The next leader; without it the best prepared member");
-  add_connect(*verb, a->servers);
+  add_connect(*verb, *a);
   add_duration(*verb, "--timeout", a->timeout, "Give up after this long without an answer");
   add_output(*verb, a->output);
   verb->callback([a, &exit_code] { exit_code = check_output(transfer(*a)); });

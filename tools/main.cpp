@@ -37,6 +37,8 @@ int run(int argc, char** argv) {
   int exit_code = exit_ok;
   server_command::add_to(app, exit_code);
   status_command::add_to(app, exit_code);
+  top_command::add_to(app, exit_code);
+  access_command::add_to(app, exit_code);
   leader_command::add_to(app, exit_code);
   member_command::add_to(app, exit_code);
 #define ATOMIX_ADD_COMMAND(type) type##_command::add_to(app, exit_code);

@@ -27,7 +27,7 @@ const char* role_of(const member_status::peer& member, const member_status& lead
 }
 
 int list(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls);
   if (!leader.ok()) return fail(leader.status());
   std::vector<record> lines;
   lines.reserve(leader->status.members.size());
@@ -42,8 +42,9 @@ int list(const arguments& a) {
 }
 
 absl::Status ask_leader(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout);
-  return leader.ok() ? client::remove_member(leader->endpoint, a.name, a.timeout) : leader.status();
+  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  return leader.ok() ? client::remove_member(leader->endpoint, a.name, a.timeout, a.tls)
+                     : leader.status();
 }
 
 // A leader that is removed hands over first: the next one knows how it ended.
@@ -71,7 +72,7 @@ CLI::App& add(
     const char* description,
     const std::shared_ptr<arguments>& a) {
   CLI::App* const verb = noun.add_subcommand(name, description);
-  add_connect(*verb, a->servers);
+  add_connect(*verb, *a);
   add_duration(*verb, "--timeout", a->timeout, "Give up after this long without an answer");
   add_output(*verb, a->output);
   return *verb;

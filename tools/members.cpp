@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "tools/arguments.hpp"
 #include "tools/quantities.hpp"
 
 namespace atomix::tools {
@@ -16,12 +15,13 @@ namespace {
 void ask(
     const std::vector<std::string>& endpoints,
     std::chrono::milliseconds patience,
+    const tls_options& tls,
     member_answers& into) {
   std::map<std::string, std::future<absl::StatusOr<member_status>>> pending;
   for (const std::string& endpoint : endpoints) {
     if (into.contains(endpoint)) continue;
-    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience] {
-                      return client::status_of(endpoint, patience);
+    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience, &tls] {
+                      return client::status_of(endpoint, patience, tls);
                     }));
   }
   for (auto& [endpoint, answer] : pending)
@@ -74,10 +74,11 @@ member_answers one_of_each(member_answers given) {
 
 }  // namespace
 
-member_answers ask_members(const std::string& servers, std::chrono::milliseconds patience) {
+member_answers ask_members(
+    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
   member_answers given;
-  ask(split_list(servers), patience, given);
-  ask(endpoints_of_the_rest(given), patience, given);
+  ask(split_list(servers), patience, tls, given);
+  ask(endpoints_of_the_rest(given), patience, tls, given);
   return one_of_each(std::move(given));
 }
 
@@ -92,15 +93,34 @@ const member_status* leader_in(const member_answers& given, std::string* endpoin
   return found;
 }
 
+field::datum lag_of(const std::string& name, const member_status* leader) {
+  if (leader == nullptr) return {};
+  if (leader->name == name) return std::uint64_t{0};
+  for (const member_status::peer& peer : leader->members)
+    if (peer.name == name) return leader->last - std::min(leader->last, peer.match);
+  return {};
+}
+
+absl::Status refusal_in(const member_answers& given) {
+  absl::Status refusal;
+  for (const auto& [endpoint, answer] : given) {
+    if (answer.ok()) return absl::OkStatus();
+    const absl::Status& why = answer.status();
+    if (!absl::IsUnavailable(why) && !absl::IsDeadlineExceeded(why)) refusal.Update(why);
+  }
+  return refusal;
+}
+
 absl::StatusOr<leading_member> find_leader(
-    const std::string& servers, std::chrono::milliseconds patience) {
+    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
   // Who hangs must not hold up the operator who wants to replace it.
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
   for (const std::chrono::milliseconds wait : {hurry, patience}) {
     std::string endpoint;
-    const member_answers given = ask_members(servers, wait);
+    const member_answers given = ask_members(servers, wait, tls);
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint};
+    if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
     if (wait == patience) break;
   }
   return absl::UnavailableError(

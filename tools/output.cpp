@@ -107,9 +107,20 @@ std::string to_text(const field::datum& value) {
   return std::visit(text_of{}, value);
 }
 
+std::string json_text(const record& line) {
+  return dump(to_json(line));
+}
+
+std::string json_text(const std::vector<record>& lines) {
+  json array = json::array();
+  for (const record& line : lines)
+    array.push_back(to_json(line));
+  return dump(array);
+}
+
 void print_record(output_format format, const record& line) {
   if (format == output_format::json) {
-    write_line(stdout, dump(to_json(line)));
+    write_line(stdout, json_text(line));
     return;
   }
   std::string text;
@@ -120,13 +131,7 @@ void print_record(output_format format, const record& line) {
 
 void print_table(
     output_format format, const std::vector<std::string>& keys, const std::vector<record>& lines) {
-  if (format == output_format::json) {
-    json array = json::array();
-    for (const record& line : lines)
-      array.push_back(to_json(line));
-    write_line(stdout, dump(array));
-    return;
-  }
+  if (format == output_format::json) return write_line(stdout, json_text(lines));
   if (format == output_format::lines) {
     const auto append = [](std::string* text, const field& f) {
       text->append(to_text(f.value));
@@ -135,6 +140,12 @@ void print_table(
       write_line(stdout, absl::StrJoin(line, "\t", append));
     return;
   }
+  for (const std::string& text : table_lines(keys, lines))
+    write_line(stdout, text);
+}
+
+std::vector<std::string> table_lines(
+    const std::vector<std::string>& keys, const std::vector<record>& lines) {
   std::vector<std::vector<std::string>> cells(1);
   for (const std::string& key : keys)
     cells[0].push_back(absl::AsciiStrToUpper(key));
@@ -148,14 +159,15 @@ void print_table(
     for (std::size_t i = 0; i < row.size(); ++i)
       widths[i] = std::max(widths[i], row[i].size());
   }
+  std::vector<std::string> table;
   for (const auto& row : cells) {
-    std::string text;
+    std::string& text = table.emplace_back();
     for (std::size_t i = 0; i < row.size(); ++i) {
       text += row[i];
       if (i + 1 < row.size()) text.append(widths[i] + 2 - row[i].size(), ' ');
     }
-    write_line(stdout, text);
   }
+  return table;
 }
 
 int reader_gone_fd() {

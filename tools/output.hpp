@@ -40,6 +40,13 @@ using record = std::vector<field>;
 /// The datum as people read it; "-" if there is none.
 [[nodiscard]] std::string to_text(const field::datum& value);
 
+/// An object, and an array of objects, on one line each.
+[[nodiscard]] std::string json_text(const record& line);
+[[nodiscard]] std::string json_text(const std::vector<record>& lines);
+/// Aligned columns under a header, line by line.
+[[nodiscard]] std::vector<std::string> table_lines(
+    const std::vector<std::string>& keys, const std::vector<record>& lines);
+
 /// One line: the data separated by two spaces, or a JSON object. Flushed, thread-safe. A text that
 /// is not UTF-8 loses bytes in JSON: `KEY_base64` then has all of them.
 void print_record(output_format format, const record& line);

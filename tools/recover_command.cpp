@@ -21,7 +21,8 @@ struct arguments : call_arguments {
 absl::Status check_stopped(const survivor& found, const arguments& a) {
   for (const auto& [name, address] : found.others) {
     const auto answer = client::status_of(address, a.timeout);
-    if (!answer.ok() || answer->name != name) continue;
+    // A server that requires TLS refuses the question, which shows that it runs.
+    if (answer.ok() ? answer->name != name : !absl::IsFailedPrecondition(answer.status())) continue;
     return absl::FailedPreconditionError(absl::StrCat(
         name,
         " is running at ",

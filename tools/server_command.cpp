@@ -93,7 +93,7 @@ int start(CLI::App& command, server_arguments& a) {
     say(std::string(ready.message()));
     return exit_usage;
   }
-  return run_server(a.options);
+  return run_server(a);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "tools/arguments.hpp"
 #include "tools/invisible_text.hpp"
+#include "tools/strict_arguments.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -32,12 +33,36 @@ absl::Status apply_item(CLI::App& command, server_arguments& a, const CLI::Confi
     return absl::InvalidArgumentError(absl::StrCat(
         "'", item.fullname(), "' in '", a.config, "' is no option; see atomix server --help."));
   }
-  if (option->count() > 0) return absl::OkStatus();
+  // --print-config writes "" for a mode that is not set.
+  const bool is_unset = name == "tls" && item.inputs == std::vector<std::string>{""};
+  if (option->count() > 0 || is_unset) return absl::OkStatus();
   for (const std::string& text : item.inputs)
     option->add_result(text);
   option->run_callback();
   a.from_file[bare_name(*option)] = a.config;
   return absl::OkStatus();
+}
+
+void add_monitoring(CLI::App& command, server_settings& a) {
+  command
+      .add_option(
+          "--admin",
+          a.admin,
+          "Serve health checks, metrics and a web page; a port alone means loopback.\n"
+          "Elsewhere, and with https:// in front, the page needs a client certificate")
+      ->type_name("HOST:PORT");
+  add_choice<log_format>(
+      command,
+      "--log-format",
+      a.logs,
+      {{"text", log_format::text}, {"json", log_format::json}},
+      "Lines of the log: text or json")
+      ->type_name("FORMAT");
+  add_duration(
+      command,
+      "--slow-request",
+      a.options.slow_request,
+      "Log requests that take longer, with where the time went; 0: none");
 }
 
 }  // namespace
@@ -95,6 +120,8 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   add_size(command, "--segment-size", a.options.segment_bytes, "Size of a segment of the log");
   command.add_flag(
       "--no-sync", a.no_sync, "Do not wait for the disk: a power cut loses acknowledged writes");
+  add_tls(command, a.options.tls);
+  add_monitoring(command, a);
   command.add_option("--config", a.config, "TOML or INI file with these options, without dashes")
       ->type_name("FILE")
       ->envname("ATOMIX_CONFIG");

@@ -2,18 +2,17 @@
 /// \file The options of `atomix server`, and the file that may hold them.
 #pragma once
 
-#include "actors/replica.hpp"
-
 #include <CLI/CLI.hpp>
 #include <absl/status/status.h>
 
 #include <map>
 #include <string>
 
+#include "tools/server_run.hpp"
+
 namespace atomix::tools {
 
-struct server_arguments {
-  replica_options options;
+struct server_arguments : server_settings {
   std::string members;  ///< "n1=HOST:PORT,..."
   std::string join;     ///< "HOST:PORT,..."
   bool no_sync = false;

@@ -4,10 +4,21 @@
 
 #include "actors/replica.hpp"
 
+#include <cstdint>
+#include <string>
+
 namespace atomix::tools {
+
+enum class log_format : std::uint8_t { text, json };
+
+struct server_settings {
+  replica_options options;
+  std::string admin;  ///< where to serve HTTP; empty: nowhere
+  log_format logs = log_format::text;
+};
 
 /// Runs until SIGTERM or SIGINT (then stops in order; a second one ends the process at once) or
 /// until the replica fails. Call it before the process has threads. Returns the exit code.
-[[nodiscard]] int run_server(replica_options options);
+[[nodiscard]] int run_server(const server_settings& settings);
 
 }  // namespace atomix::tools

@@ -30,11 +30,12 @@ struct save_arguments : call_arguments {
 };
 
 // Clients wait for the leader: another member has time for it.
-std::string whom_to_ask(const leading_member& leader, std::chrono::milliseconds patience) {
+std::string whom_to_ask(const leading_member& leader, const call_arguments& a) {
   for (const member_status::peer& peer : leader.status.members) {
     const bool is_near = peer.active && !peer.learns && peer.name != leader.status.name;
     if (is_near
-        && client::status_of(peer.address, std::min(patience, std::chrono::milliseconds{1000}))
+        && client::status_of(
+               peer.address, std::min(a.timeout, std::chrono::milliseconds{1000}), a.tls)
                .ok())
       return peer.address;
   }
@@ -49,20 +50,20 @@ absl::Status receive(
     offset += part.size();
     return written;
   };
-  if (auto s = client::save_snapshot(server, at_least, a.timeout, take); !s.ok()) return s;
+  if (auto s = client::save_snapshot(server, at_least, a.timeout, take, a.tls); !s.ok()) return s;
   return to.sync();
 }
 
 // The old file stays until the new one is whole.
 int save(const save_arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls);
   if (!leader.ok()) return fail(leader.status());
   const auto files = raft::posix_file_system();
   const std::string draft = a.file + ".part";
   (void)files->remove(draft);
   auto to = files->open(draft, raft::open_mode::create);
   if (!to.ok()) return fail(to.status());
-  absl::Status done = receive(whom_to_ask(*leader, a.timeout), leader->status.commit, a, **to);
+  absl::Status done = receive(whom_to_ask(*leader, a), leader->status.commit, a, **to);
   actors::snapshot_summary found;
   if (done.ok()) {
     auto whole = actors::inspect_snapshot(*files, draft);
@@ -164,7 +165,7 @@ void add_save(CLI::App& noun, int& exit_code) {
       "Save everything that was acknowledged to a file, from a running cluster.\n"
       "A file of that name is replaced once the new one is complete");
   verb->add_option("FILE", a->file, "The file to write")->required();
-  add_connect(*verb, a->servers);
+  add_connect(*verb, *a);
   add_duration(*verb, "--timeout", a->timeout, "Give up after this long without any progress");
   add_output(*verb, a->output);
   verb->callback([a, &exit_code] { exit_code = check_output(save(*a)); });

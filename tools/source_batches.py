@@ -14,7 +14,7 @@ import re
 import sys
 from dataclasses import dataclass, field
 
-BATCH = 20  # sources; more of them save little
+BATCH = 26  # sources; more of them save little
 PER_FILE = re.compile(r" -o \S+| -c \S+")
 COMMENT_OR_STRING = re.compile(r'//.*|"(?:[^"\\\n]|\\.)*"')
 # A name behind `.`, `->` or `std::` is not looked up in a namespace of the project.
@@ -62,7 +62,8 @@ def names_of(text: str) -> tuple[set[str], set[str]]:
 def batches_of(sources: dict[str, str], commands: dict[str, str], size: int = BATCH) -> list[Batch]:
     """Puts each source (path -> text) into the first batch that can take it."""
     batches: list[Batch] = []
-    for path, text in sources.items():
+    # Each batch with CLI11 pays seconds for it: its users come first, and so share few batches.
+    for path, text in sorted(sources.items(), key=lambda source: "CLI::" not in source[1]):
         owned, mentioned = names_of(text)
         options = PER_FILE.sub("", commands[path])
         batch = next((b for b in batches if len(b.files) < size and b.can_take(options, owned, mentioned)), None)

@@ -12,15 +12,6 @@
 namespace atomix::tools::status_command {
 namespace {
 
-// How far the member's log is behind the leader's, as the leader knows.
-field::datum lag_of(const std::string& name, const member_status* leader) {
-  if (leader == nullptr) return {};
-  if (leader->name == name) return std::uint64_t{0};
-  for (const member_status::peer& peer : leader->members)
-    if (peer.name == name) return leader->last - std::min(leader->last, peer.match);
-  return {};
-}
-
 const std::vector<std::string>& columns() {
   static const std::vector<std::string> names{
       "endpoint",
@@ -103,7 +94,7 @@ void explain_silence(const member_answers& given, const member_status& leader) {
 }
 
 int run(const call_arguments& a) {
-  const member_answers given = ask_members(a.servers, a.timeout);
+  const member_answers given = ask_members(a.servers, a.timeout, a.tls);
   const member_status* leader = leader_in(given);
   std::vector<record> lines;
   bool all_well = leader != nullptr;
@@ -128,7 +119,7 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App* command = app.add_subcommand(
       "status",
       "Print the state of every member; exit code 1 if one does not answer or none leads");
-  add_connect(*command, a->servers);
+  add_connect(*command, *a);
   add_duration(*command, "--timeout", a->timeout, "Wait this long for each member");
   add_output(*command, a->output);
   add_no_header(*command, a->output);

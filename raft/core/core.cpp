@@ -249,7 +249,7 @@ std::map<node_id, peer_status> core::peers() const {
   const auto* l = s.leading();
   if (l == nullptr) return found;
   for (const auto& [id, p] : l->peers)
-    found[id] = {p.match(), l->ticks - p.heard_tick < s.options.election_ticks};
+    found[id] = {p.match(), l->ticks - p.heard_tick < s.options.election_ticks, p.inflight_bytes()};
   return found;
 }
 

@@ -29,8 +29,9 @@ enum class role_name : std::uint8_t { follower, pre_candidate, candidate, leader
 [[nodiscard]] std::string_view to_string(role_name name);
 
 struct peer_status {
-  index_t match;        ///< durable there, as far as the leader knows
-  bool active = false;  ///< heard from within an election timeout
+  index_t match;                   ///< durable there, as far as the leader knows
+  bool active = false;             ///< heard from within an election timeout
+  std::size_t inflight_bytes = 0;  ///< sent and not acknowledged
 };
 
 /// Read-only view for status pages, invariants and the simulator.

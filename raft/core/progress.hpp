@@ -22,6 +22,7 @@ class progress {
   explicit progress(index_t next) : next_(next) {}
 
   [[nodiscard]] index_t match() const { return match_; }
+  [[nodiscard]] std::size_t inflight_bytes() const { return inflight_bytes_; }
   [[nodiscard]] index_t next() const { return next_; }
   [[nodiscard]] bool probing() const { return probing_; }
   [[nodiscard]] bool may_send(std::size_t inflight_bytes_max) const {

@@ -32,6 +32,7 @@ class machine {
       proto::Listen,
       proto::Unlisten,
       proto::Follow>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten, proto::Follow>;
   using undo = op_list<proto::Unlisten>;
   using queries =
       op_list<proto::Get, proto::ContainsKey, proto::ContainsValue, proto::GetSize, proto::Scan>;

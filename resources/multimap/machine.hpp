@@ -33,6 +33,7 @@ class machine {
       proto::Configure,
       proto::Listen,
       proto::Unlisten>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten>;
   using undo = op_list<proto::Unlisten>;
   using queries = op_list<
       proto::Get,

@@ -31,6 +31,7 @@ class machine {
       proto::Configure,
       proto::Listen,
       proto::Unlisten>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten>;
   using undo = op_list<proto::Unlisten>;
   using queries = op_list<proto::GetFirst, proto::Contains, proto::GetSize, proto::Scan>;
   using events = op_list<

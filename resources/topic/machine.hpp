@@ -16,6 +16,7 @@ class machine {
  public:
   static constexpr std::string_view type_name = "topic";
   using commands = op_list<proto::Publish, proto::Listen, proto::Unlisten>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten>;
   using undo = op_list<proto::Unlisten>;
   using queries = op_list<proto::GetSubscribers>;
   using events = op_list<proto::Message>;

@@ -51,6 +51,8 @@ gateway_actor::behavior_type hearing_gateway(gateway_actor::pointer, words* hear
       [](const member_removed&) {},
       [](const client_frame&) {},
       [](const keep_alives_due&) {},
+      [](const access_guard&) {},
+      [](const status_wanted&) {},
       [](const turn_ends&) {},
   };
 }

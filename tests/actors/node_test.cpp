@@ -29,6 +29,7 @@ peers_actor::behavior_type postbox(peers_actor::pointer, std::vector<raft::outbo
       [](const snapshot_frames&) {},
       [](const roster&) {},
       [](const turn_away&) {},
+      [](const access_guard&) {},
       [](const connection_opened&) {},
       [](const inbound&) {},
       [](const connection_closed&) {},

@@ -31,7 +31,7 @@ void add_options(CLI::App& app, given& into) {
   verb.add_option("NUMBER", into.number);
   verb.add_option("--count", into.count);
   verb.add_option("--small", into.small)->check(in_range(1, 9));
-  add_connect(verb, into.servers);
+  add_connect(verb, into);
   add_duration(verb, "--wait", into.wait, "");
   add_size(verb, "--size", into.size, "");
   add_consistency(verb, into.level);

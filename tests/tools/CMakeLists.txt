@@ -1,5 +1,6 @@
 # The program with real processes on loopback. Each file is one theme.
-foreach(theme verbs formats group messaging shell lock_run job_control server leadership membership surroundings crash snapshots recover)
+foreach(theme verbs formats group messaging shell lock_run job_control server leadership membership surroundings crash snapshots recover
+              tls access admin monitoring)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(
     tools.${theme} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON
@@ -22,7 +23,8 @@ set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RUN_SERIAL ON)
 
 atomix_test(
   tools_test
-  SOURCES histogram_test.cpp
+  SOURCES disk_forecast_test.cpp
+          histogram_test.cpp
           job_front_test.cpp
           lock_loss_test.cpp
           quantities_test.cpp

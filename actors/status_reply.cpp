@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/status_probe.hpp"
+#include "actors/status_reply.hpp"
 
-#include "actors/member_question.hpp"
-
-#include <utility>
+#include <algorithm>
 
 namespace atomix::actors {
 namespace {
@@ -14,7 +12,17 @@ std::string name_of(const wire::StatusReply& r, std::uint64_t id) {
   return "";
 }
 
-member_status translate(const wire::StatusReply& r) {
+latency_histogram latencies_in(const wire::Latencies& from) {
+  latency_histogram read;
+  const auto size = std::min(read.counts.size(), static_cast<std::size_t>(from.counts_size()));
+  std::copy_n(from.counts().begin(), size, read.counts.begin());
+  read.sum_us = from.sum_us();
+  return read;
+}
+
+}  // namespace
+
+member_status read_status(const wire::StatusReply& r) {
   member_status s;
   s.cluster = r.cluster();
   s.name = r.name();
@@ -34,24 +42,17 @@ member_status translate(const wire::StatusReply& r) {
   s.snapshot = r.snapshot();
   s.snapshot_bytes = r.snapshot_bytes();
   s.snapshot_in_progress = r.snapshot_in_progress();
+  s.activity = {
+      r.leader_for_ms(), r.leader_changes(), latencies_in(r.writes()), latencies_in(r.syncs())};
+  for (const auto& h : r.holders())
+    s.holders.push_back(
+        {h.type(),
+         h.name(),
+         h.holder(),
+         h.token(),
+         h.count(),
+         {h.members().begin(), h.members().end()}});
   return s;
-}
-
-}  // namespace
-
-std::shared_ptr<void> probe_status(
-    net::transport& network, const net::address& server, status_result done) {
-  wire::Request what;
-  what.mutable_status();
-  return ask_member(
-      network,
-      server,
-      std::move(what),
-      [done = std::move(done)](const absl::StatusOr<wire::Response>& r) {
-        if (!r.ok()) return done(r.status());
-        if (r->has_status()) return done(translate(r->status()));
-        done(absl::InternalError("the server answered another question"));
-      });
 }
 
 }  // namespace atomix::actors

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/applier.hpp"
+#include "actors/session_token.hpp"
+
+#include "resources/access/machine.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+void publish_access(applier_self self) {
+  auto& s = self->state;
+  const auto number = s.directory.find(resources::access::system_name);
+  if (!number && !s.has_tls) return;
+  const auto* const rules =
+      number ? resources::access::machine_in(*s.slots.at(*number).host) : nullptr;
+  const term_t term = s.reached.id >= s.last_at_start ? s.reached.id.term : term_t{};
+  const std::pair now{term, rules == nullptr ? index_t{} : rules->changed()};
+  if (std::exchange(s.published_access, now) == now) return;
+  access_guard guard;
+  guard.term = term;
+  if (rules != nullptr) guard.rules = rules->current();
+  self->send(s.others.peers, guard);
+  if (s.leads && guard.rules.are_on()) {
+    for (const auto& [token, session] : s.sessions.by_token())
+      guard.owners.emplace(session, session_token::parse(token).principal);
+  }
+  self->send(s.others.gateway, std::move(guard));
+}
+
+}  // namespace atomix::actors

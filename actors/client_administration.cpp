@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// Calls of `client` that ask one server, without a session.
+#include "actors/client.hpp"
+#include "actors/member_question.hpp"
+#include "actors/runtime.hpp"
+#include "actors/session_answers.hpp"
+#include "actors/status_reply.hpp"
+
+#include "net/address.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <utility>
+
+namespace atomix {
+namespace {
+
+absl::StatusOr<wire::Response> ask_for(
+    const std::string& server,
+    wire::Request what,
+    std::chrono::milliseconds patience,
+    const tls_options& tls) {
+  const auto address = net::parse_address(server);
+  if (!address.ok()) return address.status();
+  const auto credentials = net::tls_credentials::open(tls);
+  if (!credentials.ok()) return credentials.status();
+  actors::runtime runtime{actors::disk_use::none, nullptr, *credentials};
+  const promise<wire::Response> answer;
+  std::shared_ptr<void> question;
+  runtime.call([&](caf::actor_system&, const actors::world& outside) {
+    question = actors::ask_member(
+        *outside.network, *address, std::move(what), [answer](const auto& r) { answer.set(r); });
+  });
+  const auto result = answer.get_future().get_for(patience);
+  runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });
+  if (result) return *result;
+  return absl::DeadlineExceededError(
+      absl::StrCat(server, " did not answer within ", patience.count(), " ms"));
+}
+
+absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r) {
+  if (!r.ok()) return r.status();
+  if (r->has_status()) return actors::read_status(r->status());
+  return absl::InternalError("the server answered another question");
+}
+
+}  // namespace
+
+absl::StatusOr<member_status> client::status_of(
+    const std::string& server, std::chrono::milliseconds patience, const tls_options& tls) {
+  wire::Request what;
+  what.mutable_status();
+  return status_in(ask_for(server, std::move(what), patience, tls));
+}
+
+absl::StatusOr<member_status> client::overview_of(
+    const std::string& server, std::chrono::milliseconds patience, const tls_options& tls) {
+  wire::Request what;
+  what.mutable_status()->set_with_holders(true);
+  return status_in(ask_for(server, std::move(what), patience, tls));
+}
+
+absl::StatusOr<std::string> client::transfer_leadership(
+    const std::string& server,
+    const std::string& to,
+    std::chrono::milliseconds patience,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_transfer_leadership()->set_to(to);
+  const auto answer = ask_for(server, std::move(what), patience, tls);
+  if (!answer.ok()) return answer.status();
+  const auto& outcome = answer->leadership_transferred();
+  if (outcome.code() == 0) return outcome.leader();
+  return actors::status_from_wire(outcome.code(), outcome.error());
+}
+
+absl::Status client::remove_member(
+    const std::string& server,
+    const std::string& name,
+    std::chrono::milliseconds patience,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_remove_member()->set_name(name);
+  const auto answer = ask_for(server, std::move(what), patience, tls);
+  if (!answer.ok()) return answer.status();
+  const auto& outcome = answer->member_removed();
+  if (outcome.code() == 0) return absl::OkStatus();
+  return actors::status_from_wire(outcome.code(), outcome.error());
+}
+
+namespace {
+
+std::uint64_t drawn_number() {
+  actors::runtime runtime{actors::disk_use::none, nullptr};
+  std::uint64_t drawn = 0;
+  runtime.call([&](caf::actor_system&, const actors::world& outside) { drawn = outside.seed; });
+  return drawn | 1U;
+}
+
+}  // namespace
+
+absl::Status client::save_snapshot(
+    const std::string& server,
+    std::uint64_t at_least,
+    std::chrono::milliseconds patience,
+    const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take,
+    const tls_options& tls) {
+  wire::Request what;
+  auto& request = *what.mutable_snapshot();
+  request.set_at_least(at_least);
+  request.set_client(drawn_number());
+  for (;;) {
+    const auto answer = ask_for(server, what, patience, tls);
+    if (!answer.ok()) return answer.status();
+    const wire::SnapshotPart& part = answer->snapshot();
+    if (!part.error().empty()) return absl::FailedPreconditionError(part.error());
+    if (part.offset() != request.offset() || part.data().empty())
+      return absl::AbortedError("the server has a newer snapshot by now: begin again");
+    if (auto s = take(part.data(), part.size()); !s.ok()) return s;
+    request.set_index(part.index());
+    request.set_offset(part.offset() + part.data().size());
+    if (request.offset() >= part.size()) return absl::OkStatus();
+  }
+}
+
+}  // namespace atomix

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a member reports: for `atomix status`, `atomix top`, metrics and the web page.
+#pragma once
+
+#include "raft/base/queue_level.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix {
+
+/// Durations since the process started.
+struct latency_histogram {
+  static constexpr std::array<std::uint64_t, 15> bounds_us{
+      100,
+      250,
+      500,
+      1'000,
+      2'500,
+      5'000,
+      10'000,
+      25'000,
+      50'000,
+      100'000,
+      250'000,
+      500'000,
+      1'000'000,
+      2'500'000,
+      10'000'000};
+  /// Above the bound before, up to this one. The last count has no bound.
+  std::array<std::uint64_t, bounds_us.size() + 1> counts{};
+  std::uint64_t sum_us = 0;
+
+  void add(std::uint64_t duration_us, std::uint64_t count) {
+    const auto bucket =
+        std::lower_bound(bounds_us.begin(), bounds_us.end(), duration_us) - bounds_us.begin();
+    counts[static_cast<std::size_t>(bucket)] += count;
+    sum_us += duration_us * count;
+  }
+};
+
+struct member_activity {
+  std::uint64_t leader_for_ms = 0;   ///< since this member learned of the present leader
+  std::uint64_t leader_changes = 0;  ///< that this process has seen
+  latency_histogram writes;          ///< as the leader: from receiving a command to applying it
+  latency_histogram syncs;           ///< of the log
+};
+
+/// A lock that is held, an election that has a leader, or a group that has members.
+struct resource_holder {
+  static constexpr std::size_t reported_max = 200;  ///< of each type, and members of a group
+
+  std::string type, name;
+  std::string holder;                     ///< or leader
+  std::uint64_t token = 0;                ///< fencing token, epoch or term
+  std::uint64_t count = 0;                ///< waiting sessions, candidates, members
+  std::vector<std::string> members = {};  ///< of a group
+};
+
+/// What only `replica::status` reports.
+struct local_figures {
+  std::uint64_t connections = 0;  ///< of clients
+  std::uint64_t denied = 0;       ///< requests, by access rules
+  std::vector<queue_level> queues;
+  std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
+  std::int64_t ca_expires_s = 0;
+  bool tls_reload_failed = false;
+};
+
+struct status_scope {
+  bool with_holders = false;
+  std::optional<std::string> reader = std::nullopt;  ///< only those that this principal may read
+};
+
+/// What a member says of itself and, if it leads, of the others.
+struct member_status {
+  struct peer {
+    std::string name;
+    std::string address;
+    std::uint64_t match = 0;  ///< last log index durable there, as the leader knows
+    bool active = false;      ///< heard from within an election timeout
+    bool learns = false;      ///< catches up, and has no vote yet
+  };
+  std::string cluster, name, role, leader, version;
+  std::uint64_t term = 0, commit = 0, applied = 0, last = 0;
+  std::uint64_t log_time_ms = 0, sessions = 0, resources = 0;
+  std::vector<peer> members;
+  std::uint64_t log_bytes = 0;        ///< that its files take
+  std::uint64_t snapshot = 0;         ///< log index of the newest one; 0: none
+  std::uint64_t snapshot_bytes = 0;   ///< about the size of the state
+  bool snapshot_in_progress = false;  ///< one is being taken or fetched
+  member_activity activity = {};
+  std::vector<resource_holder> holders = {};  ///< if asked for; as far as the member has applied
+  local_figures local = {};
+};
+
+}  // namespace atomix

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/peer_identity.hpp"
+
+#include "actors/greeting_check.hpp"
+#include "actors/shown_text.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+namespace atomix::actors {
+namespace {
+
+bool counts_as_member(const peers_state& s, const greeting& g) {
+  const auto is_in = [&g](const auto& members) {
+    return std::any_of(
+        members.begin(), members.end(), [&g](const auto& m) { return m.name == g.name; });
+  };
+  if (is_in(s.known.members)) return true;
+  // This member's log may be too old to name it. But a list does not let anybody join.
+  return !g.is_new && (is_in(s.told) || is_in(s.setup.members));
+}
+
+}  // namespace
+
+absl::Status check_identity(
+    const peers_state& s, net::connection_id connection, const greeting& g) {
+  if (!s.setup.tls) return absl::OkStatus();
+  const std::string principal = s.outside.network->principal(connection);
+  if (principal.empty() && s.setup.tls == tls_mode::allow) return absl::OkStatus();
+  std::string claimed = g.name;
+  for (const known_member& m : s.known.members)
+    if (m.id == g.id && m.name != principal) claimed = m.name;
+  if (principal.empty() || claimed != principal) {
+    return absl::PermissionDeniedError(absl::StrCat(
+        "the certificate of '",
+        shown(principal),
+        "' cannot greet as member '",
+        shown(claimed),
+        "'"));
+  }
+  if (was_removed(s.known, g)) return absl::OkStatus();  // it is refused with that reason
+  if (counts_as_member(s, g) || (s.accepted.contains(connection) && !g.is_new))
+    return absl::OkStatus();
+  if (s.access.term.is_none()) {
+    return absl::UnavailableError(absl::StrCat(
+        s.setup.name,
+        " does not know ",
+        shown(g.name),
+        " as a member, and has not applied its log yet"));
+  }
+  if (s.access.rules.is_administrator(principal)) return absl::OkStatus();
+  return absl::PermissionDeniedError(absl::StrCat(
+      "'",
+      shown(principal),
+      "' is no member, and only administrators may join: allow it to own the empty prefix"));
+}
+
+}  // namespace atomix::actors

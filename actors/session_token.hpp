@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The principal of a session is a part of its token, written by the gateway:
+///
+///     token = "principal:" principal %x00 token-of-the-client
+///
+/// Replicas only compare tokens, so logs and snapshots keep their meaning.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace atomix::actors {
+
+struct session_token {
+  std::string principal;  ///< empty: opened without TLS
+  std::string chosen;     ///< by the client
+
+  [[nodiscard]] static session_token parse(std::string_view token) {
+    const std::size_t end = token.find('\0');
+    if (!token.starts_with(mark) || end == std::string_view::npos) return {{}, std::string(token)};
+    return {
+        std::string(token.substr(mark.size(), end - mark.size())),
+        std::string(token.substr(end + 1))};
+  }
+  [[nodiscard]] std::string encode() const { return std::string(mark) + principal + '\0' + chosen; }
+
+  static constexpr std::string_view mark = "principal:";
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What lies between a socket and the frames of its connection: nothing, or TLS. A stream
+/// only transforms bytes; the connection reads and writes them.
+#pragma once
+
+#include "net/tls_credentials.hpp"
+
+#include <absl/status/status.h>
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace atomix::net {
+
+/// This class is plain TCP.
+class byte_stream {
+ public:
+  byte_stream() = default;
+  byte_stream(const byte_stream&) = delete;
+  byte_stream& operator=(const byte_stream&) = delete;
+  virtual ~byte_stream() = default;
+
+  /// Replaces `bytes` from the socket by the bytes of frames, which may be in `scratch`.
+  /// Errors: unauthenticated – the two sides do not trust each other, or only one has TLS;
+  /// data_loss – damaged on the way. The output then tells the other side.
+  [[nodiscard]] virtual absl::Status decode(std::string_view& /*bytes*/, std::string& /*scratch*/) {
+    return absl::OkStatus();
+  }
+  /// Takes `frames`, unless they have to wait for the handshake, and fills the empty `output`.
+  virtual void encode(std::string& frames, std::string& output) { output.swap(frames); }
+  /// The stream has bytes of its own to send.
+  [[nodiscard]] virtual bool has_output() const { return false; }
+  [[nodiscard]] virtual bool is_established() const { return true; }
+  /// The other side has sent the first bytes of a TLS record.
+  [[nodiscard]] virtual bool has_heard_tls() const { return false; }
+  /// Null without TLS.
+  [[nodiscard]] virtual const SSL* tls() const { return nullptr; }
+};
+
+/// TLS as a client. The server's certificate must name `host`.
+[[nodiscard]] std::unique_ptr<byte_stream> tls_to(
+    const tls_credentials& own, const std::string& host);
+/// TLS as a server.
+[[nodiscard]] std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own);
+/// TLS or plain, as the first bytes say and `own` permits (null: no TLS).
+[[nodiscard]] std::unique_ptr<byte_stream> accepted_stream(
+    std::shared_ptr<const tls_credentials> own);
+
+}  // namespace atomix::net

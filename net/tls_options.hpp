@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Mutual TLS for clients and replicas: docs/security.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace atomix {
+
+enum class tls_mode : std::uint8_t {
+  require,  ///< connections without TLS are refused
+  allow,    ///< TLS if the other side has it. Protects nothing: for turning TLS on step by step
+};
+
+/// Paths of PEM files. They are read again within a second after a change. All empty: no TLS.
+struct tls_options {
+  std::string certificate = {};  ///< with its chain; its common name is this process's name
+  std::string key = {};          ///< without a passphrase
+  std::string ca = {};           ///< the authorities that the other side is checked against
+  std::string crl = {};          ///< revocation lists; optional
+  std::optional<tls_mode> mode = std::nullopt;  ///< not set: `require`, if there are files
+
+  [[nodiscard]] bool is_on() const {
+    return mode || !certificate.empty() || !key.empty() || !ca.empty() || !crl.empty();
+  }
+};
+
+}  // namespace atomix

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+# Alert rules for Prometheus: add this file to `rule_files`.
+groups:
+  - name: atomix
+    rules:
+      - alert: AtomixNoLeader
+        expr: atomix_has_leader == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader"
+          description: Bring a majority of the members up, and check the network between them.
+      - alert: AtomixServerDown
+        expr: up == 0 and on (job, instance) max_over_time(atomix_info[1d])
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: Read its log, and start it again.
+      - alert: AtomixMemberUnreachable
+        expr: atomix_member_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader does not hear {{ $labels.member }}"
+          description: Start the member, or replace it with atomix server --join --replace.
+      - alert: AtomixMemberBehind
+        expr: atomix_member_lag_entries > 50000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} is far behind the leader"
+          description: Check its disk and network.
+      - alert: AtomixFrequentElections
+        expr: increase(atomix_leader_changes_total[15m]) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees frequent changes of leader"
+          description: Check network, disks and CPU, or raise --election-timeout.
+      - alert: AtomixSlowWrites
+        expr: histogram_quantile(0.99, rate(atomix_write_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes at {{ $labels.instance }} are slow"
+          description: Its log says where the time of slow writes goes.
+      - alert: AtomixSlowDisk
+        expr: histogram_quantile(0.99, rate(atomix_sync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is slow"
+          description: Give the data directory a disk of its own.
+      - alert: AtomixQueueNearLimit
+        expr: atomix_queue_used / atomix_queue_limit > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.queue }} at {{ $labels.instance }} is nearly full"
+          description: A client or member sends too much or reads too slowly.
+      - alert: AtomixFewFilesLeft
+        expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) atomix_info
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of open files"
+          description: Raise LimitNOFILE.
+      - alert: AtomixDiskFillsUp
+        expr: atomix_disk_full_seconds < 3 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within three days"
+          description: Add room, or delete resources.
+      - alert: AtomixNoRoomForSnapshot
+        expr: atomix_disk_free_bytes < 2 * atomix_state_bytes + 256 * 2^20
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full"
+          description: Add room. Without snapshots the log is not cut, and the member stops when the disk is full.
+      - alert: AtomixCertificateExpires
+        expr: atomix_certificate_expiry_seconds < 14 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within two weeks"
+          description: Replace the file. No restart is needed.
+      - alert: AtomixBadTlsFiles
+        expr: atomix_tls_reload_failed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its new TLS files"
+          description: Its log says why. Correct them before the next restart.

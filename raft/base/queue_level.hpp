@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How full a bounded queue is, for metrics.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+
+namespace atomix {
+
+/// Of a queue that exists for each session or connection: the fullest one.
+struct queue_level {
+  std::string name;
+  std::uint64_t limit = 0;
+  std::uint64_t used = 0;
+
+  void note(std::uint64_t level) { used = std::max(used, level); }
+};
+
+}  // namespace atomix

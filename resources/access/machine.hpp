@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The machine behind `atomix::access_control`. It keeps the rules; gateways enforce them.
+#pragma once
+
+#include "resources/access/access.pb.h"
+#include "resources/access/rules.hpp"
+#include "resources/machine.hpp"
+#include "resources/machine_registry.hpp"
+
+namespace atomix::resources::access {
+
+class machine {
+ public:
+  static constexpr std::string_view type_name = system_name;
+  using commands = op_list<proto::Set, proto::Deny>;
+  using queries = op_list<proto::List>;
+  using events = op_list<>;
+
+  void apply(commit_context& c, const proto::Set& op);
+  static void apply(commit_context& c, const proto::Deny& op);
+  void query(query_context& c, const proto::List& op) const;
+  void on_session_closed(commit_context&, session_id) {}
+  void on_timer(commit_context&, timer_key) {}
+  auto state() { return std::tie(rules_, changed_); }
+
+  [[nodiscard]] const rules& current() const { return rules_; }
+  [[nodiscard]] index_t changed() const { return changed_; }
+
+ private:
+  [[nodiscard]] absl::Status check(const proto::Set& op) const;
+
+  rules rules_;
+  index_t changed_;  // by this entry last
+};
+
+/// `machines` and this one, which is no part of the catalog.
+[[nodiscard]] machine_registry with_rules(machine_registry machines);
+/// Null if `host` has another type.
+[[nodiscard]] const machine* machine_in(const machine_host& host);
+
+}  // namespace atomix::resources::access

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Who may do what. A value: the machine changes it, gateways ask copies of it.
+#pragma once
+
+#include "resources/access/access.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+namespace atomix::resources::access {
+
+/// Name and type of the resource that holds the rules.
+inline constexpr const char* system_name = "$access";
+
+struct rules {
+  std::map<std::string, std::map<std::string, access_level>> by_principal;  ///< then by prefix
+
+  [[nodiscard]] bool are_on() const { return !by_principal.empty(); }
+  /// The highest level of all rules that match. Without any rule everybody owns everything.
+  [[nodiscard]] access_level level(const std::string& principal, std::string_view resource) const {
+    if (!are_on()) return access_level::own;
+    access_level highest = access_level::none;
+    const auto found = by_principal.find(principal);
+    if (found == by_principal.end()) return highest;
+    for (const auto& [prefix, granted] : found->second)
+      if (resource.starts_with(prefix)) highest = std::max(highest, granted);
+    return highest;
+  }
+  [[nodiscard]] bool is_administrator(const std::string& principal) const {
+    return level(principal, "") == access_level::own;
+  }
+  [[nodiscard]] bool may_read(const std::string& principal, std::string_view resource) const {
+    if (resource == system_name) return is_administrator(principal);
+    return level(principal, resource) >= access_level::read;
+  }
+  /// The rules of one principal. They are on, even if it has none.
+  [[nodiscard]] rules of(const std::string& principal) const {
+    rules own;
+    auto& granted = own.by_principal[principal];
+    if (by_principal.contains(principal)) granted = by_principal.at(principal);
+    return own;
+  }
+  auto state() { return std::tie(by_principal); }
+};
+
+}  // namespace atomix::resources::access

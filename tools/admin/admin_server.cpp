@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/admin/admin_server.hpp"
+
+#include "actors/version.hpp"
+
+#include "net/address.hpp"
+#include "net/tcp_lookup.hpp"
+#include "net/tls_credentials.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/strip.h>
+#include <httplib.h>
+
+#include <atomic>
+#include <future>
+#include <mutex>
+
+#include "tools/admin/metrics.hpp"
+#include "tools/admin/overview.hpp"
+#include "tools/admin/page.hpp"
+#include "tools/admin/readiness.hpp"
+
+namespace atomix::tools {
+namespace {
+
+using httplib::Request;
+using httplib::Response;
+
+void reply_text(Response& out, int status, const std::string& text) {
+  out.status = status;
+  out.set_content(text + "\n", "text/plain; charset=utf-8");
+}
+
+std::string caller_of(const Request& in) {
+  return in.ssl == nullptr ? std::string{} : net::peer_name(*in.ssl);
+}
+
+// A web site can point its own name at 127.0.0.1, and would then read the page (DNS rebinding).
+bool is_addressed_to(const std::string& own, const Request& in) {
+  const std::string header = in.get_header_value("Host");
+  const std::string host = net::parse_address(header).value_or(net::address{header, 0}).host;
+  return host == own || host == "localhost" || host == "127.0.0.1" || host == "::1";
+}
+
+}  // namespace
+
+struct admin_server::parts {
+  replica_options options;
+  std::atomic<const replica*> member{nullptr};
+  net::address address;
+  bool is_on_loopback = false;
+  std::shared_ptr<net::tls_credentials> tls;  // null: plain HTTP
+  std::mutex mutex;                           // for the next two
+  disk_forecast forecast;
+  overview_builder overviews;
+  std::unique_ptr<httplib::Server> http;
+  std::future<void> serving;
+
+  [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
+    const replica* const running = member;
+    if (running == nullptr) return absl::UnavailableError("this member is reading its data");
+    return running->status(std::chrono::seconds{2}, scope);
+  }
+
+  // Empty if the request is allowed.
+  [[nodiscard]] std::string refusal_of(const Request& in) const {
+    if (in.path == "/livez" || in.path == "/readyz") return {};
+    if (tls) return caller_of(in).empty() ? "This needs a client certificate." : "";
+    if (in.path == "/metrics" || in.path == "/version") return {};
+    if (!is_on_loopback)
+      return "The page needs a client certificate: turn TLS on, or use --admin on loopback.";
+    return is_addressed_to(address.host, in) ? "" : "Open the page as localhost or 127.0.0.1.";
+  }
+
+  void serve_readiness(const Request& in, Response& out) const {
+    std::string lines;
+    bool is_ready = true;
+    for (const auto& [name, failure] : check_readiness(status(), options.tls)) {
+      absl::StrAppend(
+          &lines,
+          failure.empty() ? "[+]" : "[-]",
+          name,
+          failure.empty() ? " ok" : " failed: ",
+          failure,
+          "\n");
+      is_ready = is_ready && failure.empty();
+    }
+    if (!is_ready) return reply_text(out, 503, lines + "not ready");
+    reply_text(out, 200, in.has_param("verbose") ? lines + "ok" : "ok");
+  }
+
+  void serve_metrics(Response& out) {
+    const auto own = status();
+    if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
+    const std::lock_guard lock{mutex};
+    out.set_content(
+        metrics_text(*own, options.directory, forecast),
+        "text/plain; version=0.0.4; charset=utf-8");
+  }
+
+  void serve_overview(const Request& in, Response& out) {
+    const auto own = status({true, tls ? std::optional{caller_of(in)} : std::nullopt});
+    if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
+    if (own->members.empty())
+      return reply_text(out, 503, "this member has not joined a cluster yet");
+    const std::string servers =
+        absl::StrJoin(own->members, ",", [](std::string* to, const auto& m) { *to += m.address; });
+    const member_answers members =
+        ask_members(servers, std::chrono::milliseconds{700}, options.tls);
+    const std::lock_guard lock{mutex};
+    out.set_content(
+        overviews.next(members, own->holders).json(), "application/json; charset=utf-8");
+  }
+
+  void serve(const Request& in, Response& out) {
+    if (in.method != "GET" && in.method != "HEAD")
+      return reply_text(out, 405, "Only GET is served.");
+    if (const std::string why = refusal_of(in); !why.empty()) return reply_text(out, 403, why);
+    if (in.path == "/livez") return reply_text(out, 200, "ok");
+    if (in.path == "/readyz") return serve_readiness(in, out);
+    if (in.path == "/metrics") return serve_metrics(out);
+    if (in.path == "/overview") return serve_overview(in, out);
+    if (in.path == "/") return out.set_content(admin_page, "text/html; charset=utf-8");
+    if (in.path == "/version")
+      return out.set_content(
+          json_text(record{{"version", std::string(version)}}) + "\n", "application/json");
+    reply_text(out, 404, "There are /, /livez, /readyz, /metrics, /overview and /version.");
+  }
+
+  void make_server() {
+    const auto set_up_tls = [this](SSL_CTX& context) {
+      tls->serve(context);
+      return true;
+    };
+    http = tls ? std::make_unique<httplib::SSLServer>(set_up_tls)
+               : std::make_unique<httplib::Server>();
+    // The default lets a second process share the port.
+    http->set_socket_options([](int socket) {
+      const int on = 1;
+      ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    });
+    // An idle connection holds one of a few threads.
+    http->set_keep_alive_max_count(1).set_keep_alive_timeout(1).set_read_timeout(2).set_tcp_nodelay(
+        true);
+    http->set_default_headers(
+        {{"Cache-Control", "no-store"},
+         {"X-Content-Type-Options", "nosniff"},
+         {"Content-Security-Policy",
+          "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; connect-src "
+          "'self'; img-src data:; frame-ancestors 'none'"}});
+    // Before routing, so that no body is ever read.
+    http->set_pre_routing_handler([this](const Request& in, Response& out) {
+      // Else the library compresses with Brotli at its slowest level, and builds any number of
+      // ranges.
+      auto& editable = const_cast<Request&>(in);
+      editable.headers.erase("Accept-Encoding");
+      editable.ranges.clear();
+      serve(in, out);
+      return httplib::Server::HandlerResponse::Handled;
+    });
+  }
+};
+
+admin_server::admin_server(const replica_options& options) : parts_(std::make_unique<parts>()) {
+  parts_->options = options;
+}
+
+admin_server::~admin_server() {
+  if (!parts_->serving.valid()) return;
+  // `stop` does nothing before the server's thread runs.
+  while (!parts_->http->is_running())
+    if (parts_->serving.wait_for(std::chrono::milliseconds{1}) == std::future_status::ready) return;
+  parts_->http->stop();
+}
+
+void admin_server::watch(const replica& member) {
+  parts_->member = &member;
+}
+
+absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
+  parts& p = *parts_;
+  absl::string_view place = where;
+  const bool wants_tls = absl::ConsumePrefix(&place, "https://");
+  absl::ConsumePrefix(&place, ":");
+  const bool has_host = place.find_first_not_of("0123456789") != absl::string_view::npos;
+  const auto address = net::parse_address(absl::StrCat(has_host ? "" : "127.0.0.1:", place));
+  if (!address.ok())
+    return absl::InvalidArgumentError(absl::StrCat("--admin: ", address.status().message()));
+  p.address = *address;
+  p.is_on_loopback = net::is_loopback(address->host);
+  if (wants_tls || !p.is_on_loopback) {
+    auto tls = net::tls_credentials::open(p.options.tls, p.options.name);
+    if (!tls.ok()) return tls.status();
+    p.tls = *std::move(tls);
+  }
+  if (wants_tls && !p.tls)
+    return absl::InvalidArgumentError("--admin https:// needs --tls-cert, --tls-key and --tls-ca");
+  p.make_server();
+  const int port = address->port == 0 ? p.http->bind_to_any_port(address->host) : address->port;
+  if (port < 0 || (address->port != 0 && !p.http->bind_to_port(address->host, port))) {
+    return absl::UnavailableError(absl::StrCat(
+        "--admin: cannot listen on ",
+        address->to_string(),
+        ": the port is in use or needs privileges, or the address is not of this machine"));
+  }
+  p.address.port = static_cast<std::uint16_t>(port);
+  p.serving = std::async(std::launch::async, [&p] { p.http->listen_after_bind(); });
+  return absl::StrCat(p.tls ? "https://" : "http://", p.address.to_string(), "/");
+}
+
+}  // namespace atomix::tools

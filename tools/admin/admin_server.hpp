@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The HTTP port of `atomix server --admin`. It only reads, and has threads of its own.
+#pragma once
+
+#include "actors/replica.hpp"
+
+#include <memory>
+#include <string>
+
+namespace atomix::tools {
+
+class admin_server {
+ public:
+  explicit admin_server(const replica_options& options);
+  admin_server(const admin_server&) = delete;
+  admin_server& operator=(const admin_server&) = delete;
+  ~admin_server();
+
+  /// `where` is "[https://][HOST:]PORT". Returns the URL.
+  [[nodiscard]] absl::StatusOr<std::string> listen(const std::string& where);
+  /// Until then the member counts as starting. Requires: it outlives this object.
+  void watch(const replica& member);
+
+ private:
+  struct parts;
+  std::unique_ptr<parts> parts_;
+};
+
+}  // namespace atomix::tools

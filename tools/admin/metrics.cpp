@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/admin/metrics.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_replace.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cmath>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+
+namespace atomix::tools {
+namespace {
+
+std::string label(const char* name, const std::string& value) {
+  return absl::StrCat(
+      name,
+      "=\"",
+      absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"\"", "\\\""}, {"\n", "\\n"}}),
+      "\"");
+}
+
+class exposition {
+ public:
+  /// Begins a metric. One that ends in _total is a counter.
+  exposition& metric(const std::string& name, const char* help, const char* type = "gauge") {
+    name_ = name;
+    absl::StrAppend(
+        &text_,
+        "# HELP ",
+        name,
+        " ",
+        help,
+        "\n# TYPE ",
+        name,
+        " ",
+        name.ends_with("_total") ? "counter" : type,
+        "\n");
+    return *this;
+  }
+  template <class Number>
+  void is(Number value, const std::string& labels = {}, const char* suffix = "") {
+    const auto number = static_cast<double>(value);
+    absl::StrAppend(
+        &text_,
+        name_,
+        suffix,
+        labels.empty() ? "" : "{" + labels + "}",
+        " ",
+        std::isinf(number) ? "+Inf" : absl::StrFormat("%.16g", number),
+        "\n");
+  }
+  void latencies(const char* name, const char* help, const latency_histogram& h) {
+    metric(name, help, "histogram");
+    const auto& bounds = latency_histogram::bounds_us;
+    std::uint64_t count = 0;
+    for (std::size_t i = 0; i < h.counts.size(); ++i) {
+      count += h.counts[i];
+      is(count,
+         label(
+             "le", i < bounds.size() ? absl::StrCat(static_cast<double>(bounds[i]) / 1e6) : "+Inf"),
+         "_bucket");
+    }
+    is(static_cast<double>(h.sum_us) / 1e6, {}, "_sum");
+    is(count, {}, "_count");
+  }
+  [[nodiscard]] const std::string& text() const { return text_; }
+
+ private:
+  std::string name_;
+  std::string text_;
+};
+
+void add_raft(exposition& out, const member_status& s) {
+  const bool leads = s.role == "leader";
+  out.metric("atomix_is_leader", "Whether this member leads.").is(leads);
+  out.metric("atomix_has_leader", "Whether this member knows a leader.").is(!s.leader.empty());
+  out.metric("atomix_leader_age_seconds", "Time since this member learned of the present leader.");
+  if (!s.leader.empty())
+    out.is(static_cast<double>(s.activity.leader_for_ms) / 1000, label("leader", s.leader));
+  out.metric("atomix_leader_changes_total", "Changes of leader seen.")
+      .is(s.activity.leader_changes);
+  out.metric("atomix_term", "Raft term.").is(s.term);
+  out.metric("atomix_commit_index", "Last committed entry.").is(s.commit);
+  out.metric("atomix_applied_index", "Last applied entry.").is(s.applied);
+  out.latencies(
+      "atomix_write_duration_seconds",
+      "From receiving a write to applying it, as the leader.",
+      s.activity.writes);
+  out.latencies(
+      "atomix_sync_duration_seconds", "Writing and syncing a batch of the log.", s.activity.syncs);
+  if (!leads) return;
+  out.metric("atomix_member_lag_entries", "Entries of the leader that a member lacks.");
+  for (const auto& m : s.members)
+    out.is(m.name == s.name ? 0 : s.last - std::min(s.last, m.match), label("member", m.name));
+  out.metric("atomix_member_up", "Whether the leader hears a member.");
+  for (const auto& m : s.members)
+    out.is(m.name == s.name || m.active, label("member", m.name));
+}
+
+void add_clients(exposition& out, const member_status& s) {
+  out.metric("atomix_sessions", "Sessions of the cluster.").is(s.sessions);
+  out.metric("atomix_resources", "Resources of the cluster.").is(s.resources);
+  out.metric("atomix_client_connections", "Clients connected here.").is(s.local.connections);
+  out.metric("atomix_denied_total", "Requests that access rules refused.").is(s.local.denied);
+  out.metric("atomix_queue_used", "Level of a bounded queue; the fullest one of its kind.");
+  for (const queue_level& q : s.local.queues)
+    out.is(q.used, label("queue", q.name));
+  out.metric("atomix_queue_limit", "Limit of that queue.");
+  for (const queue_level& q : s.local.queues)
+    out.is(q.limit, label("queue", q.name));
+}
+
+void add_certificates(exposition& out, const local_figures& local) {
+  if (local.certificate_expires_s == 0) return;
+  out.metric("atomix_certificate_expiry_seconds", "Time until a certificate expires.");
+  out.is(local.certificate_expires_s - std::time(nullptr), label("certificate", "own"));
+  out.is(local.ca_expires_s - std::time(nullptr), label("certificate", "ca"));
+  out.metric("atomix_tls_reload_failed", "Whether changed TLS files cannot be used.")
+      .is(local.tls_reload_failed);
+}
+
+void add_disk(exposition& out, const std::string& directory, disk_forecast& forecast) {
+  std::error_code error;
+  std::uintmax_t bytes = 0;
+  for (const auto& file : std::filesystem::directory_iterator{directory, error}) {
+    const std::uintmax_t size = file.file_size(error);
+    if (!error && file.path().extension() == ".snapshot") bytes += size;
+  }
+  out.metric("atomix_snapshots_bytes", "Size of all snapshots on disk.").is(bytes);
+  const auto available = static_cast<double>(std::filesystem::space(directory, error).available);
+  if (error) return;
+  const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
+  out.metric("atomix_disk_free_bytes", "Room on the disk of the data directory.").is(available);
+  out.metric(
+         "atomix_disk_full_seconds",
+         "Time until that disk is full, by the trend of up to six hours.")
+      .is(forecast.seconds_left(now.count(), available));
+}
+
+void add_process(exposition& out) {
+  long pages = 0;
+  std::ifstream statm{"/proc/self/statm"};
+  statm >> pages >> pages;  // the second number
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  std::error_code ignored;
+  out.metric("process_resident_memory_bytes", "Resident memory.")
+      .is(pages * ::sysconf(_SC_PAGESIZE));
+  out.metric("process_cpu_seconds_total", "CPU time.")
+      .is(static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  out.metric("process_open_fds", "Open files.")
+      .is(std::distance(std::filesystem::directory_iterator{"/proc/self/fd", ignored}, {}));
+  out.metric("process_max_fds", "Limit of open files.").is(files.rlim_cur);
+}
+
+}  // namespace
+
+std::string metrics_text(
+    const member_status& s, const std::string& directory, disk_forecast& forecast) {
+  exposition out;
+  out.metric("atomix_info", "Names and version of this member.")
+      .is(1,
+          absl::StrCat(
+              label("cluster_name", s.cluster),
+              ",",
+              label("member", s.name),
+              ",",
+              label("version", s.version)));
+  add_raft(out, s);
+  add_clients(out, s);
+  add_certificates(out, s.local);
+  out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);
+  out.metric("atomix_state_bytes", "Size of the state in the newest snapshot.")
+      .is(s.snapshot_bytes);
+  out.metric("atomix_snapshot_index", "Last entry in the newest snapshot.").is(s.snapshot);
+  out.metric("atomix_snapshot_in_progress", "Whether a snapshot is being taken or fetched.")
+      .is(s.snapshot_in_progress);
+  add_disk(out, directory, forecast);
+  add_process(out);
+  return out.text();
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The metrics of a server, in the text format of Prometheus.
+#pragma once
+
+#include "actors/member_status.hpp"
+
+#include <string>
+
+#include "tools/admin/disk_forecast.hpp"
+
+namespace atomix::tools {
+
+/// Also measures this process, and the disk of its data `directory`.
+[[nodiscard]] std::string metrics_text(
+    const member_status& s, const std::string& directory, disk_forecast& forecast);
+
+}  // namespace atomix::tools
