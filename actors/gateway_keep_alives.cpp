@@ -15,8 +15,8 @@ namespace {
 constexpr std::chrono::milliseconds longest_wait{1000};
 constexpr std::size_t together_max = 10'000;  // of about 20 bytes each
 
-/// Its client wants to know at once whether its session lives; or it acknowledges events, which
-/// others may wait for, and which take room.
+/// A keep-alive is urgent if its client must learn at once whether the session is alive, or if it
+/// acknowledges events: other clients may wait for that, and unacknowledged events use memory.
 bool is_urgent(attachment& a, const log::KeepAlive& k) {
   const bool is_first = !std::exchange(a.has_kept, true) || a.timeout_ms == 0;
   return std::exchange(a.events_seen, k.events_seen()) != k.events_seen() || is_first;

@@ -17,8 +17,8 @@
 namespace atomix::actors {
 namespace {
 
-/// Turns what the network says into messages. Does not keep the actor alive: that is up to its
-/// timer, which ends with the actor system, while users may hold a session for longer.
+/// Turns network events into messages. Holds a weak reference, because users may keep a session
+/// longer than the actor system. The actor's timer keeps it alive until the system stops.
 class link_handler final : public net::connection_handler {
  public:
   explicit link_handler(const session_actor& to) : to_(caf::actor_cast<caf::weak_actor_ptr>(to)) {}
@@ -44,7 +44,7 @@ void on_frames(session_self self, inbound& in) {
   auto& s = self->state;
   if (in.connection != s.link.connection || s.link.phase == link_phase::idle) return;
   const auto now = now_ms(self);
-  // Answers that come out of a long sleep belong to a session that others believe to be over.
+  // After a long pause, replies may belong to a session that the cluster considers expired.
   if (end_if_overdue(self, now)) return;
   s.link.heard_ms = now;
   for (const auto& f : in.frames) {
@@ -70,7 +70,7 @@ void on_gone(session_self self, const connection_closed& c) {
   on_link_ended(self, c.why);
 }
 
-// What came is done; the session sleeps until something else comes or may be due.
+// Ends the turn. The session sleeps until the next message or deadline.
 void finish_turn(session_self self) {
   offer_room(self);
   flush(self);
@@ -96,7 +96,7 @@ session_actor::behavior_type session_behavior(
   s.outside = outside;
   s.options = options;
   s.mailbox = mailbox;
-  // Sessions that share a world must not share a token: it is their name until they have an id.
+  // Sessions that share a world must not share a token: it identifies them until they get an id.
   s.random = prng{outside.seed ^ 0x73657373696f6eULL ^ (self->id() * 0x9e3779b97f4a7c15ULL)};
   s.search.next = s.random.below(options.servers.size());
   s.handler = std::make_unique<link_handler>(session_actor{self});
@@ -214,7 +214,8 @@ class session_door final : public session {
     return id;
   }
   void forget(listener_id listener) override {
-    // What a listener holds may be the last of a handle, which forgets its own: not under the lock.
+    // Destroy the listener outside the lock: it may own the last copy of a handle, whose
+    // destructor calls `forget` again.
     std::shared_ptr<state_watcher> watcher;
     event_listener ears;
     const std::lock_guard lock{mailbox_->mutex};
@@ -280,7 +281,7 @@ class session_door final : public session {
   }
 
  private:
-  // Under the lock, and while the session lives: then so does the actor.
+  // Called under the lock while the session is alive, so the actor is alive too.
   template <class Message>
   void tell(Message m) {
     if (const auto to = caf::actor_cast<session_actor>(actor_)) caf::anon_send(to, std::move(m));
@@ -292,7 +293,7 @@ class session_door final : public session {
       const std::lock_guard lock{mailbox_->mutex};
       auto& m = *mailbox_;
       const auto bytes = m.calls_bytes + size_of(c);
-      // The actor counts what it took; this bounds what waits for a session to be open at all.
+      // The actor limits the calls it has taken; this limits those that wait for an open session.
       const bool fits = m.calls.size() < options_.outstanding_max
                         && (m.calls.empty() || bytes <= options_.outstanding_bytes_max);
       const bool ends = is_over(m) || m.closing;

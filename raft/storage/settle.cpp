@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What recovery found becomes true on the media.
+// Makes the recovered state of the log durable on disk.
 #include "raft/storage/chunk_reader.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
@@ -27,7 +27,7 @@ absl::Status write_zeros(file& target, std::uint64_t begin, std::uint64_t end) {
 
 absl::Status settle_log(
     file_system& files, const std::string& directory, scanned_log& scanned, bool durable) {
-  // In the order of the files; the first is always there, and later ones hold nothing by now.
+  // Visits the segments in order. The first always exists; later ones hold no valid records.
   for (std::uint64_t sequence = scanned.current; sequence <= scanned.last_file; ++sequence) {
     auto opened =
         files.open(absl::StrCat(directory, "/", segment_name(sequence)), open_mode::existing);

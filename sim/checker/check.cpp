@@ -12,7 +12,7 @@
 namespace atomix::checker {
 namespace {
 
-// "the register holds 0, 1 or 2": the words that all begin with are said once, values whole.
+// "the register holds 0, 1 or 2": prints the common prefix once, and never splits a value.
 std::string states_text(const model& m, const std::vector<value>& states) {
   std::vector<std::string> texts(states.size());
   std::transform(states.begin(), states.end(), texts.begin(), [&m](const value& state) {
@@ -30,8 +30,8 @@ std::string states_text(const model& m, const std::vector<value>& states) {
   return all;
 }
 
-// For failures that no screen has a better sentence for. The states are those that the search met,
-// not all that there are.
+// The fallback explanation for failures that no screen explains. It lists only the states that the
+// search visited.
 std::string general_sentence(
     const model& m, const operation& failing, const first_failure& f, const part_report& report) {
   if (!f.proven) {
@@ -66,7 +66,7 @@ std::vector<std::size_t> open_with(const part& p, std::size_t failing) {
   return open;
 }
 
-// What the operation saw; null if that is no single value that was written.
+// The value that the operation read; null if it did not read a single written value.
 const value* seen_by(const operation& op) {
   const bool refused = op.f == "cas" && op.result == value{false};
   if (op.known != certainty::ok || op.f == "txn" || refused) return nullptr;
@@ -89,7 +89,7 @@ void leave_out(part_report& report, const history& h, const operation& failed) {
   append(report.explanation, "; the ", describe(failed), " does not count.");
 }
 
-// Of who holds the lock, as the explanation has it.
+// Mentions a failed release by the lock holder that the explanation names.
 void mention_failed_release(part_report& report, const history& h) {
   const operation& failing = h.operations[*report.failing];
   if (report.named.empty() || (failing.f != "acquire" && failing.f != "run")) return;
@@ -102,7 +102,7 @@ void mention_failed_release(part_report& report, const history& h) {
   if (found != h.operations.end()) leave_out(report, h, *found);
 }
 
-// A reader of the history finds a call that seems to explain the result, but failed.
+// Mentions a failed call that a reader of the history could mistake for the cause of the result.
 void mention_failed(part_report& report, const history& h, const std::optional<value>& unknown) {
   const operation& failing = h.operations[*report.failing];
   const value* seen = unknown ? &*unknown : seen_by(failing);

@@ -10,7 +10,7 @@
 namespace atomix::checker {
 namespace {
 
-// An item that is written more than once: no set was read.
+// Returns an item that occurs more than once, or null. A result with such an item is not a set.
 const value* repeated(const value& v) {
   const auto* items = v.items();
   if (items == nullptr) return nullptr;
@@ -31,7 +31,7 @@ bool has(const value& set, const value& item) {
 struct fate {
   std::size_t first_call = operation::never;    // of the adds
   std::size_t first_return = operation::never;  // of the adds that certainly happened
-  std::size_t first_done = 0;                   // who that was, in the part
+  std::size_t first_done = 0;                   // index of that add in the part
   bool removed = false;                         // a remove was called
 };
 
@@ -51,7 +51,7 @@ class set_model final : public model {
   [[nodiscard]] bool observes(const operation& op) const override {
     return op.f == "read" || op.f == "contains";
   }
-  // A read of the whole sees all items at one moment: then nothing divides.
+  // A read of the whole set sees all items at once, so a history with one cannot be partitioned.
   [[nodiscard]] bool divides() const override { return true; }
   [[nodiscard]] std::vector<value> touches(const operation& op) const override {
     if (op.f == "read") return {};

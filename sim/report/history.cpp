@@ -34,7 +34,7 @@ std::string_view type_of(const history_line& l, const call_bar& call) {
   return ":info";
 }
 
-/// Faults as Jepsen's nemesis tells of them.
+/// The start or end of a fault, in the format of Jepsen's nemesis.
 struct nemesis_line {
   sim_time at = 0;
   bool end = false;

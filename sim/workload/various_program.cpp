@@ -12,19 +12,19 @@
 namespace atomix::sim {
 namespace {
 
-/// A resource by a name and a type that may not belong together.
+/// A handle whose type may differ from the type of the named resource.
 class any_resource : public handle {
  public:
   any_resource(std::shared_ptr<invoker> session, std::string name, std::string_view type)
       : handle(std::move(session), std::move(name), type) {}
 };
 
-/// What one subscription is told: in order, and nothing once it is dropped.
+/// Checks that a subscription gets its events in order, and none after it is cancelled.
 class told_changes {
  public:
   told_changes(findings& f, std::string client) : findings_(f), client_(std::move(client)) {}
   void drop() { is_wanted_ = false; }
-  /// Whether the listener is still there.
+  /// Records an event. Returns whether the subscription is still active.
   bool hear(index_t at) {
     if (!is_wanted_)
       findings_.add("events", "event delivered after its subscription ended", client_);
@@ -74,14 +74,14 @@ class various_program final : public generated_calls {
   }
 
  private:
-  // With whatever waits and listens by it.
+  // Closes the session, including its pending calls and listeners.
   void leave() {
     began();
     parts().leave();
     finished(absl::OkStatus());
   }
 
-  // What has the name must not be harmed.
+  // Deletes a resource through a handle of the wrong type. The resource must stay intact.
   void mistake_one_for_another() {
     const auto types = resource_types();
     const std::size_t one = parts().chance.below(types.size());
@@ -90,8 +90,8 @@ class various_program final : public generated_calls {
     wait_for(mistaken.remove());
   }
 
-  // Two subscriptions, so that one change may concern a session twice. As often as not the listener
-  // looks at what has changed, at once: it must see at least that.
+  // There are two subscriptions, so one change may reach a session twice. Half of the listeners
+  // read the resource as soon as they get an event; the read must include that change.
   bool listen(call_generator& use) {
     const std::size_t which = parts().chance.below(subscriptions_.size());
     const bool looks = parts().chance.chance(1, 2);

@@ -14,7 +14,7 @@ namespace {
 namespace proto = resources::bus::proto;
 using resources::bus::machine;
 
-// Without a model: consumers go with their sessions, of which a history does not tell.
+// Has no checker model: consumers end with their sessions, which a history does not record.
 class bus_specification final : public specification_of<machine, false> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {

@@ -42,7 +42,7 @@ class set_specification final : public specification_of<machine> {
   struct element {
     std::string bytes;
     std::optional<log_time> ends;
-    std::uint64_t added = 0;  // the order in which those go that end together
+    std::uint64_t added = 0;  // orders elements that expire at the same time
   };
 
   specified_answer apply(session_id, const proto::Add& m) {
