@@ -1,5 +1,5 @@
 # What keeps builds short: precompiled headers that targets share, unity builds, and less optimisation of cold code.
-# Each target has one of these profiles. Sources still include what they use; tools/lint checks that.
+# Each target has one of these profiles. Sources still include what they use.
 #
 #   library, actors     optimised as the build type says
 #   program             parses arguments and prints: -O1

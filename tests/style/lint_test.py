@@ -43,7 +43,7 @@ class Batches(unittest.TestCase):
             build=lint.write_database(self.folder, known), extra=lint.EXTRA + lint.SHALLOW, fix=False)
         batches = source_batches.batches_of(sources, known, len(sources))
         self.assertEqual(len(batches), 1)
-        self.together = lint.passes(batches[0], options)
+        self.together = not lint.suspects(batches[0], options)
         results = lint.run_batch(batches[0], options, None)
         return [results[path] for path in sources]
 
@@ -75,7 +75,8 @@ class Batches(unittest.TestCase):
         self.assertEqual([batch.files for batch in batches], [["a", "c", "f"], ["b", "e"], ["d"]])
 
     def test_names_in_a_namespace_of_their_own_clash_with_nothing(self):
-        texts = {name: f"// {name}\nnamespace {name} {{\nnamespace {{\nclass first {{\n}}\n}}  // namespace\n" for name in "ab"}
+        texts = {name: f"// {name}\nnamespace {name} {{\nnamespace {{\nclass first {{}};\n}}  // namespace\n}}  // namespace {name}\n"
+                 for name in "ab"}
         [batch] = source_batches.batches_of(texts, dict.fromkeys(texts, "c++"), 8)
         self.assertEqual(batch.files, ["a", "b"])
 
