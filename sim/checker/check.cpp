@@ -36,7 +36,8 @@ std::string general_sentence(
     const model& m, const operation& failing, const first_failure& f, const part_report& report) {
   if (!f.proven) {
     return cat(
-        "No order explains all results. To find the first that is impossible was too much: it may "
+        "No order explains all results. The search for the first impossible one reached its limit: "
+        "it may "
         "be "
         "the ",
         describe(failing),

@@ -82,7 +82,11 @@ class set_model final : public model {
       if (const value* item = repeated(op.result)) {
         return finding{
             p.numbers[i],
-            cat("The ", describe(op), " has ", brief(*item), " more than once: no set has.")};
+            cat("The ",
+                describe(op),
+                " has ",
+                brief(*item),
+                " more than once, which is impossible in a set.")};
       }
       const value seen = *as_set(op.result);
       for (const auto& [item, nothing] : seen.as<dictionary>()->entries) {
