@@ -29,14 +29,18 @@ absl::Status check_command(
     const std::string& principal,
     const log::Command& c,
     const resources::machine_registry& machines) {
-  if (!guard.rules.are_on()) return absl::OkStatus();
   const bool deletes = c.operation().empty();
+  // Even while there are no rules: the first one may be in flight.
+  if (c.type() == system_name && (deletes || c.resource() != system_name))
+    return denial(principal, "may neither delete the rules nor create others");
+  if (!guard.rules.are_on()) return absl::OkStatus();
   if (c.resource() == system_name) return guard.check_administrator(principal);
   const access_level level = guard.rules.level(principal, c.resource());
   if (level >= (deletes ? access_level::own : access_level::write)) return absl::OkStatus();
   const auto host = machines.make(c.type());
   const bool reads = host != nullptr && host->only_reads(c.operation());
-  if (reads && level == access_level::read) return absl::OkStatus();
+  if (reads && (level == access_level::read || host->undoes(c.operation())))
+    return absl::OkStatus();
   const char* const verb = reads ? "read" : "write";
   return denial(
       principal,
@@ -79,10 +83,7 @@ access_guard::verdict access_guard::screen(
       || e.command().session() != from.session.value())
     return verdict::forged;
   log::Command& c = *e.mutable_command();
-  absl::Status allowed = check_command(*this, from.principal, c, machines);
-  // Even while there are no rules: the first one may be in flight.
-  if (c.type() == system_name && c.operation().empty())
-    allowed = denial(from.principal, "may not delete the rules");
+  const absl::Status allowed = check_command(*this, from.principal, c, machines);
   if (!allowed.ok()) {
     resources::access::proto::Deny refusal;
     refusal.set_reason(std::string(allowed.message()));

@@ -7,6 +7,18 @@
 #include <utility>
 
 namespace atomix::actors {
+namespace {
+
+// While it replays old entries, a member would take access control for turned off.
+bool has_caught_up(const applier_state& s) {
+  if (s.reached.id < s.last_at_start) return false;
+  const raft::configuration& applied = s.reached.members;
+  // A new member has caught up with the entry that admits it. Logs of format 1 name no members.
+  if (applied.cluster.empty()) return s.leads || !s.last_at_start.index.is_none();
+  return applied.members.contains(s.self_id);
+}
+
+}  // namespace
 
 void publish_access(applier_self self) {
   auto& s = self->state;
@@ -14,7 +26,7 @@ void publish_access(applier_self self) {
   if (!number && !s.has_tls) return;
   const auto* const rules =
       number ? resources::access::machine_in(*s.slots.at(*number).host) : nullptr;
-  const term_t term = s.reached.id >= s.last_at_start ? s.reached.id.term : term_t{};
+  const term_t term = has_caught_up(s) ? s.reached.id.term : term_t{};
   const std::pair now{term, rules == nullptr ? index_t{} : rules->changed()};
   if (std::exchange(s.published_access, now) == now) return;
   access_guard guard;

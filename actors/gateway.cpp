@@ -41,10 +41,11 @@ void flush(self_pointer self) {
   auto& s = self->state;
   if (!s.commands.empty()) fault_point("gateway.before_proposal");
   if (s.commands.size() > 1) sometimes(probe::commands_proposed_together);
-  if (!s.commands.empty())
+  if (!s.commands.empty()) {
     self->send(
         s.others.node,
         proposals{std::exchange(s.commands, {}), std::exchange(s.first_received, {})});
+  }
   if (planted(bug::leadership_checked_early) && !s.reads.empty())
     self->send(s.others.applier, query_orders{index_t{}, std::exchange(s.reads, {})});
   if (!s.reads.empty()) {

@@ -9,19 +9,18 @@
 #include <algorithm>
 
 namespace atomix::actors {
-namespace {
 
-bool counts_as_member(const peers_state& s, const greeting& g) {
+bool counts_as_member(const peers_state& s, net::connection_id connection, const greeting& g) {
   const auto is_in = [&g](const auto& members) {
     return std::any_of(
         members.begin(), members.end(), [&g](const auto& m) { return m.name == g.name; });
   };
   if (is_in(s.known.members)) return true;
   // This member's log may be too old to name it. But a list does not let anybody join.
-  return !g.is_new && (is_in(s.told) || is_in(s.setup.members));
+  const auto earlier = s.accepted.find(connection);
+  const bool was_one = earlier != s.accepted.end() && earlier->second.is_member;
+  return !g.is_new && (was_one || is_in(s.told) || is_in(s.setup.members));
 }
-
-}  // namespace
 
 absl::Status check_identity(
     const peers_state& s, net::connection_id connection, const greeting& g) {
@@ -40,20 +39,35 @@ absl::Status check_identity(
         "'"));
   }
   if (was_removed(s.known, g)) return absl::OkStatus();  // it is refused with that reason
-  if (counts_as_member(s, g) || (s.accepted.contains(connection) && !g.is_new))
-    return absl::OkStatus();
-  if (s.access.term.is_none()) {
-    return absl::UnavailableError(absl::StrCat(
+  if (counts_as_member(s, connection, g)) return absl::OkStatus();
+  const bool knows_rules = !s.access.term.is_none();
+  if (knows_rules && s.access.rules.is_administrator(principal)) return absl::OkStatus();
+  if (!g.is_new) {
+    return absl::PermissionDeniedError(absl::StrCat(
         s.setup.name,
         " does not know ",
         shown(g.name),
-        " as a member, and has not applied its log yet"));
+        " as a member. If it has become one, and this lasts, restart ",
+        s.setup.name,
+        " with the present members in --cluster"));
   }
-  if (s.access.rules.is_administrator(principal)) return absl::OkStatus();
+  if (!knows_rules) {
+    return absl::UnavailableError(
+        absl::StrCat(s.setup.name, " admits new members once it has caught up"));
+  }
   return absl::PermissionDeniedError(absl::StrCat(
       "'",
       shown(principal),
       "' is no member, and only administrators may join: allow it to own the empty prefix"));
+}
+
+absl::Status check_dialled(const peers_state& s, const peer_link& link) {
+  if (!s.setup.tls || link.name.empty()) return absl::OkStatus();
+  const std::string principal = s.outside.network->principal(link.dialled);
+  if (principal == link.name || (principal.empty() && s.setup.tls == tls_mode::allow))
+    return absl::OkStatus();
+  return absl::PermissionDeniedError(
+      absl::StrCat("the certificate there is that of '", shown(principal), "'"));
 }
 
 }  // namespace atomix::actors

@@ -10,5 +10,10 @@ namespace atomix::actors {
 /// must be an administrator: members can read and write everything.
 [[nodiscard]] absl::Status check_identity(
     const peers_state& s, net::connection_id connection, const greeting& g);
+/// Whether it needs no access rule for that.
+[[nodiscard]] bool counts_as_member(
+    const peers_state& s, net::connection_id connection, const greeting& g);
+/// The member that was dialled must answer, not another program on its host.
+[[nodiscard]] absl::Status check_dialled(const peers_state& s, const peer_link& link);
 
 }  // namespace atomix::actors

@@ -27,16 +27,6 @@ namespace {
 
 using self_pointer = peers_self;
 
-void on_opened(self_pointer self, net::connection_id connection) {
-  auto& s = self->state;
-  const auto i = s.by_dialled.find(connection);
-  if (i == s.by_dialled.end()) return;
-  auto& link = s.links.at(i->second);
-  link.up = true;
-  link.opened = self->clock().now();
-  introduce(self, link);
-}
-
 void on_caller_gone(self_pointer self, net::connection_id connection) {
   auto& s = self->state;
   const node_id peer = s.accepted.at(connection).said.id;
@@ -67,6 +57,20 @@ void on_closed(self_pointer self, const connection_closed& c) {
   if (was_up) lost(self, {link.id, false});
   if (!was_up) ++link.next;
   redial_later(self, key);
+}
+
+void on_opened(self_pointer self, net::connection_id connection) {
+  auto& s = self->state;
+  const auto i = s.by_dialled.find(connection);
+  if (i == s.by_dialled.end()) return;
+  auto& link = s.links.at(i->second);
+  if (const absl::Status known = check_dialled(s, link); !known.ok()) {
+    s.outside.network->close(connection);
+    return on_closed(self, {connection, known});
+  }
+  link.up = true;
+  link.opened = self->clock().now();
+  introduce(self, link);
 }
 
 void refuse(
@@ -148,7 +152,10 @@ void on_hello(self_pointer self, net::connection_id connection, const net::frame
     return refuse(self, connection, ok);
   if (was_removed(s.known, g)) return refuse_removed(self, connection, g);
   if (refuse_two_clusters(self, connection, g)) return;
-  s.accepted[connection] = {g, hello.to() == 0 || node_id{hello.to()} == s.known.mine.id};
+  s.accepted[connection] = {
+      g,
+      hello.to() == 0 || node_id{hello.to()} == s.known.mine.id,
+      counts_as_member(s, connection, g)};
   if (g.is_new || g.configured < s.known.settled) name_members(self, connection);
   if (g.is_new) look_for_predecessors(self, g);
   note_link(self, g);
@@ -237,6 +244,17 @@ void on_roster(self_pointer self, roster& now) {
     on_inbound(self, in);
 }
 
+void check_callers(self_pointer self, access_guard now) {
+  auto& s = self->state;
+  s.access = std::move(now);
+  std::vector<std::pair<net::connection_id, absl::Status>> verdicts;
+  verdicts.reserve(s.accepted.size());
+  for (const auto& [connection, caller] : s.accepted)
+    verdicts.emplace_back(connection, check_identity(s, connection, caller.said));
+  for (const auto& [connection, verdict] : verdicts)
+    if (!verdict.ok()) refuse(self, connection, verdict);
+}
+
 void turn_newcomer_away(self_pointer self, const turn_away& t) {
   // That will pass, as a rule by itself.
   if (absl::IsUnavailable(t.why))
@@ -313,7 +331,7 @@ peers_actor::behavior_type peers(
       },
       [=](snapshot_frames& out) { send_frames(self, out); },
       [=](roster& now) { on_roster(self, now); },
-      [=](access_guard& now) { self->state.access = std::move(now); },
+      [=](access_guard& now) { check_callers(self, std::move(now)); },
       [=](const turn_away& t) { turn_newcomer_away(self, t); },
       [=](const redial_due& due) {
         if (due.link.empty() && std::exchange(self->state.repeats, false))

@@ -69,7 +69,8 @@ struct peer_link {
 /// Who dialled this member.
 struct peer_caller {
   greeting said;
-  bool knows_us = false;  // it means this member, and no earlier one in its place
+  bool knows_us = false;   // it means this member, and no earlier one in its place
+  bool is_member = false;  // by some list, when it greeted
 };
 
 struct peers_state {

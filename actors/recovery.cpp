@@ -117,8 +117,10 @@ class forced_recovery {
         actors::id_of(owner_.made_in == 1 ? owner_.node : owner_.uuid),
         {owner_.uuid, owner_.node, summary().address});
     c.features.insert({actors::feature_format_2, actors::feature_snapshots});
-    for (const std::string& type : machines_.type_names())
-      c.features.insert(actors::feature_of_type(type));
+    if (members_.cluster.empty()) {  // format 1 names no types
+      for (const std::string& type : machines_.type_names())
+        c.features.insert(actors::feature_of_type(type));
+    }
     raft::entry e = last();
     e.id.index = actors::first_index_above(std::max(e.id.index.value(), options_.above));
     e.kind = raft::entry_kind::configuration;

@@ -44,7 +44,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.snapshot_in_progress = r.snapshot_in_progress();
   s.activity = {
       r.leader_for_ms(), r.leader_changes(), latencies_in(r.writes()), latencies_in(r.syncs())};
-  for (const auto& h : r.holders())
+  for (const auto& h : r.holders()) {
     s.holders.push_back(
         {h.type(),
          h.name(),
@@ -52,6 +52,7 @@ member_status read_status(const wire::StatusReply& r) {
          h.token(),
          h.count(),
          {h.members().begin(), h.members().end()}});
+  }
   return s;
 }
 

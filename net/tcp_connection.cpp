@@ -104,7 +104,7 @@ void tcp_connection::begin_handshake() {
   timer_.expires_after(all_->options.connect_timeout);
   timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
     const auto self = weak.lock();
-    if (self && !error && self->is_handshaking_)
+    if (self && !error && (self->is_handshaking_ || self->handler_ == nullptr))
       self->finish(dial_error(asio::error::timed_out, self->remote_));
   });
 }
@@ -243,7 +243,7 @@ absl::Status tcp_connection::read_frames(std::vector<frame>& frames, std::size_t
     bytes += size;
     // While lingering, reading on only keeps the kernel from resetting the connection over unread
     // bytes, which could destroy what we sent last.
-    if (handler_ != nullptr) {
+    if (handler_ != nullptr || is_handshaking_) {
       std::string_view data{buffer.data(), size};
       absl::Status status = stream_->decode(data, all_->decode_buffer);
       if (!data.empty()) status.Update(parser_.push(data, frames));
@@ -285,7 +285,7 @@ void tcp_connection::write() {
     if (error) return doom(stream_error(error, remote_));
     if (!is_handshaking_) expect_acknowledgement();
   }
-  if (!blocked_ && handler_ == nullptr) all_sent();
+  if (!blocked_ && handler_ == nullptr && pending_.empty()) all_sent();
 }
 
 // Keep-alive only probes idle connections. With data on its way the kernel would go on sending for

@@ -114,11 +114,12 @@ absl::StatusOr<tls_credentials::loaded> load_files(const tls_options& o, const s
   if (made.name.empty())
     return bad_file("certificate", o.certificate, "it needs exactly one common name (CN)");
   if (name.empty()) return made;
-  if (made.name != name)
+  if (made.name != name) {
     return bad_file(
         "certificate",
         o.certificate,
         absl::StrCat("its common name is '", made.name, "', not '", name, "'"));
+  }
   STACK_OF(X509)* intermediates = nullptr;
   SSL_CTX_get0_chain_certs(context.get(), static_cast<void*>(&intermediates));
   const int verdict = verify_chain(context.get(), own, intermediates);
@@ -154,9 +155,10 @@ std::string stamp_of(const tls_options& o) {
 absl::StatusOr<std::shared_ptr<tls_credentials>> tls_credentials::open(
     const tls_options& options, const std::string& name) {
   if (!options.is_on()) return std::shared_ptr<tls_credentials>{};
-  if (options.certificate.empty() || options.key.empty() || options.ca.empty())
+  if (options.certificate.empty() || options.key.empty() || options.ca.empty()) {
     return absl::InvalidArgumentError(
         "TLS needs a certificate, its key and a CA: --tls-cert, --tls-key, --tls-ca");
+  }
   std::shared_ptr<tls_credentials> made{new tls_credentials};
   made->options_ = options;
   made->current_.name = name;

@@ -164,7 +164,8 @@ concept has_undo = requires {
 };
 
 /// Optional: `using read_commands = op_list<...>`, those of its commands for which read access is
-/// enough, such as listening.
+/// enough: listening, and giving up what the caller's own session holds. Those that are also in
+/// `undo` need no access at all.
 template <class M>
 concept has_read_commands = requires {
   typename M::read_commands;

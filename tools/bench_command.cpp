@@ -100,9 +100,10 @@ int run_with_servers(const std::string& op, arguments& a) {
 int run_op(const std::string& op, arguments& a) {
   a.load.value_bytes = a.value_bytes;
   if (a.local.members == 0) return run_with_servers(op, a);
-  if (a.tls.is_on())
+  if (a.tls.is_on()) {
     return fail(
         "Local servers have no TLS: leave out the --tls options and ATOMIX_TLS_* variables.");
+  }
   const auto cluster = local_cluster::start(a.local);
   if (!cluster.ok()) return fail(cluster.status());
   const auto leader = (*cluster)->wait_until_in_sync(milliseconds{20'000});

@@ -3,9 +3,8 @@
 // --join`.
 #include <absl/strings/str_cat.h>
 
-#include <chrono>
 #include <memory>
-#include <thread>
+#include <utility>
 
 #include "tools/arguments.hpp"
 #include "tools/commands.hpp"
@@ -13,8 +12,6 @@
 
 namespace atomix::tools::member_command {
 namespace {
-
-using std::chrono::milliseconds;
 
 struct arguments : call_arguments {
   std::string name;
@@ -49,13 +46,11 @@ absl::Status ask_leader(const arguments& a) {
 
 // A leader that is removed hands over first: the next one knows how it ended.
 int remove(const arguments& a) {
-  const auto deadline = std::chrono::steady_clock::now() + a.timeout;
-  absl::Status outcome = ask_leader(a);
-  while (absl::IsUnavailable(outcome) && std::chrono::steady_clock::now() < deadline) {
-    std::this_thread::sleep_for(milliseconds{50});
-    outcome = ask_leader(a);
-    if (absl::IsNotFound(outcome)) outcome = absl::OkStatus();
-  }
+  bool is_repeated = false;
+  const absl::Status outcome = retry_for(a.timeout, [&] {
+    const absl::Status answer = ask_leader(a);
+    return std::exchange(is_repeated, true) && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
+  });
   // So that a script may repeat it; a name with a typing error is told apart by the sentence.
   if (absl::IsNotFound(outcome)) {
     say(absl::StrCat("Nothing to remove: ", outcome.message(), "."));

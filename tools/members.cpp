@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <future>
 #include <set>
+#include <thread>
 #include <utility>
 
 #include "tools/quantities.hpp"
@@ -99,6 +100,17 @@ field::datum lag_of(const std::string& name, const member_status* leader) {
   for (const member_status::peer& peer : leader->members)
     if (peer.name == name) return leader->last - std::min(leader->last, peer.match);
   return {};
+}
+
+absl::Status retry_for(
+    std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (;;) {
+    absl::Status outcome = attempt();
+    if (!absl::IsUnavailable(outcome) || std::chrono::steady_clock::now() >= deadline)
+      return outcome;
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  }
 }
 
 absl::Status refusal_in(const member_answers& given) {

@@ -5,6 +5,7 @@
 #include "actors/client.hpp"
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -28,6 +29,10 @@ using member_answers = std::map<std::string, absl::StatusOr<member_status>>;
 [[nodiscard]] field::datum lag_of(const std::string& name, const member_status* leader);
 /// Not ok if no member answered, and waiting would not help: TLS is set up wrongly, say.
 [[nodiscard]] absl::Status refusal_in(const member_answers& given);
+
+/// Repeats `attempt` while it fails with unavailable, as it does around an election.
+[[nodiscard]] absl::Status retry_for(
+    std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt);
 
 struct leading_member {
   member_status status;

@@ -46,6 +46,10 @@ absl::Status confirm(const survivor& found, const arguments& a) {
       ". Later writes will be lost, even if they were acknowledged. Writes that were never "
       "acknowledged may take effect. All sessions end. If several members survived, recover the "
       "one with the highest term, then the highest entry."));
+  if (found.address.empty()) {
+    say("This log is of format 1, and does not say where the other members are: make sure yourself "
+        "that they are stopped.");
+  }
   if (a.accepts_loss) return absl::OkStatus();
   return absl::CancelledError("Nothing was changed. To recover, add --accept-data-loss.");
 }

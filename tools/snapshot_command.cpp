@@ -44,6 +44,7 @@ std::string whom_to_ask(const leading_member& leader, const call_arguments& a) {
 
 absl::Status receive(
     const std::string& server, std::uint64_t at_least, const save_arguments& a, raft::file& to) {
+  if (auto s = to.truncate(0); !s.ok()) return s;
   std::uint64_t offset = 0;
   const auto take = [&](std::string_view part, std::uint64_t) -> absl::Status {
     auto written = to.write(offset, part);
@@ -63,7 +64,8 @@ int save(const save_arguments& a) {
   (void)files->remove(draft);
   auto to = files->open(draft, raft::open_mode::create);
   if (!to.ok()) return fail(to.status());
-  absl::Status done = receive(whom_to_ask(*leader, a), leader->status.commit, a, **to);
+  absl::Status done = retry_for(
+      a.timeout, [&] { return receive(whom_to_ask(*leader, a), leader->status.commit, a, **to); });
   actors::snapshot_summary found;
   if (done.ok()) {
     auto whole = actors::inspect_snapshot(*files, draft);

@@ -19,9 +19,10 @@ absl::Status machine::check(const proto::Set& op) const {
         text_bytes_max,
         " bytes."));
   }
-  if (op.by().empty())
+  if (op.by().empty()) {
     return absl::FailedPreconditionError(
         "Access rules need TLS: run all servers with --tls require.");
+  }
   // Checked again in log order: the gateway does not see changes that are still in flight.
   if (!rules_.is_administrator(op.by()))
     return absl::PermissionDeniedError("Only administrators may change rules.");

@@ -20,7 +20,7 @@ class machine {
  public:
   static constexpr std::string_view type_name = "bus";
   using commands = op_list<proto::Consume, proto::StopConsuming, proto::Listen, proto::Unlisten>;
-  using read_commands = op_list<proto::Listen, proto::Unlisten>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten, proto::StopConsuming>;
   using undo = op_list<proto::StopConsuming, proto::Unlisten>;
   using queries = op_list<proto::GetConsumers>;
   using events = op_list<proto::Changed, proto::Dismissed>;

@@ -33,7 +33,7 @@ class machine {
       proto::Unlisten,
       proto::Send,
       proto::Reply>;
-  using read_commands = op_list<proto::Listen, proto::Unlisten>;
+  using read_commands = op_list<proto::Listen, proto::Unlisten, proto::Leave, proto::Resign>;
   using undo = op_list<proto::Leave, proto::Resign, proto::Remove, proto::Unlisten, proto::Reply>;
   using queries = op_list<proto::GetMembers, proto::GetTerm>;
   using events = op_list<

@@ -33,6 +33,7 @@ class machine {
       proto::Configure,
       proto::Retry,
       proto::Discard>;
+  using read_commands = op_list<proto::StopWork>;
   using undo = op_list<proto::StopWork, proto::Finish, proto::Retry, proto::Discard>;
   using queries = op_list<proto::GetCounts, proto::GetFailed>;
   using events = op_list<proto::Assigned, proto::Dismissed, proto::Ended>;

@@ -32,7 +32,7 @@ class Access(unittest.TestCase):
 
     def session_holding(self, lock, by):
         self.cluster.process("lock", "run", lock, "--", "sh", "-c", "echo held; cat", by=by).line_with("held")
-        return json.loads(self.ok("root", "lock", "state", lock, "-o", "json"))[0]["session"]
+        return json.loads(self.ok("root", "lock", "state", lock, "-o", "json"))[0]["holder"]
 
     def test_nobody_is_locked_out(self):
         self.cluster = SecureCluster(self.addCleanup, 1, mode="allow")
@@ -80,6 +80,23 @@ class Access(unittest.TestCase):
         self.assertEqual(watcher.wait(), 1)
         watcher.reader.join()
         self.assertNotIn("secret", str(watcher.lines.queue))
+
+    def test_a_lock_can_be_released_after_a_revocation(self):
+        self.start()
+        holder = self.cluster.process("lock", "run", "app/l", "--", "sh", "-c", "echo held; cat", by="alice")
+        holder.line_with("held")
+        self.ok("root", "access", "revoke", "alice", "app/")
+        holder.close_input()
+        self.assertEqual((holder.wait(), self.cluster.metrics("n1")["atomix_denied_total"]), (0, 0))
+
+    def test_a_node_that_is_no_member_goes_with_the_first_rule(self):
+        self.cluster = SecureCluster(self.addCleanup, 1)
+        self.ok("root", "value", "set", "v", "x")
+        waiter = self.cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--replace", "n1",
+                                      "--join", self.cluster.servers, "--data", self.cluster.directory + "/n4", by="n4")
+        until(lambda: "n4 has to wait" in self.cluster.log("n1"), "it is connected")
+        self.ok("root", "access", "allow", "root", "own", "")
+        waiter.line_with("only administrators may join")
 
     def test_sessions_belong_to_their_principal(self):
         self.start()

@@ -84,6 +84,19 @@ class Tls(unittest.TestCase):
         self.assertIn(b"'alice' cannot greet as member 'n2'", raw.receive(REFUSAL))
         self.refused(call("server", "--id", "n9", "--cluster", f"n9=127.0.0.1:{free_ports(1)[0]}", "--data",
                           cluster.directory + "/n9", *cluster.authority.flags("alice")), "common name is 'alice', not 'n9'")
+        cluster.kill("n3")
+        cluster.process("server", "--id", "alice", "--cluster", f"alice=127.0.0.1:{cluster.ports['n3']}", "--data",
+                        cluster.directory + "/alice", by="alice")
+        until(lambda: "the certificate there is that of 'alice'" in cluster.log("n1"), "n1 does not take it for n3")
+
+    def test_an_emptied_disk_takes_its_old_place(self):
+        cluster = SecureCluster(self.addCleanup)
+        cluster.call("access", "allow", "root", "own", "")
+        cluster.kill("n3")
+        shutil.rmtree(cluster.directory + "/n3")
+        cluster.start("n3")
+        until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
+        self.assertEqual(cluster.call("access", "list", "--no-header").stdout, "root\town\t\n")
 
     def test_certificates_and_ca_change_without_a_lost_session(self):
         cluster = SecureCluster(self.addCleanup, members=1)

@@ -122,9 +122,10 @@ struct admin_server::parts {
     if (in.path == "/metrics") return serve_metrics(out);
     if (in.path == "/overview") return serve_overview(in, out);
     if (in.path == "/") return out.set_content(admin_page, "text/html; charset=utf-8");
-    if (in.path == "/version")
+    if (in.path == "/version") {
       return out.set_content(
           json_text(record{{"version", std::string(version)}}) + "\n", "application/json");
+    }
     reply_text(out, 404, "There are /, /livez, /readyz, /metrics, /overview and /version.");
   }
 

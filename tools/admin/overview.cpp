@@ -69,9 +69,10 @@ void add_holder_tables(std::vector<resource_holder> holders, overview& view) {
     }
   }
   for (overview::table& t : tables) {
-    if (t.rows.size() >= resource_holder::reported_max)
+    if (t.rows.size() >= resource_holder::reported_max) {
       absl::StrAppend(
           &view.summary, " Only the oldest ", t.rows.size(), " ", t.title, " are shown.");
+    }
     view.tables.push_back(std::move(t));
   }
 }
