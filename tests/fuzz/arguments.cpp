@@ -16,11 +16,10 @@ namespace {
 
 using namespace atomix::tools;
 
-struct given {
+struct given : call_arguments {
   std::int64_t number = 0;
   std::uint64_t count = 0;
   std::uint64_t small = 1;
-  std::string servers = "127.0.0.1:5000";
   std::chrono::milliseconds wait{250};
   std::uint64_t size = 1024;
   atomix::consistency level = atomix::consistency::atomic;
