@@ -200,7 +200,8 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const view_request&) {
         const auto& s = self->state;
         const auto& p = s.parts;
-        return snapshot_view{p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || s.coming};
+        const bool fetches = s.coming && !s.coming->index.is_none();
+        return snapshot_view{p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || fetches};
       },
   };
 }

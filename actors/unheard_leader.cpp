@@ -35,7 +35,10 @@ void unheard_leader::ask_others() {
   for (const member& other : parts_.members) {
     if (other.name == parts_.name) continue;
     probes_.push_back(ask_member(
-        *outside_.network, other.address, question, [this](const absl::StatusOr<wire::Response>& answer) {
+        *outside_.network,
+        other.address,
+        question,
+        [this](const absl::StatusOr<wire::Response>& answer) {
           if (answer.ok() && !parts_.is_content()) compare(read_status(answer->status()));
         }));
   }

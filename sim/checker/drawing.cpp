@@ -11,8 +11,8 @@ namespace atomix::checker {
 namespace {
 
 constexpr std::size_t width = 60;
-constexpr std::size_t most = 12;    // lines
-constexpr std::size_t context = 4;  // operations before the failing one
+constexpr std::size_t most = 12;         // lines
+constexpr std::size_t shown_before = 4;  // operations before the failing one
 
 struct stretch {
   std::size_t from = 0;
@@ -38,7 +38,7 @@ std::vector<std::size_t> last_before(const history& h, const operation& failing)
   std::sort(before.begin(), before.end(), [&](std::size_t a, std::size_t b) {
     return h.operations[a].ret > h.operations[b].ret;
   });
-  before.resize(std::min(before.size(), context));
+  before.resize(std::min(before.size(), shown_before));
   return before;
 }
 

@@ -49,11 +49,11 @@ def field(package: Path, name: str) -> str:
 class Contents(unittest.TestCase):
     def test_the_libraries_bring_what_their_cmake_package_looks_for(self) -> None:
         wanted = field(LIBRARY, "Depends")
-        for library in ("absl", "asio", "caf", "isal", "protobuf"):
+        for library in ("absl", "asio", "caf", "isal", "protobuf", "ssl"):
             self.assertIn(f"lib{library}-dev", wanted)
         config = (LIBRARY / "usr/lib/cmake/atomix/atomixConfig.cmake").read_text(encoding="utf-8")
         # One for each of those, and Threads, which is the C library's.
-        self.assertEqual(config.count("\nfind_dependency("), 6)
+        self.assertEqual(config.count("\nfind_dependency("), 7)
 
     def test_no_file_names_the_folder_of_the_build(self) -> None:
         for file in FOLDER.rglob("*"):

@@ -15,7 +15,7 @@ KILLS = int(os.environ.get("ATOMIX_TEST_KILLS", "12"))
 
 
 class Writer(threading.Thread):
-    """Adds to a counter, and puts entries of 16 KiB into a map, until it is told to stop."""
+    """Adds to a counter, and puts entries of 120 kB into a map, until it is told to stop."""
 
     def __init__(self, cluster):
         super().__init__()
@@ -23,11 +23,11 @@ class Writer(threading.Thread):
         self.added = self.tried = 0
 
     def run(self):
-        value = "x" * 16_384
+        value = "x" * 120_000
         while not self.over.is_set():
             self.tried += 1
             self.added += self.cluster.call("counter", "increment", "sum", "--timeout", "10s").returncode == 0
-            self.cluster.call("map", "put", "m", f"k{self.tried % 40}", value, "--timeout", "10s")
+            self.cluster.call("map", "put", "m", f"k{self.tried % 8}", value, "--timeout", "10s")
 
 
 class Snapshots(unittest.TestCase):
@@ -46,10 +46,10 @@ class Snapshots(unittest.TestCase):
                     writer.over.wait(chance.uniform(0, 1.5))
                     cluster.start(victim)
                     cluster.leader()
+                until(lambda: all(self.snapshot_of(cluster, n) for n in cluster.names), "a snapshot on each member")
             finally:
                 writer.over.set()
                 writer.join()
-            until(lambda: all(self.snapshot_of(cluster, n) for n in cluster.names), "a snapshot on each member")
             total = int(cluster.call("counter", "get", "sum").stdout)
             self.assertGreaterEqual(total, writer.added, "an acknowledged addition is lost")
             self.assertLessEqual(total, writer.tried)
