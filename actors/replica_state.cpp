@@ -167,7 +167,7 @@ absl::StatusOr<bool> snapshot_writing::go_on() {
 }
 
 absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
-  constexpr std::size_t bytes_at_once = 4U << 20U;
+  constexpr std::size_t bytes_at_once = 1U << 20U;
   if (writer_ == nullptr) {
     auto writer = raft::snapshot_writer::create(files_, draft, state_.start, durable_);
     if (!writer.ok()) return writer.status();

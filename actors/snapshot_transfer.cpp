@@ -12,6 +12,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::actors {
@@ -19,7 +20,9 @@ namespace {
 
 using self_pointer = snapshots_pointer;
 
-constexpr std::uint64_t sync_distance = 4U << 20U;
+constexpr std::uint64_t sync_distance = 1U << 20U;
+// Appends and their acknowledgements wait behind a part on the same connection.
+constexpr std::size_t member_part_bytes_max = 256U << 10U;
 constexpr std::size_t waiting_max = 100;  // clients
 
 template <class Message>
@@ -212,6 +215,9 @@ void send_part(self_pointer self, const part_wanted& what) {
     delivery.file->path = absl::StrCat(s.parts.directory, "/", raft::snapshot_name(newest.index));
   }
   const std::uint64_t offset = goes_on ? what.offset : 0;
+  const std::size_t bytes = what.by.client.is_none()
+                                ? std::min(s.parts.part_bytes, member_part_bytes_max)
+                                : s.parts.part_bytes;
   const auto done = std::make_shared<part_read>();
   done->asked_by = what.by;
   s.outside.disk->run(
@@ -221,7 +227,7 @@ void send_part(self_pointer self, const part_wanted& what) {
        file = delivery.file,
        index = delivery.last.index,
        offset,
-       bytes = s.parts.part_bytes] {
+       bytes] {
         wire::SnapshotPart part;
         auto data = read_part(*files, *file, offset, bytes);
         if (data.ok()) {

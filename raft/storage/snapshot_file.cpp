@@ -23,7 +23,7 @@ constexpr std::size_t file_header_bytes = 16;
 constexpr std::size_t block_header_bytes = 16;
 constexpr std::size_t block_data_bytes = 1U << 20U;
 // Synced in steps: what waits for the disk meanwhile, such as the log, does not wait for long.
-constexpr std::uint64_t sync_distance = 4U << 20U;
+constexpr std::uint64_t sync_distance = block_data_bytes;
 
 constexpr std::size_t at_version = 8;
 constexpr std::size_t at_size = 4;
