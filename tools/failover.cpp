@@ -20,16 +20,16 @@ using steady = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 using microseconds = std::chrono::microseconds;
 
-constexpr milliseconds patience{30'000};
+constexpr milliseconds trial_timeout{30'000};
 
 absl::Status write(const counter& c) {
-  const auto sum = c.increment_and_get().get_for(patience);
+  const auto sum = c.increment_and_get().get_for(trial_timeout);
   return sum ? sum->status() : absl::DeadlineExceededError("A write was not answered in 30 s.");
 }
 
 absl::StatusOr<microseconds> measure_one(
     local_cluster& cluster, int signal, const counter& c, prng& chance) {
-  const absl::StatusOr<std::size_t> leader = cluster.wait_until_in_sync(patience);
+  const absl::StatusOr<std::size_t> leader = cluster.wait_until_in_sync(trial_timeout);
   if (!leader.ok()) return leader.status();
   for (int i = 0; i < 20; ++i)
     if (absl::Status written = write(c); !written.ok()) return written;
@@ -52,7 +52,7 @@ absl::StatusOr<microseconds> measure_one(
 
 absl::StatusOr<std::vector<microseconds>> measure_failover(
     local_cluster& cluster, int signal, std::size_t trials) {
-  if (const auto leader = cluster.wait_until_in_sync(patience); !leader.ok())
+  if (const auto leader = cluster.wait_until_in_sync(trial_timeout); !leader.ok())
     return leader.status();
   client_options options;
   options.servers = split_list(cluster.servers());

@@ -87,7 +87,8 @@ class SecureCluster(Cluster):
         cleanup(self.close)
 
     def command(self, name):
-        port = self.admin.setdefault(name, free_ports(1)[0])
+        taken = {*self.ports.values(), *self.admin.values()}  # perhaps not bound yet
+        port = self.admin.setdefault(name, min(set(free_ports(len(taken) + 1)) - taken))
         tls = [*self.authority.flags(name), f"--tls-crl={self.authority.folder}/ca.crl", f"--tls={self.mode}"]
         return [*super().command(name), f"--admin={self.admin_prefix}{port}", *(tls if self.mode else [])]
 

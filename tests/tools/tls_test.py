@@ -57,6 +57,7 @@ class Tls(unittest.TestCase):
 
     def test_versions(self):
         cluster = SecureCluster(self.addCleanup, members=1)
+        cluster.call("value", "get", "v")  # no news of the election comes after this
         for highest, expected in ((ssl.TLSVersion.MAXIMUM_SUPPORTED, "TLSv1.3"), (ssl.TLSVersion.TLSv1_2, "TLSv1.2")):
             context = cluster.authority.context("root")
             context.maximum_version = highest
