@@ -2,6 +2,7 @@ set(ATOMIX_LIBRARY_PROFILE actors)
 atomix_library(
   atomix_actors
   SOURCES applier.cpp
+          applier_capture.cpp
           applier_queries.cpp
           apply_plan.cpp
           gateway.cpp
@@ -21,7 +22,7 @@ atomix_library(
           snapshot_transfer.cpp
   COMMON access_guard.cpp
          applier_access.cpp
-         applier_snapshots.cpp
+         applier_install.cpp
          applier_view.cpp
          callback_strand.cpp
          callback_thread.cpp
@@ -59,6 +60,7 @@ atomix_library(
          session_mailbox.cpp
          shown_text.cpp
          snapshot_backup.cpp
+         state_capture.cpp
          state_news.cpp
          status_reply.cpp
          timer.cpp

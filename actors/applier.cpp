@@ -97,6 +97,7 @@ void tell_of_growth(applier_self self) {
   auto& s = self->state;
   auto& next = s.next_snapshot;
   if (!snapshots_are_on(s) || next.due_at == 0 || s.bytes_applied < next.due_at) return;
+  if (s.reached.id < s.last_at_start) return;  // a member that starts gets ready first
   next.due_at = s.bytes_applied + next.reminder;
   self->send(s.others.snapshots, snapshot_due{s.applied, s.bytes_applied, s.leads});
 }
@@ -139,11 +140,14 @@ shared_clock clock_of(const resource_slot& slot, const shared_clock& all) {
 
 void dispatch(applier_self self) {
   auto& s = self->state;
-  const auto all = std::make_shared<const std::vector<resources::clock_mark>>(s.run->clock);
   for (const auto& [deadline, number] : s.deadlines) {
-    if (deadline > all->back().time) break;
+    if (deadline > s.run->clock.back().time) break;
     s.run->busy.insert(number);
   }
+  capture_before_run(self);
+  if (s.is_paused) return;
+  if (s.run->busy.empty()) return finish_run(self);
+  const auto all = std::make_shared<const std::vector<resources::clock_mark>>(s.run->clock);
   s.run->awaited = s.run->busy.size();
   for (const std::uint64_t number : s.run->busy) {
     resource_slot& slot = s.slots.at(number);
@@ -170,7 +174,6 @@ void start_run(applier_self self) {
   s.run.emplace();
   plan(self, entries, *s.run);
   dispatch(self);
-  if (s.run->awaited == 0) finish_run(self);
 }
 
 // Between two runs.
@@ -181,7 +184,8 @@ void go_on(applier_self self) {
   for (const resume_session& r : std::exchange(s.resumes, {}))
     resume(self, r);
   const bool is_wanted = s.state_wanted && *s.state_wanted <= s.applied;
-  if (is_wanted && snapshots_are_on(s)) return encode_for_snapshot(self);
+  if (is_wanted && snapshots_are_on(s)) begin_capture(self);
+  if (s.capture && s.capture->is_slice_due && !s.is_paused) capture_slice(self);
   answer_waiting(self);
   start_run(self);
 }
@@ -219,6 +223,14 @@ void on_loaded(applier_self self, const state_loaded& in) {
   if (!in.state.ok()) return self->send(self->state.others.node, log_failed{in.state.status()});
   self->state.is_paused = false;
   take_over(self, **in.state);
+  go_on(self);
+}
+
+void on_encoded(applier_self self, part_encoded& in) {
+  auto& s = self->state;
+  s.is_paused = false;
+  s.capture->parts.add(std::move(in.label), resources::sliced_state{std::move(in.state)});
+  if (s.run) return dispatch(self);
   go_on(self);
 }
 
@@ -265,6 +277,7 @@ resource_slot& open_slot(
   slot.number = number;
   slot.name = s.directory.at(number).name;
   slot.host = host;
+  slot.last_capture = s.captures;
   slot.actor = self->spawn(
       resource,
       resource_parts{number, applier_actor{self}, s.others.gateway, s.outside.observer != nullptr},
@@ -277,6 +290,7 @@ applier_actor::behavior_type applier(
   self->state.outside = outside;
   self->state.self_id = parts.id;
   self->state.registry = parts.registry;
+  self->state.slice_bytes = parts.slice_bytes;
   self->state.has_tls = parts.has_tls;
   self->state.last_at_start = parts.last_at_start;
   self->state.sessions = resources::session_table{parts.limits};
@@ -301,14 +315,14 @@ applier_actor::behavior_type applier(
       },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
       [=](const encode_state& order) {
-        self->state.state_wanted = order.at_least;
+        if (!self->state.capture) self->state.state_wanted = order.at_least;
         go_on(self);
       },
-      [=](const state_encoded& saved) {
-        self->state.is_paused = false;
-        self->send(self->state.others.snapshots, saved);
+      [=](const slice_due&) {
+        if (self->state.capture) self->state.capture->is_slice_due = true;
         go_on(self);
       },
+      [=](part_encoded& in) { on_encoded(self, in); },
       [=](state_installed& in) {
         self->state.to_install = std::move(in.state);
         self->state.backlog.clear();

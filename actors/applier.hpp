@@ -9,6 +9,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/state_capture.hpp"
 #include "actors/world.hpp"
 
 #include "resources/directory.hpp"
@@ -20,6 +21,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace atomix::actors {
@@ -34,6 +36,7 @@ struct resource_slot {
   std::uint64_t hash_share = 0;        // of the hash of all resources
   std::vector<resources::task> tasks;  // of the run being planned
   index_t dropped_at;                  // deleted by this entry; none: lives
+  std::uint64_t last_capture = 0;      // that has it, or that began before it was made
 };
 
 /// A run of the log on its way through the resources.
@@ -44,6 +47,18 @@ struct run_in_flight {
   std::vector<std::pair<std::uint64_t, resources::batch_results>> results;  // by resource number
   std::size_t awaited = 0;
 };
+
+/// A snapshot that is being encoded.
+struct capture_in_progress {
+  state_capture parts;
+  resources::resource_number visited = 0;  // by slices, in order
+  resources::resource_number last = 0;     // that the snapshot has
+  std::uint64_t sliced_at = 0;             // `bytes_applied` at the last slice
+  bool is_slice_due = false;
+};
+
+/// Encoding this much of a snapshot takes a fraction of a millisecond.
+inline constexpr std::size_t slice_bytes_max = 64U << 10U;
 
 struct applier_state {
   static constexpr const char* name = "applier";
@@ -57,6 +72,7 @@ struct applier_state {
   struct tables {
     resources::session_table sessions;
     resources::directory directory;
+    auto state() { return std::tie(sessions, directory); }
   };
   std::shared_ptr<tables> shared = std::make_shared<tables>();
   resources::session_table& sessions = shared->sessions;
@@ -70,6 +86,9 @@ struct applier_state {
   raft::log_start reached;          // what a snapshot of the present state would stand for
   std::uint64_t bytes_applied = 0;  // of the log
   snapshot_plan next_snapshot;
+  std::optional<capture_in_progress> capture;
+  std::uint64_t captures = 0;  // that have begun
+  std::size_t slice_bytes = 0;
   bool has_tls = false;
   raft::entry_id last_at_start;                 // of the log
   std::pair<term_t, index_t> published_access;  // term, and last change of the rules
@@ -99,6 +118,7 @@ struct applier_parts {
   std::shared_ptr<loaded_state> begins_with;  ///< a snapshot; null: nothing was applied
   bool has_tls = false;
   raft::entry_id last_at_start = {};
+  std::size_t slice_bytes = slice_bytes_max;
 };
 applier_actor::behavior_type applier(
     applier_self self, const world& outside, const applier_parts& parts);
@@ -124,8 +144,13 @@ void note_state(
 [[nodiscard]] log_time next_deadline(const applier_state& s);
 [[nodiscard]] applied_state state_now(const applier_state& s);
 
-/// Pauses until `state_encoded`. Requires: no run in flight.
-void encode_for_snapshot(applier_self self);
+// These three may pause the applier until `part_encoded`. They require that no resource is at work.
+/// The present state becomes a snapshot. The keeper gets it as `state_encoded`.
+void begin_capture(applier_self self);
+void capture_slice(applier_self self);
+/// Captures the resources that the planned run is about to change.
+void capture_before_run(applier_self self);
+
 /// Frees the state, then loads `to_install`: the two are never in memory together. Pauses until
 /// `state_loaded`. Requires: no run in flight.
 void install(applier_self self);

@@ -73,7 +73,8 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<leadership>,
     caf::reacts_to<snapshot_plan>,
     caf::reacts_to<encode_state>,
-    caf::reacts_to<state_encoded>,
+    caf::reacts_to<slice_due>,
+    caf::reacts_to<part_encoded>,
     caf::reacts_to<state_installed>,
     caf::reacts_to<state_loaded>,
     caf::replies_to<view_request>::with<applier_view>>;
@@ -146,6 +147,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::cut_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_frames)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_due)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::state_encoded)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::slice_due)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::part_encoded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_written)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_wanted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_said)

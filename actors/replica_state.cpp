@@ -4,7 +4,6 @@
 #include "resources/state.hpp"
 
 #include "raft/base/fault_point.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/text_file.hpp"
 
@@ -16,16 +15,6 @@
 
 namespace atomix::actors {
 namespace {
-
-/// What stands in front of a machine's state.
-struct machine_label {
-  resources::resource_number number = 0;
-  std::string shape;
-  auto state() { return std::tie(number, shape); }
-};
-
-// The first part: a label for sessions and directory, and what they hold.
-using replica_parts = std::tuple<resources::session_table&, resources::directory&>;
 
 absl::Status of_another_program(const std::string& path, const std::string& what) {
   return absl::FailedPreconditionError(absl::StrCat(
@@ -61,8 +50,7 @@ class state_loader {
     into_.bytes = from_.bytes();
     const auto shape = part();
     if (!shape.ok()) return shape.status();
-    if (*shape != resources::shape_of<replica_parts>())
-      return of_another_program(path_, "sessions");
+    if (*shape != shape_of_tables()) return of_another_program(path_, "sessions");
     const auto replica = part();
     if (!replica.ok()) return replica.status();
     auto all = std::tie(into_.sessions, into_.directory);
@@ -111,23 +99,8 @@ class state_loader {
 
 }  // namespace
 
-saved_state save_state(const state_to_save& what) {
-  saved_state saved;
-  saved.start = what.start;
-  for (const auto& [number, host] : what.machines) {
-    if (!host->state_shape().empty()) continue;
-    saved.silent_type = std::string(host->type_name());
-    return saved;
-  }
-  saved.parts.push_back(resources::shape_of<replica_parts>());
-  const resources::session_table none;
-  const auto& sessions = planted(bug::sessions_not_in_snapshot) ? none : *what.sessions;
-  saved.parts.push_back(resources::saved(std::tie(sessions, *what.directory)));
-  for (const auto& [number, host] : what.machines) {
-    saved.parts.push_back(resources::saved(machine_label{number, host->state_shape()}));
-    saved.parts.push_back(*host->save());
-  }
-  return saved;
+std::string shape_of_tables() {
+  return resources::shape_of<std::tuple<resources::session_table&, resources::directory&>>();
 }
 
 absl::StatusOr<std::shared_ptr<loaded_state>> load_tables(
@@ -166,6 +139,26 @@ absl::StatusOr<bool> snapshot_writing::go_on() {
   return is_complete;
 }
 
+absl::Status snapshot_writing::write_piece(std::size_t& room) {
+  std::vector<std::string>& part = state_.parts.front();
+  if (piece_ == 0 && offset_ == 0) {
+    std::uint64_t size = 0;
+    for (const std::string& piece : part)
+      size += piece.size();
+    if (auto s = writer_->begin_part(size); !s.ok()) return s;
+  }
+  const std::string_view bytes = std::string_view(part[piece_]).substr(offset_, room);
+  if (auto s = writer_->append(bytes); !s.ok()) return s;
+  offset_ += bytes.size();
+  room -= bytes.size();
+  if (offset_ < part[piece_].size()) return absl::OkStatus();
+  std::string{}.swap(part[piece_]);
+  offset_ = 0;
+  piece_ = (piece_ + 1) % part.size();
+  if (piece_ == 0) state_.parts.pop_front();
+  return absl::OkStatus();
+}
+
 absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
   constexpr std::size_t bytes_at_once = 1U << 20U;
   if (writer_ == nullptr) {
@@ -173,17 +166,9 @@ absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
     if (!writer.ok()) return writer.status();
     writer_ = *std::move(writer);
   }
-  for (std::size_t room = bytes_at_once; part_ < state_.parts.size(); ++part_, offset_ = 0) {
-    std::string& part = state_.parts[part_];
-    if (offset_ == 0) {
-      if (auto s = writer_->begin_part(part.size()); !s.ok()) return s;
-    }
-    const std::string_view piece = std::string_view(part).substr(offset_, room);
-    if (auto s = writer_->append(piece); !s.ok()) return s;
-    offset_ += piece.size();
-    room -= piece.size();
-    if (offset_ < part.size()) return false;
-    std::string{}.swap(part);
+  for (std::size_t room = bytes_at_once; !state_.parts.empty();) {
+    if (room == 0) return false;
+    if (auto s = write_piece(room); !s.ok()) return s;
   }
   fault_point("snapshot.before_end");
   if (auto s = writer_->finish(); !s.ok()) return s;

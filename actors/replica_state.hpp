@@ -17,9 +17,11 @@
 #include <absl/status/statusor.h>
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -27,20 +29,20 @@ namespace atomix::actors {
 
 using machine_map = std::map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
 
-/// What there is to save. Nothing of it may change meanwhile; it may be read by another thread.
-struct state_to_save {
-  raft::log_start start;
-  const resources::session_table* sessions = nullptr;
-  const resources::directory* directory = nullptr;
-  machine_map machines;
+/// What stands in front of a machine's state.
+struct machine_label {
+  resources::resource_number number = 0;
+  std::string shape;
+  auto state() { return std::tie(number, shape); }
 };
+/// What stands in front of sessions and directory.
+[[nodiscard]] std::string shape_of_tables();
 
 struct saved_state {
   raft::log_start start;
-  std::vector<std::string> parts;
+  std::deque<std::vector<std::string>> parts;  ///< each in pieces
   std::string silent_type;  ///< of resources that cannot be saved; empty: all can, and are
 };
-[[nodiscard]] saved_state save_state(const state_to_save& what);
 
 struct loaded_state {
   raft::log_start start;
@@ -59,7 +61,7 @@ struct loaded_state {
 [[nodiscard]] absl::StatusOr<std::shared_ptr<loaded_state>> load_tables(
     raft::file_system& files, const std::string& path);
 
-/// A snapshot on its way to the disk, a few MiB at a time: others use the disk as well.
+/// A snapshot on its way to the disk, one MiB at a time: others use the disk as well.
 class snapshot_writing {
  public:
   snapshot_writing(raft::file_system& files, std::string directory, saved_state state, bool durable)
@@ -75,14 +77,15 @@ class snapshot_writing {
 
  private:
   [[nodiscard]] absl::StatusOr<bool> write_some(const std::string& draft);
+  [[nodiscard]] absl::Status write_piece(std::size_t& room);
 
   raft::file_system& files_;
   const std::string directory_;
   saved_state state_;  // without the parts that are written
   const bool durable_;
   std::unique_ptr<raft::snapshot_writer> writer_;
-  std::size_t part_ = 0;
-  std::size_t offset_ = 0;  // in that part
+  std::size_t piece_ = 0;   // of the first part
+  std::size_t offset_ = 0;  // in that piece
 };
 
 }  // namespace atomix::actors

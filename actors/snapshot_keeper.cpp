@@ -78,7 +78,8 @@ void write_on(snapshots_self self, const std::shared_ptr<snapshot_writing>& what
 
 void write(snapshots_self self, saved_state& state) {
   auto& s = self->state;
-  s.awaits_state = false;
+  // A repeated request may be answered twice. Two writers would share one file.
+  if (!std::exchange(s.awaits_state, false)) return;
   if (!state.silent_type.empty()) {
     s.is_taking = false;
     answer_waiting(

@@ -4,8 +4,8 @@
 ///
 ///   applier --due--> keeper --encode--> applier --state--> keeper --file--> node: the log is cut
 ///
-/// Encoding holds the applier up. So a leader, for whom clients wait, takes over a follower's file
-/// if it can. The two newest snapshots are kept, and the log from the older one on.
+/// Encoding slows the applier down. So a leader, for whom clients wait, takes over a follower's
+/// file if it can. The two newest snapshots are kept, and the log from the older one on.
 #pragma once
 
 #include "actors/interfaces.hpp"

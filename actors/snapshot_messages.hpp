@@ -25,8 +25,11 @@ struct encode_state {
   index_t at_least;
 };
 /// From the disk worker.
-struct state_encoded {
-  std::shared_ptr<saved_state> state;
+struct slice_due {};
+/// From the disk worker: the end of a pause.
+struct part_encoded {
+  std::string label;
+  std::string state;
 };
 /// The log has begun anew behind this snapshot, which was checked and is not loaded yet.
 struct state_installed {
@@ -70,6 +73,10 @@ struct client_frame {
 
 // ---- to who keeps the snapshots
 
+/// The answer to `encode_state`.
+struct state_encoded {
+  std::shared_ptr<saved_state> state;
+};
 struct snapshot_due {
   index_t applied;
   std::uint64_t bytes_applied = 0;  ///< of the log, in all

@@ -23,9 +23,11 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/codec.hpp
     resources/consistency.hpp
     resources/direct_port.hpp
+    resources/frozen_map.hpp
     resources/future.hpp
     resources/handle.hpp
     resources/invoker.hpp
+    resources/large_map.hpp
     resources/listeners.hpp
     resources/listening.hpp
     resources/local_invoker.hpp

@@ -19,6 +19,7 @@ atomix_library(
          local_invoker.cpp
          local_port.cpp
          resource_names.cpp
+         sliced_state.cpp
          subscription.cpp
          ${sources_of_types}
   DEPENDS atomix_base atomix_resources_protos absl::strings absl::status absl::statusor)

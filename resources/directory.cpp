@@ -11,7 +11,7 @@ resource_number directory::add(const std::string& name, const std::string& type)
   const resource_number number = ++made_;
   const bool fresh = names_.emplace(name, number).second;
   ATOMIX_CHECK(fresh, "a name belongs to one resource");
-  entries_.emplace(number, entry{name, type, {}});
+  entries_.insert(entries_.end(), {number, entry{name, type, {}}});
   return number;
 }
 
@@ -25,7 +25,7 @@ void directory::remove(resource_number number) {
 }
 
 void directory::note_use(resource_number number, session_id session) {
-  if (used_[session].insert(number).second) entries_.at(number).users.insert(session);
+  if (used_[session].insert(number).second) entries_[number].users.insert(session);
 }
 
 std::set<resource_number> directory::end_session(session_id session) {
@@ -34,7 +34,7 @@ std::set<resource_number> directory::end_session(session_id session) {
   auto numbers = std::move(found->second);
   used_.erase(found);
   for (const resource_number number : numbers)
-    entries_.at(number).users.erase(session);
+    entries_[number].users.erase(session);
   return numbers;
 }
 

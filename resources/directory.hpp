@@ -3,6 +3,7 @@
 /// owned by the applier.
 #pragma once
 
+#include "resources/large_map.hpp"
 #include "resources/state.hpp"
 
 #include "raft/base/ids.hpp"
@@ -56,7 +57,7 @@ class directory {
 
  private:
   resource_number made_ = 0;  // the last one
-  std::map<resource_number, entry> entries_;
+  large_map<resource_number, entry> entries_;
   // The same, by name and by session.
   std::map<std::string, resource_number, std::less<>> names_;
   std::map<session_id, std::set<resource_number>> used_;

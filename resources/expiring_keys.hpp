@@ -2,12 +2,12 @@
 /// \file The times to live of what a container holds. Part of its replicated state.
 #pragma once
 
+#include "resources/large_map.hpp"
 #include "resources/machine.hpp"
 
 #include "raft/base/check.hpp"
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -21,7 +21,7 @@ class expiring {
  public:
   /// `ttl_ms` after now. Requires: it has no timer.
   timer_key start(commit_context& c, const Key& key, std::uint64_t ttl_ms) {
-    keys_.emplace_hint(keys_.end(), ++last_, key);
+    keys_.insert(keys_.end(), {++last_, key});
     c.schedule(last_, later(c.now(), ttl_ms));
     return last_;
   }
@@ -38,7 +38,7 @@ class expiring {
   [[nodiscard]] Key take(timer_key timer) {
     const auto found = keys_.find(timer);
     ATOMIX_CHECK(found != keys_.end(), "a timer of a container belongs to a key");
-    Key key = std::move(found->second);
+    Key key = std::move(keys_.change(found));
     keys_.erase(found);
     return key;
   }
@@ -48,7 +48,7 @@ class expiring {
 
  private:
   timer_key last_ = 0;
-  std::map<timer_key, Key> keys_;
+  large_map<timer_key, Key> keys_;
 };
 using expiring_keys = expiring<std::string>;
 

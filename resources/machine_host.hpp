@@ -19,6 +19,8 @@
 
 namespace atomix::resources {
 
+class state_walk;
+
 /// Index and log time of one applied entry.
 struct clock_mark {
   index_t index;
@@ -100,6 +102,8 @@ class machine_host {
   }
   /// The same state as bytes, for `load`; none if the machine cannot tell it (see `walks_state`).
   [[nodiscard]] virtual std::optional<std::string> save() const { return std::nullopt; }
+  /// Shows `walk` what `save` would write. False: this host only has `save`.
+  [[nodiscard]] virtual bool walk_saved(state_walk& /*walk*/) const { return false; }
   /// What `save` writes, as text: only a host with the same one can load it. Empty: it writes
   /// nothing.
   [[nodiscard]] virtual std::string state_shape() const { return {}; }

@@ -8,6 +8,7 @@
 /// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, pairs, optionals,
 /// containers of the standard library, and classes that have a `state()` too. A member that follows
 /// from others is left out; `void on_loaded()`, if there is one, makes it again after loading.
+/// For many thousands of entries, prefer `large_map` (resources/large_map.hpp).
 #pragma once
 
 #include "resources/state_reader.hpp"
@@ -15,6 +16,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +25,19 @@
 #include <utility>
 
 namespace atomix::resources {
+
+class state_writer;
+
+/// The entries that a container had at one moment. The container may change or end meanwhile.
+class frozen_entries {
+ public:
+  frozen_entries() = default;
+  frozen_entries(const frozen_entries&) = delete;
+  frozen_entries& operator=(const frozen_entries&) = delete;
+  virtual ~frozen_entries() = default;
+  /// Writes the next entries, about `budget` bytes. True: all are written.
+  [[nodiscard]] virtual bool write_some(state_writer& to, std::size_t budget) = 0;
+};
 
 /// Takes a state piece by piece, in a fixed order.
 class state_walk {
@@ -35,6 +50,10 @@ class state_walk {
   virtual void bytes(std::string_view value) = 0;
   /// Whether it also takes what is `not_compared`.
   [[nodiscard]] virtual bool takes_all() const { return false; }
+  /// Whether it ignores all that follows.
+  [[nodiscard]] virtual bool has_stopped() const { return false; }
+  /// Where to put frozen entries, which it reads later. Null: it takes the entries now.
+  [[nodiscard]] virtual std::shared_ptr<frozen_entries>* place_for_frozen() { return nullptr; }
 };
 
 /// Members that are saved and loaded, but in which replicas may differ for a while: a part of what
@@ -77,6 +96,22 @@ concept container = requires(T& value, typename T::value_type item) {
   value.clear();
   value.insert(value.end(), std::move(item));
 };
+
+template <class T>
+concept freezes = requires(const T& value) {
+  { value.freeze() } -> std::same_as<std::shared_ptr<frozen_entries>>;
+};
+
+/// False: `walk` needs the entries now.
+template <class T>
+bool defer_entries(const T& entries, state_walk& walk) {
+  if constexpr (freezes<T>) {
+    auto* const place = entries.empty() ? nullptr : walk.place_for_frozen();
+    if (place != nullptr) *place = entries.freeze();
+    return place != nullptr;
+  }
+  return false;
+}
 
 // Of a map, with a key that can be written.
 template <class T>
@@ -125,8 +160,11 @@ void walk_state(const T& value, state_walk& walk) {
   } else {
     static_assert(detail::container<T>, "a member of this type needs a state() of its own");
     walk.number(value.size());
-    for (const auto& item : value)
+    if (detail::defer_entries(value, walk)) return;
+    for (const auto& item : value) {
+      if (walk.has_stopped()) return;
       walk_state(item, walk);
+    }
   }
 }
 
@@ -143,7 +181,10 @@ class state_writer final : public state_walk {
     written_ += value;
   }
   [[nodiscard]] bool takes_all() const override { return true; }
-  [[nodiscard]] std::string take() { return std::move(written_); }
+  /// Adds what another writer wrote.
+  void append(std::string_view written) { written_ += written; }
+  [[nodiscard]] std::size_t size() const { return written_.size(); }
+  [[nodiscard]] std::string take() { return std::exchange(written_, {}); }
 
  private:
   std::string written_;  // numbers with seven bits a byte, the lowest first

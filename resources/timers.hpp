@@ -2,11 +2,11 @@
 /// \file The timers of one machine, in log time. Part of the replicated state.
 #pragma once
 
+#include "resources/large_map.hpp"
 #include "resources/machine.hpp"
 
 #include "raft/base/ids.hpp"
 
-#include <map>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -57,7 +57,7 @@ class timers {
   void walk(state_walk& walk) const { walk_state(*this, walk); }
 
  private:
-  std::map<timer_key, log_time> deadlines_;
+  large_map<timer_key, log_time> deadlines_;
   std::set<due_timer> order_;  // the same, by deadline
 };
 

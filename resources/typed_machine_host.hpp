@@ -155,6 +155,10 @@ class typed_machine_host final : public machine_host {
     if constexpr (describes_state<M>) return saved(std::tie(machine_, timers_));
     return std::nullopt;
   }
+  [[nodiscard]] bool walk_saved(state_walk& walk) const override {
+    if constexpr (describes_state<M>) walk_state(std::tie(machine_, timers_), walk);
+    return describes_state<M>;
+  }
   [[nodiscard]] std::string state_shape() const override {
     if constexpr (describes_state<M>) return shape_of<std::tuple<M&, timers&>>();
     return {};

@@ -77,6 +77,8 @@ enum class probe : std::uint8_t {
   session_end_concerns_many,
   resource_deleted,
   snapshot_taken,
+  saved_before_change,
+  snapshot_pauses_applier,
   snapshot_not_written,
   snapshot_fetched,
   snapshot_installed,

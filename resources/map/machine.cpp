@@ -146,14 +146,14 @@ void machine::on_timer(commit_context& c, timer_key key) {
   sometimes(probe::map_entry_expires);
   const auto at = entries_.find(expiring_.take(key));
   ATOMIX_CHECK(at != entries_.end(), "what expires in a map is in it");
-  at->second.timer = 0;
+  entries_.change(at).timer = 0;
   erase(c, at, true);
 }
 
 void machine::insert(
     commit_context& c, entries::iterator before, const std::string& key, written to) {
-  const auto at = entries_.emplace_hint(before, key, entry{to.value, 0});
-  if (to.ttl_ms != 0) at->second.timer = expiring_.start(c, key, to.ttl_ms);
+  const timer_key timer = to.ttl_ms == 0 ? 0 : expiring_.start(c, key, to.ttl_ms);
+  entries_.insert(before, {key, entry{to.value, timer}});
   if (!interest_.wants(key)) return;
   proto::Changed event;
   event.set_key(key);
@@ -162,7 +162,7 @@ void machine::insert(
 }
 
 void machine::overwrite(commit_context& c, entries::iterator at, written to) {
-  entry& content = at->second;
+  entry& content = entries_.change(at);
   // Nothing lives on a deadline of the value before.
   if (content.timer != 0) expiring_.stop(c, content.timer);
   content.timer = to.ttl_ms == 0 ? 0 : expiring_.start(c, at->first, to.ttl_ms);

@@ -4,12 +4,12 @@
 #pragma once
 
 #include "resources/expiring_keys.hpp"
+#include "resources/large_map.hpp"
 #include "resources/machine.hpp"
 #include "resources/map/interest.hpp"
 #include "resources/map/map.pb.h"
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -64,7 +64,7 @@ class machine {
     timer_key timer = 0;  // 0: no time to live
     auto state() { return std::tie(value, timer); }
   };
-  using entries = std::map<std::string, entry, std::less<>>;
+  using entries = large_map<std::string, entry>;
   struct written {
     const std::string& value;
     std::uint64_t ttl_ms;

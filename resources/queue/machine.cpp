@@ -27,7 +27,7 @@ void machine::apply(commit_context& c, const proto::Offer& op) {
   if (elements_.size() >= most || bytes_ + op.value().size() > backlog_bytes_max)
     return c.fail(backlog_is_full("The queue has", most));
   bytes_ += op.value().size();
-  const auto added = elements_.emplace_hint(elements_.end(), c.index(), op.value());
+  const auto added = elements_.insert(elements_.end(), {c.index(), op.value()});
   proto::Added event;
   event.set_value(op.value());
   publish(c, event);
@@ -43,7 +43,7 @@ void machine::apply(commit_context& c, const proto::Offer& op) {
 
 std::string machine::take_out(commit_context& c, elements::iterator at) {
   bytes_ -= at->second.size();
-  std::string value = std::move(at->second);
+  std::string value = std::move(elements_.change(at));
   elements_.erase(at);
   proto::Removed event;
   event.set_value(value);

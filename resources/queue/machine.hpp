@@ -6,6 +6,7 @@
 #pragma once
 
 #include "resources/backlog_limit.hpp"
+#include "resources/large_map.hpp"
 #include "resources/listeners.hpp"
 #include "resources/machine.hpp"
 #include "resources/queue/queue.pb.h"
@@ -62,7 +63,7 @@ class machine {
   auto state() { return std::tie(elements_, waiting_, elements_max_, listeners_); }
 
  private:
-  using elements = std::map<index_t, std::string>;
+  using elements = large_map<index_t, std::string>;
 
   template <class Event>
   void publish(commit_context& c, const Event& event) const;

@@ -18,10 +18,12 @@ void machine::publish(commit_context& c, const Event& event) const {
 }
 
 void machine::apply(commit_context& c, const proto::Add& op) {
-  const auto [at, added] = elements_.try_emplace(op.element(), 0);
+  const std::size_t before = elements_.size();
+  timer_key& timer = elements_[op.element()];
+  const bool added = elements_.size() > before;
   c.reply(answer(added));
-  if (at->second != 0) expiring_.stop(c, at->second);
-  at->second = op.ttl_ms() == 0 ? 0 : expiring_.start(c, op.element(), op.ttl_ms());
+  if (timer != 0) expiring_.stop(c, timer);
+  timer = op.ttl_ms() == 0 ? 0 : expiring_.start(c, op.element(), op.ttl_ms());
   if (!added) return;
   proto::Added event;
   event.set_element(op.element());

@@ -4,11 +4,11 @@
 #pragma once
 
 #include "resources/expiring_keys.hpp"
+#include "resources/large_map.hpp"
 #include "resources/listeners.hpp"
 #include "resources/machine.hpp"
 #include "resources/set/set.pb.h"
 
-#include <map>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -41,7 +41,7 @@ class machine {
   template <class Event>
   void publish(commit_context& c, const Event& event) const;
 
-  std::map<std::string, timer_key, std::less<>> elements_;  // 0: no time to live
+  large_map<std::string, timer_key> elements_;  // 0: no time to live
   expiring_keys expiring_;
   listeners listeners_;
 };

@@ -71,6 +71,8 @@ constexpr std::array<probe_entry, probes> entries{{
     {probe::session_end_concerns_many, "session-end-concerns-many", "the end of a session concerns several resources"},
     {probe::resource_deleted, "resource-deleted", "a resource is deleted"},
     {probe::snapshot_taken, "snapshot-taken", "a replica writes a snapshot of its state"},
+    {probe::saved_before_change, "saved-before-change", "a snapshot saves a resource just before it changes"},
+    {probe::snapshot_pauses_applier, "snapshot-pauses-applier", "commands wait while a large state is encoded"},
     {probe::snapshot_not_written, "snapshot-not-written", "a snapshot cannot be written"},
     {probe::snapshot_fetched, "snapshot-fetched", "a replica gets the snapshot of another one"},
     {probe::snapshot_installed, "snapshot-installed", "a replica that is far behind goes on from a snapshot"},

@@ -13,6 +13,7 @@
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -76,12 +77,15 @@ snapshots_actor::behavior_type hearing_keeper(
   };
 }
 
-class instant_disk final : public disk_worker {
+class scripted_disk final : public disk_worker {
  public:
   void run(disk_lane, std::function<void()> work, std::function<void()> done) override {
     work();
+    if (is_slow) return late.push_back(std::move(done));
     done();
   }
+  bool is_slow = false;
+  std::vector<std::function<void()>> late;
 };
 
 /// One session, which listens to one counter and may have two events that it has not acknowledged.
@@ -95,7 +99,7 @@ struct applier_test : testing::Test {
   applier_actor subject;
   session_id session;
 
-  instant_disk disk;
+  scripted_disk disk;
   std::shared_ptr<saved_state> saved;
 
   applier_test() {
@@ -142,20 +146,32 @@ struct applier_test : testing::Test {
     return made;
   }
   template <class Operation>
-  [[nodiscard]] raft::entry command(const Operation& operation) {
+  [[nodiscard]] raft::entry command(const Operation& operation, const std::string& name = "n") {
     log::Entry e;
     auto& c = *e.mutable_command();
     c.set_session(session.value());
     c.set_sequence(++sequence_);
-    c.set_resource("n");
+    c.set_resource(name);
     c.set_type("counter");
     c.set_operation(resources::encode_op<resources::counter::machine::commands>(operation));
     return entry_of(e);
   }
-  [[nodiscard]] raft::entry addition() {
+  [[nodiscard]] raft::entry snapshots_on() {
+    resources::session_limits limits;
+    limits.events_max = 2;
+    raft::configuration all_can;
+    all_can.cluster = "c";
+    all_can.features = {feature_snapshots, feature_of_type("counter")};
+    all_can.limits = limits.by_name();
+    raft::entry change = entry_of({});
+    change.kind = raft::entry_kind::configuration;
+    change.data = shared_bytes{raft::encode(all_can)};
+    return change;
+  }
+  [[nodiscard]] raft::entry addition(const std::string& name = "n") {
     resources::counter::proto::Add add;
     add.set_delta(1);
-    return command(add);
+    return command(add, name);
   }
   [[nodiscard]] raft::entry acknowledgement(std::uint64_t events) {
     log::Entry e;
@@ -212,16 +228,7 @@ TEST_F(applier_test, goes_on_from_a_snapshot_as_if_it_had_applied_the_log) {
   caf::anon_send(subject, encode_state{});
   run();
   EXPECT_EQ(saved, nullptr) << "not all members can read snapshots, as far as it knows";
-  resources::session_limits limits;
-  limits.events_max = 2;
-  raft::configuration all_can;
-  all_can.cluster = "c";
-  all_can.features = {feature_snapshots, feature_of_type("counter")};
-  all_can.limits = limits.by_name();
-  raft::entry change = entry_of({});
-  change.kind = raft::entry_kind::configuration;
-  change.data = shared_bytes{raft::encode(all_can)};
-  commit({change});
+  commit({snapshots_on()});
   run();
   ASSERT_NE(saved, nullptr);
   sim::disk media{prng{1}};
@@ -241,6 +248,36 @@ TEST_F(applier_test, goes_on_from_a_snapshot_as_if_it_had_applied_the_log) {
   EXPECT_EQ(
       heard,
       (words{"event 1", "event 2", "session 1 is asked to acknowledge", "answer 0", "event 3"}));
+}
+
+TEST_F(applier_test, applies_commands_during_a_snapshot_and_keeps_them_out_of_it) {
+  commit({snapshots_on()});
+  for (int i = 0; i < 1000; ++i)
+    commit({addition(std::to_string(i))});
+  run();
+  const auto contents = [&] {
+    std::multiset<std::string> parts;
+    for (const auto& pieces : saved->parts)
+      parts.insert(absl::StrJoin(pieces, ""));
+    return parts;
+  };
+  caf::anon_send(subject, encode_state{});
+  run();
+  ASSERT_NE(saved, nullptr);
+  const auto undisturbed = contents();
+  saved = nullptr;
+  disk.is_slow = true;
+  caf::anon_send(subject, encode_state{});
+  commit({addition("999"), addition("new"), addition()});
+  run();
+  EXPECT_EQ(heard, words{"event 1"});
+  EXPECT_EQ(saved, nullptr);
+  disk.is_slow = false;
+  for (const auto& done : std::exchange(disk.late, {}))
+    done();
+  run();
+  ASSERT_NE(saved, nullptr);
+  EXPECT_EQ(contents(), undisturbed);
 }
 
 TEST_F(applier_test, tells_the_leader_of_sessions_that_only_new_leaders_keep_alive) {

@@ -4,6 +4,7 @@ atomix_test(
   SOURCES codec_test.cpp
           future_test.cpp
           handles_test.cpp
+          large_map_test.cpp
           losses_test.cpp
           machine_test.cpp
           properties_test.cpp

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The applier's state on its way into a snapshot, and out of one.
+// The applier's state on its way out of a snapshot.
 #include "actors/applier.hpp"
 #include "actors/free_memory.hpp"
 
@@ -8,20 +8,6 @@
 #include <utility>
 
 namespace atomix::actors {
-
-void encode_for_snapshot(applier_self self) {
-  auto& s = self->state;
-  s.state_wanted.reset();
-  s.is_paused = true;
-  state_to_save what{s.reached, &s.sessions, &s.directory, {}};
-  for (const auto& [number, slot] : s.slots)
-    what.machines.emplace(number, slot.host);
-  const auto saved = std::make_shared<saved_state>();
-  s.outside.disk->run(
-      disk_lane::snapshots,
-      [saved, what = std::move(what), shared = s.shared] { *saved = save_state(what); },
-      [me = applier_actor{self}, saved] { caf::anon_send(me, state_encoded{saved}); });
-}
 
 void take_over(applier_self self, loaded_state& from) {
   auto& s = self->state;
@@ -45,6 +31,8 @@ void take_over(applier_self self, loaded_state& from) {
 void install(applier_self self) {
   auto& s = self->state;
   s.is_paused = true;
+  if (s.capture) s.state_wanted = index_t{};  // begins again with the new state
+  s.capture.reset();
   const auto old = std::make_shared<loaded_state>();
   old->directory = std::exchange(s.directory, {});
   for (const auto& [number, slot] : std::exchange(s.slots, {}))
