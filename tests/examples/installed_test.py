@@ -22,6 +22,10 @@ EXAMPLES = os.path.join(WORK, "examples")
 DOCUMENTED = os.path.join(WORK, "documented")
 USER_PROJECT = os.path.join(WORK, "user_project")
 ROUNDS = 3
+STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
+# Headers of libraries that are precompiled, the longest list first. A list serves only headers that include all of it anyway.
+STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
+PRECOMPILED = ((*STANDARD, "google/protobuf/message_lite.h"), (*STANDARD, "condition_variable", "mutex"), STANDARD[:1])
 # Operations of a machine are Protobuf messages: its author sees Protobuf. Nobody else does.
 FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
@@ -40,9 +44,11 @@ def run(*command):
 
 
 def build_with_package(sources, build, *targets):
+    # One project keeps the default linker, for which the order of libraries matters.
+    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build == EXAMPLES and shutil.which("mold") else []
     run("cmake", "-S", sources, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}",
         f"-DCMAKE_PREFIX_PATH={PREFIX}", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
-        f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
+        f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}", *linker)
     run("cmake", "--build", build, "--target", *targets)
 
 
@@ -81,7 +87,9 @@ class Headers(unittest.TestCase):
         doors = [header for header in headers if header.count("/") == 1]
         headers = sorted(set(headers) - {self.behind(os.path.join(include, door)) for door in doors})
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            for header, reached in zip(headers, pool.map(self.reached_from, headers)):
+            folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
+            ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
+            for header, reached in zip(headers, pool.map(lambda header: self.reached_from(header, ready), headers)):
                 hidden = ["/caf/", "/asio"]
                 if os.path.basename(header)[:-4] not in FOR_MACHINES:
                     hidden.append("google/protobuf")
@@ -94,17 +102,27 @@ class Headers(unittest.TestCase):
             return "atomix/" + re.search(r'#include "(.*)"', file.read())[1]
 
     @staticmethod
-    def reached_from(header):
-        """The names of all files that the compiler reads for this header."""
+    def precompile(names, folder):
+        """Its path, and the files that it holds."""
+        path = os.path.join(folder, f"libraries_{len(names)}.hpp")
+        with open(path, "w", encoding="utf-8") as file:
+            file.writelines(f"#include <{name}>\n" for name in names)
+        run(CXX, *STRICT, "-x", "c++-header", path, "-o", path + ".gch")
+        return path, set(run(CXX, *STRICT, "-M", path).split()[1:]) - {path}
+
+    @staticmethod
+    def reached_from(header, precompiled):
+        """Compiles it. The names of all files that the compiler reads for this header."""
         include = os.path.join(PREFIX, "include")
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
-            source, reached = os.path.join(folder, "alone.cpp"), os.path.join(folder, "alone.d")
+            source = os.path.join(folder, "alone.cpp")
             with open(source, "w", encoding="utf-8") as file:
                 file.write(f"#include <{header}>\nint main() {{}}\n")
-            run(CXX, "-std=c++20", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-MD", "-MF", reached,
-                "-I", include, "-I", os.path.join(include, "atomix"), source)
-            with open(reached, encoding="utf-8") as file:
-                return file.read()
+            compiler = (CXX, *STRICT, "-I", include, "-I", os.path.join(include, "atomix"))
+            reached = run(*compiler, "-M", source)
+            first = next((["-include", path] for path, files in precompiled if files <= set(reached.split())), [])
+            run(*compiler, *first, "-fsyntax-only", source)
+            return reached
 
 
 class Candidates(contextlib.AbstractContextManager):

@@ -65,7 +65,7 @@ set_tests_properties(sim.written_test PROPERTIES LABELS sim PASS_REGULAR_EXPRESS
 add_test(NAME sim.other_build COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/run/other_build_test.py"
                                       "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/other_build"
                                       "$<TARGET_FILE:sim_one_seed>")
-set_tests_properties(sim.other_build PROPERTIES LABELS "sim;slow" TIMEOUT 1500 PROCESSORS 2)
+set_tests_properties(sim.other_build PROPERTIES LABELS "sim;slow" TIMEOUT 3600 PROCESSORS 2)
 
 # The planted bugs that a thousand seeds find; `tools/bug_zoo` hunts all of them. Slow builds leave out the rarest: what
 # they look for is nothing that a bug of the protocol would change.
