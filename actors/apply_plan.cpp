@@ -51,13 +51,13 @@ void end_session(const planning& p, session_id session, bool closed) {
   }
 }
 
-void answer(const planning& p, const log::Command& c, resources::cached_reply reply) {
+void answer_command(const planning& p, const log::Command& c, resources::cached_reply reply) {
   p.state().sessions.complete(session_id{c.session()}, reply);
   p.run.output.replies.push_back({session_id{c.session()}, std::move(reply)});
 }
 
 void answer_with(const planning& p, const log::Command& c, const absl::Status& status) {
-  answer(p, c, {c.sequence(), p.index(), status.code(), std::string(status.message()), {}});
+  answer_command(p, c, {c.sequence(), p.index(), status.code(), std::string(status.message()), {}});
 }
 
 resource_slot& make_resource(
@@ -86,13 +86,13 @@ resources::task task_of(const planning& p, log::Command& c) {
 }
 
 // It answers, and is gone.
-void ask_fresh(const planning& p, log::Command& c, resources::machine_host& host) {
+void apply_to_temporary(const planning& p, log::Command& c, resources::machine_host& host) {
   sometimes(probe::undo_without_resource);
   const std::vector<resources::clock_mark> clock{{p.index(), p.time}};
   auto done = host.run(
       {std::make_shared<const std::vector<resources::clock_mark>>(clock), {task_of(p, c)}});
   auto& reply = done.replies.front();
-  answer(
+  answer_command(
       p,
       c,
       {reply.sequence, reply.index, reply.code, std::move(reply.error), std::move(reply.result)});
@@ -114,7 +114,7 @@ void apply_to_new(const planning& p, log::Command& c) {
   }
   // Nothing is made only to remove it, or to take back what was never done to it.
   if (c.operation().empty()) return answer_with(p, c, absl::OkStatus());
-  if (host->undoes(c.operation())) return ask_fresh(p, c, *host);
+  if (host->undoes(c.operation())) return apply_to_temporary(p, c, *host);
   apply_to(p, c, make_resource(p, c, std::move(host)));
 }
 
@@ -164,7 +164,7 @@ void apply_command(const planning& p, log::Command& c) {
   }
 }
 
-void keep_alive(const planning& p, const log::KeepAlive& k) {
+void apply_keep_alive(const planning& p, const log::KeepAlive& k) {
   auto& sessions = p.state().sessions;
   const session_id session{k.session()};
   if (!sessions.keep_alive(session, k.replies_seen(), k.events_seen(), p.time)) {
@@ -176,7 +176,7 @@ void keep_alive(const planning& p, const log::KeepAlive& k) {
   p.run.output.kept.push_back({session, last == nullptr ? 0 : last->number, k.sent_ms()});
 }
 
-void close_session(const planning& p, const log::CloseSession& c) {
+void apply_close(const planning& p, const log::CloseSession& c) {
   const session_id session{c.session()};
   // One that is overdue is closed by a leader: to its client it has expired.
   const bool asked = !p.state().sessions.is_overdue(session);
@@ -201,13 +201,13 @@ void apply_entry(const planning& p) {
     case body::kCommand:
       return apply_command(p, *e.mutable_command());
     case body::kKeepAlive:
-      return keep_alive(p, e.keep_alive());
+      return apply_keep_alive(p, e.keep_alive());
     case body::kKeepAlives:
       for (const log::KeepAlive& k : e.keep_alives().sessions())
-        keep_alive(p, k);
+        apply_keep_alive(p, k);
       return;
     case body::kCloseSession:
-      return close_session(p, e.close_session());
+      return apply_close(p, e.close_session());
     case body::BODY_NOT_SET:
       return;  // of a newer version: every replica of this version skips it alike
   }

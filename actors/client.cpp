@@ -189,7 +189,8 @@ void client::close() {
 
 namespace {
 
-future<std::vector<resource_name>> list(actors::session& session, const std::string& name) {
+future<std::vector<resource_name>> query_catalog(
+    actors::session& session, const std::string& name) {
   const promise<std::vector<resource_name>> p{session.callbacks()};
   session.query({name, ""}, "", consistency::atomic, [p](absl::StatusOr<outcome> r) {
     if (!r.ok()) return p.set(r.status());
@@ -207,12 +208,12 @@ future<std::vector<resource_name>> list(actors::session& session, const std::str
 }  // namespace
 
 future<std::vector<resource_name>> client::resources() const {
-  return list(*parts_->session, "");
+  return query_catalog(*parts_->session, "");
 }
 
 future<bool> client::exists(const std::string& name) const {
   return transform<bool>(
-      list(*parts_->session, name),
+      query_catalog(*parts_->session, name),
       [](const absl::StatusOr<std::vector<resource_name>>& found) -> absl::StatusOr<bool> {
         if (!found.ok()) return found.status();
         return !found->empty();

@@ -18,7 +18,7 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = direct_actor::stateful_pointer<direct_state>;
+using direct_self = direct_actor::stateful_pointer<direct_state>;
 
 constexpr std::size_t content_bytes_max = 4U << 20U;
 // Of one connection, without an answer.
@@ -55,25 +55,25 @@ class direct_handler final : public net::connection_handler {
   std::set<net::connection_id> open_;
 };
 
-std::uint64_t now_ms(self_pointer self) {
+std::uint64_t now_ms(direct_self self) {
   const auto since_start = self->clock().now().time_since_epoch();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since_start).count());
 }
 
-void end(direct_state& s, std::uint64_t id, absl::StatusOr<std::string> how) {
+void end_request(direct_state& s, std::uint64_t id, absl::StatusOr<std::string> how) {
   const auto request = s.requests.extract(id);
   if (!request.empty()) request.mapped().done(std::move(how));
 }
 
 // --- Requests of ours ------------------------------------------------------------------------
 
-void wake_for(self_pointer self, std::uint64_t deadline_ms) {
+void wake_for(direct_self self, std::uint64_t deadline_ms) {
   const std::chrono::milliseconds due{deadline_ms};
   self->state.next_end.set<patience_ends>(self, direct_actor{self}, alarm::time_point{due});
 }
 
-void start(self_pointer self, send_request& order) {
+void start(direct_self self, send_request& order) {
   auto& s = self->state;
   const auto to = net::parse_address(order.address);
   if (!to.ok()) return order.done(to.status());
@@ -104,7 +104,7 @@ void start(self_pointer self, send_request& order) {
   s.requests.emplace(id, std::move(kept));
 }
 
-void on_opened(self_pointer self, net::connection_id connection) {
+void on_opened(direct_self self, net::connection_id connection) {
   auto& s = self->state;
   const auto ours = std::find_if(s.dialled.begin(), s.dialled.end(), [&](const auto& each) {
     return each.second.first == connection;
@@ -125,7 +125,7 @@ void on_opened(self_pointer self, net::connection_id connection) {
   s.outside.network->send(connection, std::move(out));
 }
 
-void on_closed(self_pointer self, const connection_closed& c) {
+void on_closed(direct_self self, const connection_closed& c) {
   auto& s = self->state;
   s.accepted.erase(c.connection);
   std::erase_if(s.dialled, [&](const auto& each) { return each.second.first == c.connection; });
@@ -134,14 +134,14 @@ void on_closed(self_pointer self, const connection_closed& c) {
     if (request.connection == c.connection) over.emplace_back(id, request.is_sent);
   for (const auto& [id, is_sent] : over) {
     if (is_sent) {
-      end(s, id, unknown_outcome(absl::AbortedError(std::string(c.why.message()))));
+      end_request(s, id, unknown_outcome(absl::AbortedError(std::string(c.why.message()))));
     } else {
-      end(s, id, absl::UnavailableError(std::string(c.why.message())));
+      end_request(s, id, absl::UnavailableError(std::string(c.why.message())));
     }
   }
 }
 
-void give_up_late_ones(self_pointer self) {
+void give_up_late_ones(direct_self self) {
   auto& s = self->state;
   const std::uint64_t now = now_ms(self);
   std::vector<std::uint64_t> late;
@@ -153,14 +153,14 @@ void give_up_late_ones(self_pointer self) {
   }
   for (const std::uint64_t id : late) {
     const absl::Status why = absl::DeadlineExceededError("the consumer did not answer in time");
-    end(s, id, s.requests.at(id).is_sent ? unknown_outcome(why) : why);
+    end_request(s, id, s.requests.at(id).is_sent ? unknown_outcome(why) : why);
   }
   if (next) wake_for(self, *next);
 }
 
 // --- Requests of others ----------------------------------------------------------------------
 
-void answer(self_pointer self, const send_answer& a) {
+void answer(direct_self self, const send_answer& a) {
   auto& s = self->state;
   const auto asked = s.accepted.find(a.connection);
   if (asked == s.accepted.end()) return;
@@ -178,7 +178,7 @@ void answer(self_pointer self, const send_answer& a) {
   s.outside.network->send(a.connection, std::move(frame));
 }
 
-void take_request(self_pointer self, net::connection_id connection, const wire::DirectRequest& r) {
+void take_request(direct_self self, net::connection_id connection, const wire::DirectRequest& r) {
   auto& s = self->state;
   const auto asked = s.accepted.find(connection);
   if (asked == s.accepted.end()) return;
@@ -201,11 +201,11 @@ void take_request(self_pointer self, net::connection_id connection, const wire::
 }
 
 void take_reply(direct_state& s, wire::DirectReply& r) {
-  if (r.code() != 0) return end(s, r.id(), status_from_wire(r.code(), r.error()));
-  end(s, r.id(), std::move(*r.mutable_content()));
+  if (r.code() != 0) return end_request(s, r.id(), status_from_wire(r.code(), r.error()));
+  end_request(s, r.id(), std::move(*r.mutable_content()));
 }
 
-void on_frames(self_pointer self, const inbound& in) {
+void on_frames(direct_self self, const inbound& in) {
   for (const net::frame& f : in.frames) {
     const auto bytes = f.payload.view();
     const auto size = static_cast<int>(bytes.size());
@@ -218,7 +218,7 @@ void on_frames(self_pointer self, const inbound& in) {
   }
 }
 
-void open(self_pointer self, const open_port& order) {
+void open(direct_self self, const open_port& order) {
   auto& s = self->state;
   if (s.listens) {
     return order.done(absl::FailedPreconditionError(
@@ -246,7 +246,7 @@ direct_state::~direct_state() {
 }
 
 direct_actor::behavior_type direct_behavior(
-    self_pointer self, const world& outside, const std::shared_ptr<callback_queue>& callbacks) {
+    direct_self self, const world& outside, const std::shared_ptr<callback_queue>& callbacks) {
   auto& s = self->state;
   s.outside = outside;
   s.callbacks = callbacks;

@@ -22,9 +22,7 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = gateway_self;
-
-void send_responses(self_pointer self) {
+void send_responses(gateway_self self) {
   auto& s = self->state;
   for (const auto id : std::exchange(s.dirty, {})) {
     const auto i = s.clients.find(id);
@@ -37,7 +35,7 @@ void send_responses(self_pointer self) {
 }
 
 // One proposal and one read point for all that this turn brought, of all clients.
-void flush(self_pointer self) {
+void flush(gateway_self self) {
   auto& s = self->state;
   if (!s.commands.empty()) fault_point("gateway.before_proposal");
   if (s.commands.size() > 1) sometimes(probe::commands_proposed_together);
@@ -55,7 +53,7 @@ void flush(self_pointer self) {
   send_responses(self);
 }
 
-void on_granted(self_pointer self, const read_granted& granted) {
+void on_granted(gateway_self self, const read_granted& granted) {
   auto& s = self->state;
   for (const auto& g : granted.grants) {
     const auto i = s.waiting.find(g.id);
@@ -66,7 +64,7 @@ void on_granted(self_pointer self, const read_granted& granted) {
 }
 
 // What was proposed or asked under another leader may never be answered: all clients start over.
-void on_leadership(self_pointer self, const leadership& now) {
+void on_leadership(gateway_self self, const leadership& now) {
   auto& s = self->state;
   if (!s.commands.empty()) sometimes(probe::commands_given_up);
   if (!s.waiting.empty() || !s.reads.empty()) sometimes(probe::reads_given_up);
@@ -89,19 +87,19 @@ void on_leadership(self_pointer self, const leadership& now) {
   }
 }
 
-void on_access(self_pointer self, access_guard& now) {
+void on_access(gateway_self self, access_guard& now) {
   const auto& s = self->state;
   use_rules(self, std::move(now));
   if (s.lead.leader != s.elected.leader) on_leadership(self, leadership{s.elected});
 }
 
-void on_client(self_pointer self, const connection_opened& c) {
+void on_client(gateway_self self, const connection_opened& c) {
   client_connection& client = self->state.clients[c.connection];
   client.remote = c.remote;
   client.principal = c.principal;
 }
 
-attachment* attached(self_pointer self, session_id session) {
+attachment* attached(gateway_self self, session_id session) {
   const auto i = self->state.sessions.find(session);
   return i == self->state.sessions.end() ? nullptr : &i->second;
 }
@@ -109,7 +107,7 @@ attachment* attached(self_pointer self, session_id session) {
 // A run of the log may end between a session's attaching and the word of what it has missed: who
 // was told of that run first would miss the events before it. Its events come with that word, and
 // its answers wait for it.
-void note_resumed(self_pointer self, applied_output& out) {
+void note_resumed(gateway_self self, applied_output& out) {
   for (const auto& [session, timeout_ms] : out.resumed) {
     attachment* const a = attached(self, session);
     if (a == nullptr || a->connection.is_none()) continue;
@@ -121,7 +119,7 @@ void note_resumed(self_pointer self, applied_output& out) {
   }
 }
 
-void say(self_pointer self, net::connection_id to, session_reply r) {
+void say(gateway_self self, net::connection_id to, session_reply r) {
   auto* reply = respond(self, to).mutable_reply();
   reply->set_session(r.session.value());
   reply->set_sequence(r.reply.sequence);
@@ -131,7 +129,7 @@ void say(self_pointer self, net::connection_id to, session_reply r) {
   reply->set_result(std::move(r.reply.result));
 }
 
-void add_reply(self_pointer self, session_reply& r) {
+void add_reply(gateway_self self, session_reply& r) {
   attachment* const a = attached(self, r.session);
   // A leader that applies its log anew comes by what was answered long ago.
   if (a == nullptr || r.reply.sequence < a->wanted) return;
@@ -140,7 +138,7 @@ void add_reply(self_pointer self, session_reply& r) {
   if (!a->connection.is_none()) say(self, a->connection, std::move(r));
 }
 
-void add_event(self_pointer self, event_for& e) {
+void add_event(gateway_self self, event_for& e) {
   attachment* const a = attached(self, e.session);
   if (a == nullptr || !a->resumed || !may_deliver(self, *a, e)) return;
   auto* event = respond(self, a->connection).mutable_event();
@@ -154,7 +152,7 @@ void add_event(self_pointer self, event_for& e) {
 
 // In the order of the log, each command's answer before what it published: a batch may be cut into
 // several frames anywhere, and clients hand out what each one brings.
-void add_results(self_pointer self, applied_output& out) {
+void add_results(gateway_self self, applied_output& out) {
   std::stable_sort(out.replies.begin(), out.replies.end(), [](const auto& a, const auto& b) {
     return a.reply.index < b.reply.index;
   });
@@ -168,7 +166,7 @@ void add_results(self_pointer self, applied_output& out) {
     add_event(self, *e);
 }
 
-void add_session_news(self_pointer self, const applied_output& out) {
+void add_session_news(gateway_self self, const applied_output& out) {
   auto& s = self->state;
   for (const auto& o : out.opened) {
     const auto i = s.opening.find(o.token);
@@ -210,7 +208,7 @@ void add_session_news(self_pointer self, const applied_output& out) {
 
 // A slow consumer is cut off, never silently skipped. When its queue is found full depends on how a
 // replica batches, so it is given up through the log.
-void end_overflowed(self_pointer self, const std::vector<session_id>& sessions) {
+void end_overflowed(gateway_self self, const std::vector<session_id>& sessions) {
   auto& s = self->state;
   if (!s.leads()) return;
   for (const auto session : sessions) {
@@ -230,7 +228,7 @@ void end_overflowed(self_pointer self, const std::vector<session_id>& sessions) 
 }
 
 // One that is out of touch acknowledges them when it is back.
-void ask_to_acknowledge(self_pointer self, const std::vector<session_id>& sessions) {
+void ask_to_acknowledge(gateway_self self, const std::vector<session_id>& sessions) {
   for (const session_id session : sessions) {
     const attachment* const a = attached(self, session);
     if (a != nullptr && !a->connection.is_none())
@@ -238,7 +236,7 @@ void ask_to_acknowledge(self_pointer self, const std::vector<session_id>& sessio
   }
 }
 
-void on_applied(self_pointer self, applied_output& out) {
+void on_applied(gateway_self self, applied_output& out) {
   note_owners(self->state, out);
   note_resumed(self, out);
   add_results(self, out);
@@ -247,7 +245,7 @@ void on_applied(self_pointer self, applied_output& out) {
   ask_to_acknowledge(self, out.awaited);
 }
 
-void on_answers(self_pointer self, query_answers& in) {
+void on_answers(gateway_self self, query_answers& in) {
   for (auto& a : in.answers) {
     const auto i = self->state.clients.find(a.connection);
     if (i == self->state.clients.end()) continue;
@@ -283,7 +281,7 @@ void leave(gateway_state& s, session_id session) {
 }
 
 // What a stranger sent by mistake is worth a word; that people leave is not.
-void on_closed(self_pointer self, const connection_closed& c) {
+void on_closed(gateway_self self, const connection_closed& c) {
   auto& s = self->state;
   const auto i = s.clients.find(c.connection);
   if (i != s.clients.end() && s.outside.log && !absl::IsUnavailable(c.why)) {

@@ -109,7 +109,7 @@ void attach(gateway_self self, net::connection_id connection, const wire::Attach
   respond(self, connection).mutable_attached()->set_session(r.session());
 }
 
-attachment* attached(gateway_self self, net::connection_id connection, std::uint64_t session) {
+attachment* attachment_at(gateway_self self, net::connection_id connection, std::uint64_t session) {
   const auto i = self->state.sessions.find(session_id{session});
   const bool here = i != self->state.sessions.end() && i->second.connection == connection;
   return here ? &i->second : nullptr;
@@ -132,7 +132,7 @@ void hold_back_new_type(std::string& entry) {
 
 void command(gateway_self self, net::connection_id connection, wire::Command& r) {
   auto& s = self->state;
-  auto* a = attached(self, connection, r.session());
+  auto* a = attachment_at(self, connection, r.session());
   if (a == nullptr) return;  // it was told to attach again, or will be
   // A repeated frame: its first copy is on its way.
   if (r.sequence() < a->expected) return sometimes(probe::request_repeated);
@@ -171,7 +171,7 @@ attachment* admit(
     net::connection_id connection,
     std::uint64_t session,
     const std::string& entry) {
-  auto* a = attached(self, connection, session);
+  auto* a = attachment_at(self, connection, session);
   if (a == nullptr || !within_size(self, connection, entry.size(), small_entry_bytes_max))
     return nullptr;
   if (!within(self, connection, a->keep_alives < keep_alives_max, "keep-alives")) return nullptr;

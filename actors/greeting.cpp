@@ -6,7 +6,7 @@
 namespace atomix::actors {
 namespace {
 
-void write(const newcomer& n, wire::Newcomer& out) {
+void write_newcomer(const newcomer& n, wire::Newcomer& out) {
   for (const std::string& name : n.expected)
     out.add_expected(name);
   for (const auto& [name, uuid] : n.seen) {
@@ -50,7 +50,7 @@ void write(const greeting& g, wire::PeerHello& hello) {
   hello.set_certain(g.is_certain);
   hello.set_address(g.address);
   hello.set_configured(g.configured.value());
-  if (g.is_new) write(*g.is_new, *hello.mutable_newcomer());
+  if (g.is_new) write_newcomer(*g.is_new, *hello.mutable_newcomer());
   hello.set_founding(std::string(g.founding.view()));
 }
 

@@ -12,7 +12,7 @@
 namespace atomix::actors {
 namespace {
 
-absl::Status refused(const std::string& me, const greeting& g, const std::string& why) {
+absl::Status refusal_of_greeting(const std::string& me, const greeting& g, const std::string& why) {
   return absl::FailedPreconditionError(absl::StrCat("node ", shown(g.name), why, me));
 }
 
@@ -21,16 +21,19 @@ absl::Status check_older(const roster& known, const greeting& g, node_id to) {
   const greeting& mine = known.mine;
   const std::string& me = mine.name;
   if (mine.is_new || !mine.cluster.empty()) {
-    return refused(
+    return refusal_of_greeting(
         me, g, " runs an older program, which cannot tell members apart: upgrade it. This is ");
   }
-  if (to != mine.id)
-    return refused(me, g, " expects another member: the lists of members differ. This is ");
+  if (to != mine.id) {
+    return refusal_of_greeting(
+        me, g, " expects another member: the lists of members differ. This is ");
+  }
   const auto& members = known.members;
   const bool is_listed = std::any_of(
       members.begin(), members.end(), [&](const known_member& m) { return m.id == g.id; });
   if (is_listed) return absl::OkStatus();
-  return refused(me, g, " is not in the list of members: start both with the same list. This is ");
+  return refusal_of_greeting(
+      me, g, " is not in the list of members: start both with the same list. This is ");
 }
 
 }  // namespace
@@ -55,7 +58,7 @@ absl::Status check_greeting(
   }
   if (g.uuid.empty()) return check_older(known, g, node_id{hello.to()});
   if (!hello.to_name().empty() && hello.to_name() != me) {
-    return refused(
+    return refusal_of_greeting(
         me,
         g,
         absl::StrCat(
@@ -67,11 +70,11 @@ absl::Status check_greeting(
       members.begin(), members.end(), [&](const known_member& m) { return m.id == g.id; });
   // Its log is of format 1, and does not name the members.
   if (!g.is_new && g.cluster.empty() && !known.settled.is_none() && !is_listed)
-    return refused(me, g, " is no member any more of the cluster of ");
+    return refusal_of_greeting(me, g, " is no member any more of the cluster of ");
   const bool is_same = g.cluster.empty() || cluster.empty() || g.cluster == cluster;
   // A member may hold a first configuration that was never committed. A stranger cannot.
   if (is_same || (!g.is_certain && is_listed) || !known.mine.is_certain) return absl::OkStatus();
-  return refused(
+  return refusal_of_greeting(
       me,
       g,
       absl::StrCat(

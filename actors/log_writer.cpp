@@ -9,7 +9,7 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = log_writer_actor::stateful_pointer<log_writer_state>;
+using log_writer_self = log_writer_actor::stateful_pointer<log_writer_state>;
 
 std::size_t bytes_of(const raft::save_batch& batch) {
   std::size_t sum = 0;
@@ -24,7 +24,7 @@ raft::entry_id last_of(const std::vector<raft::save_batch>& batches) {
   return {};
 }
 
-void prepare_ahead(self_pointer self) {
+void prepare_ahead(log_writer_self self) {
   auto& s = self->state;
   if (s.preparing || s.bytes_since_prepare < s.prepare_distance) return;
   s.preparing = true;
@@ -36,7 +36,7 @@ void prepare_ahead(self_pointer self) {
       [me = log_writer_actor{self}, result] { caf::anon_send(me, prepare_done{*result}); });
 }
 
-void start_write(self_pointer self) {
+void start_write(log_writer_self self) {
   auto& s = self->state;
   if (s.writing || s.failed || s.waiting.empty()) return;
   s.writing = true;
@@ -65,7 +65,7 @@ void start_write(self_pointer self) {
   prepare_ahead(self);
 }
 
-void finish_write(self_pointer self, const write_done& done) {
+void finish_write(log_writer_self self, const write_done& done) {
   auto& s = self->state;
   s.writing = false;
   if (!done.result.ok() && !planted(bug::failed_sync_ignored)) {
@@ -79,7 +79,7 @@ void finish_write(self_pointer self, const write_done& done) {
   start_write(self);
 }
 
-void load(self_pointer self, const raft::load_request& what) {
+void load(log_writer_self self, const raft::load_request& what) {
   auto& s = self->state;
   auto result =
       std::make_shared<absl::StatusOr<std::vector<raft::entry>>>(std::vector<raft::entry>{});
@@ -96,7 +96,7 @@ void load(self_pointer self, const raft::load_request& what) {
 }
 
 // If it fails, more is kept than need be, until the next snapshot.
-void cut(self_pointer self, const cut_order& order) {
+void cut(log_writer_self self, const cut_order& order) {
   self->state.disk->run(
       disk_lane::background,
       [log = self->state.log, order] { (void)log->cut(order.upto, order.newest); },
@@ -106,7 +106,7 @@ void cut(self_pointer self, const cut_order& order) {
 }  // namespace
 
 log_writer_actor::behavior_type log_writer(
-    self_pointer self,
+    log_writer_self self,
     disk_worker* disk,
     std::shared_ptr<raft::log> log,
     std::uint64_t prepare_distance) {

@@ -20,20 +20,18 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = node_self;
-
-std::uint64_t now_ms(self_pointer self) {
+std::uint64_t now_ms(node_self self) {
   const auto since = self->clock().now().time_since_epoch();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }
 
-bool is_news(const leadership& told, const raft::status& now) {
+bool is_new_leadership(const leadership& told, const raft::status& now) {
   return now.state.term != told.term || now.leader != told.leader;
 }
 
 // Once another member leads, or this one goes on.
-void end_hand_over(self_pointer self) {
+void end_hand_over(node_self self) {
   auto& s = self->state;
   const raft::status now = s.core->view();
   const bool leads = now.role == raft::role_name::leader;
@@ -47,7 +45,7 @@ void end_hand_over(self_pointer self) {
 }
 
 // What a node sends to itself (its own vote) never touches the network.
-void transmit(self_pointer self, std::vector<raft::outbound> messages) {
+void transmit(node_self self, std::vector<raft::outbound> messages) {
   auto& s = self->state;
   const auto is_own = [id = s.parts.options.self](const raft::outbound& m) {
     return m.to == id;
@@ -61,11 +59,11 @@ void transmit(self_pointer self, std::vector<raft::outbound> messages) {
   if (!messages.empty()) self->send(s.others.peers, outbox{std::move(messages)});
 }
 
-void publish_leadership(self_pointer self) {
+void publish_leadership(node_self self) {
   auto& s = self->state;
   s.parts.view->raft = s.core->view();
   const raft::status& now = s.parts.view->raft;
-  if (!is_news(s.told, now)) return;
+  if (!is_new_leadership(s.told, now)) return;
   s.told = {now.state.term, now.leader};
   s.timing.leader_changed(now);
   // The applier first: sessions that attach to a leader's gateway wait for what it applies.
@@ -75,7 +73,7 @@ void publish_leadership(self_pointer self) {
   if (s.handing_over) end_hand_over(self);
 }
 
-void flush(self_pointer self) {
+void flush(node_self self) {
   auto& s = self->state;
   auto out = std::exchange(s.gathered, {});
   transmit(self, std::move(out.urgent));
@@ -98,7 +96,7 @@ void flush(self_pointer self) {
     self->send(s.others.snapshots, snapshot_wanted{out.snapshot_from});
 }
 
-void use_snapshot(self_pointer self, snapshot_ready& ready) {
+void use_snapshot(node_self self, snapshot_ready& ready) {
   auto& s = self->state;
   if (ready.state != nullptr) {
     flush(self);  // of the old log
@@ -121,7 +119,7 @@ bool acknowledges_up_to(const std::vector<raft::outbound>& messages, index_t las
   });
 }
 
-void release(self_pointer self, const log_saved& done) {
+void release(node_self self, const log_saved& done) {
   auto& s = self->state;
   fault_point("node.before_promise");
   s.slow_wakes = 0;
@@ -141,7 +139,7 @@ void release(self_pointer self, const log_saved& done) {
 }
 
 // What breaks the promises of the cluster must not break this node, too.
-void hear(self_pointer self, peer_messages& in) {
+void hear(node_self self, peer_messages& in) {
   const auto& s = self->state;
   for (auto& m : in.messages) {
     const absl::Status sound = raft::check_against(*s.core, m);
@@ -153,7 +151,7 @@ void hear(self_pointer self, peer_messages& in) {
   }
 }
 
-absl::Status start_hand_over(self_pointer self, node_id to) {
+absl::Status start_hand_over(node_self self, node_id to) {
   auto& s = self->state;
   const raft::status now = s.core->view();
   const auto name = [&](node_id id) {
@@ -175,7 +173,7 @@ absl::Status start_hand_over(self_pointer self, node_id to) {
                    : absl::StrCat(name(to), " cannot take over: it is not connected"));
 }
 
-void pass_on(self_pointer self, const hand_over& order) {
+void pass_on(node_self self, const hand_over& order) {
   auto& s = self->state;
   if (order.to == s.parts.options.self && s.core->view().role == raft::role_name::leader)
     return order.done(absl::OkStatus());
@@ -184,7 +182,7 @@ void pass_on(self_pointer self, const hand_over& order) {
   s.handing_over = order.done;
 }
 
-void propose(self_pointer self, proposals& batch) {
+void propose(node_self self, proposals& batch) {
   raft::propose in;
   in.proposals.reserve(batch.commands.size());
   for (auto& c : batch.commands)
@@ -197,7 +195,7 @@ void propose(self_pointer self, proposals& batch) {
     s.timing.proposed(last, batch.commands.size(), batch.received);
 }
 
-void note_applied(self_pointer self, const applied_upto& a) {
+void note_applied(node_self self, const applied_upto& a) {
   auto& s = self->state;
   s.parts.view->applied = a.index;
   s.timing.applied(a.index);
@@ -210,16 +208,16 @@ void note_applied(self_pointer self, const applied_upto& a) {
 // How many ticks may be counted together. A node that was stopped for longer does not know how long
 // others were silent, only that they have not been heard yet: no more than this is held against
 // them.
-std::uint64_t together(self_pointer self) {
+std::uint64_t together(node_self self) {
   const auto& s = self->state;
   return std::min<std::uint64_t>(s.core->quiet_ticks(), s.parts.options.heartbeat_ticks - 1) + 1;
 }
 
-std::chrono::milliseconds lasting(self_pointer self, std::uint64_t ticks) {
+std::chrono::milliseconds lasting(node_self self, std::uint64_t ticks) {
   return std::chrono::milliseconds{ticks * self->state.parts.options.tick_ms};
 }
 
-void count_ticks(self_pointer self, alarm::time_point until) {
+void count_ticks(node_self self, alarm::time_point until) {
   auto& s = self->state;
   if (until < s.counted + lasting(self, 1)) return;
   const auto over = static_cast<std::uint64_t>((until - s.counted) / lasting(self, 1));
@@ -228,12 +226,12 @@ void count_ticks(self_pointer self, alarm::time_point until) {
   step(self, raft::tick{now_ms(self), count});
 }
 
-void set_alarm(self_pointer self) {
+void set_alarm(node_self self) {
   auto& s = self->state;
   s.next_ticks.set<tick_due>(self, node_actor{self}, s.counted + lasting(self, together(self)));
 }
 
-void end_message(self_pointer self) {
+void end_message(node_self self) {
   follow_members(self);
   self->state.this_turn.handled<turn_ends, node_actor>(self, [=] { flush(self); });
   set_alarm(self);
@@ -243,7 +241,7 @@ void end_message(self_pointer self) {
 // that acts. Between two alarms no more counts than from one to the other: if the actors are slow,
 // what others have said lies unread until they have run.
 template <class Act>
-void in_time(self_pointer self, Act act) {
+void in_time(node_self self, Act act) {
   const auto now = self->clock().now();
   self->state.timing.set_time(now);
   count_ticks(self, std::min(now, self->state.next_ticks.due()));
@@ -253,7 +251,7 @@ void in_time(self_pointer self, Act act) {
 
 // The others can commit without this leader's disk, but whoever leads next should have one that
 // works.
-void leave_slow_disk(self_pointer self) {
+void leave_slow_disk(node_self self) {
   auto& s = self->state;
   const auto now = self->clock().now();
   const auto patience = lasting(self, s.parts.options.election_ticks);
@@ -276,7 +274,7 @@ void leave_slow_disk(self_pointer self) {
   }
 }
 
-void wake(self_pointer self, const tick_due& ring) {
+void wake(node_self self, const tick_due& ring) {
   if (!self->state.next_ticks.rings(ring)) return;
   self->state.timing.set_time(self->clock().now());
   count_ticks(self, self->clock().now());
@@ -284,11 +282,11 @@ void wake(self_pointer self, const tick_due& ring) {
   end_message(self);
 }
 
-void end_turn(self_pointer self) {
+void end_turn(node_self self) {
   self->state.this_turn.ended([=] { flush(self); });
 }
 
-void lose(self_pointer self, const peer_down& p) {
+void lose(node_self self, const peer_down& p) {
   auto& s = self->state;
   if (p.left) s.members->left(p.peer);
   if (p.left) s.configured.reset();
@@ -303,7 +301,7 @@ node_view view_of_node(const node_state& s) {
   return view;
 }
 
-void begin(self_pointer self, colleagues& others) {
+void begin(node_self self, colleagues& others) {
   auto& s = self->state;
   s.others = std::move(others);
   step(self, raft::tick{now_ms(self)});
@@ -318,7 +316,7 @@ void step(node_self self, const raft::input& in) {
   if (s.handing_over && s.core->view().role == raft::role_name::leader) end_hand_over(self);
   if (s.parts.observer != nullptr) s.parts.observer->stepped(*s.core, in, out);
   // Most ticks of an idle node.
-  if (out.empty() && !is_news(s.told, s.core->view())) return;
+  if (out.empty() && !is_new_leadership(s.told, s.core->view())) return;
   raft::merge(s.gathered, std::move(out));
   s.this_turn.gather();
 }
@@ -331,7 +329,7 @@ void fail(node_self self, const absl::Status& why) {
 }
 
 node_actor::behavior_type node(
-    self_pointer self,
+    node_self self,
     const node_parts& parts,
     const std::shared_ptr<raft::recovered_state>& recovered) {
   self->state.parts = parts;

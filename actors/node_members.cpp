@@ -15,7 +15,7 @@ bool leads(node_self self) {
   return self->state.core->view().role == raft::role_name::leader;
 }
 
-bool is_listed(const std::vector<known_member>& members, const std::string& name) {
+bool is_on_list(const std::vector<known_member>& members, const std::string& name) {
   return std::any_of(
       members.begin(), members.end(), [&](const known_member& m) { return m.name == name; });
 }
@@ -49,7 +49,7 @@ std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
   auto& s = self->state;
   if (!leads(self))
     return absl::UnavailableError("the leader has changed meanwhile: ask the new one");
-  const bool is_there = is_listed(s.members->members(*s.core), r.name);
+  const bool is_there = is_on_list(s.members->members(*s.core), r.name);
   if (!is_there && s.core->is_settled()) return absl::OkStatus();
   if (!is_there || !s.core->may_reconfigure()) return std::nullopt;
   if (absl::Status can = s.members->check_removal(*s.core, r.name); !can.ok()) return can;

@@ -47,7 +47,7 @@ void list_member(peers_self self, const known_member& m) {
 }
 
 // By its name, so that it is not dialled twice.
-bool is_known(const peers_state& s, const net::address& at) {
+bool is_known_address(const peers_state& s, const net::address& at) {
   return std::any_of(s.links.begin(), s.links.end(), [&](const auto& each) {
     const auto& addresses = each.second.addresses;
     return !each.second.name.empty()
@@ -78,7 +78,7 @@ void list_all(peers_self self) {
   for (const known_member& m : s.told)
     list_member(self, m);
   for (const net::address& at : s.setup.join) {
-    if (!s.known.mine.is_new || is_known(s, at)) continue;
+    if (!s.known.mine.is_new || is_known_address(s, at)) continue;
     peer_link wanted{"", s.outside.seed ^ at.port};
     wanted.addresses = {at};
     list(self, at.to_string(), wanted);

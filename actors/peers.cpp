@@ -25,9 +25,7 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = peers_self;
-
-void on_caller_gone(self_pointer self, net::connection_id connection) {
+void on_caller_gone(peers_self self, net::connection_id connection) {
   auto& s = self->state;
   const node_id peer = s.accepted.at(connection).said.id;
   s.accepted.erase(connection);
@@ -37,7 +35,7 @@ void on_caller_gone(self_pointer self, net::connection_id connection) {
   forget_strangers(self);
 }
 
-void on_closed(self_pointer self, const connection_closed& c) {
+void on_closed(peers_self self, const connection_closed& c) {
   auto& s = self->state;
   if (s.accepted.contains(c.connection)) return on_caller_gone(self, c.connection);
   const auto i = s.by_dialled.find(c.connection);
@@ -59,7 +57,7 @@ void on_closed(self_pointer self, const connection_closed& c) {
   redial_later(self, key);
 }
 
-void on_opened(self_pointer self, net::connection_id connection) {
+void on_opened(peers_self self, net::connection_id connection) {
   auto& s = self->state;
   const auto i = s.by_dialled.find(connection);
   if (i == s.by_dialled.end()) return;
@@ -74,24 +72,21 @@ void on_opened(self_pointer self, net::connection_id connection) {
 }
 
 void refuse(
-    self_pointer self,
-    net::connection_id connection,
-    const absl::Status& why,
-    bool removed = false) {
+    peers_self self, net::connection_id connection, const absl::Status& why, bool removed = false) {
   say(self, severity::warning, absl::StrCat("refused a node: ", std::string(why.message()), "."));
   self->state.outside.network->send(connection, refusal_frame(why, removed));
   self->state.hang_up(connection);
   if (self->state.accepted.contains(connection)) on_caller_gone(self, connection);
 }
 
-void refuse_removed(self_pointer self, net::connection_id connection, const greeting& g) {
+void refuse_removed(peers_self self, net::connection_id connection, const greeting& g) {
   const std::string why = absl::StrCat(
       "node ", shown(g.name), " was removed from the cluster of ", self->state.setup.name);
   refuse(self, connection, absl::FailedPreconditionError(why), true);
 }
 
 // From a greeting follows where the other one is.
-void note_link(self_pointer self, const greeting& g) {
+void note_link(peers_self self, const greeting& g) {
   auto& s = self->state;
   auto link = s.links.find(g.name);
   const auto at = net::parse_address(g.address);
@@ -109,7 +104,7 @@ void note_link(self_pointer self, const greeting& g) {
 }
 
 // A newcomer that is called by members of two clusters joins neither.
-bool refuse_two_clusters(self_pointer self, net::connection_id connection, const greeting& g) {
+bool refuse_two_clusters(peers_self self, net::connection_id connection, const greeting& g) {
   auto& s = self->state;
   if (!s.known.mine.is_new || g.cluster.empty() || !g.is_certain) return false;
   const auto other = std::find_if(s.accepted.begin(), s.accepted.end(), [&](const auto& each) {
@@ -131,7 +126,7 @@ bool refuse_two_clusters(self_pointer self, net::connection_id connection, const
 
 // A newcomer may come for the place of a member that is gone. Its connection tells so only if it is
 // used: nothing else is sent on it.
-void look_for_predecessors(self_pointer self, const greeting& newcomer) {
+void look_for_predecessors(peers_self self, const greeting& newcomer) {
   const auto& replaced =
       newcomer.is_new->replaces.empty() ? newcomer.name : newcomer.is_new->replaces;
   for (const auto& [connection, caller] : self->state.accepted) {
@@ -140,7 +135,7 @@ void look_for_predecessors(self_pointer self, const greeting& newcomer) {
   }
 }
 
-void on_hello(self_pointer self, net::connection_id connection, const net::frame& f) {
+void on_hello(peers_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
   wire::PeerHello hello;
   const auto bytes = f.payload.view();
@@ -162,7 +157,7 @@ void on_hello(self_pointer self, net::connection_id connection, const net::frame
   self->send(s.others.node, peer_greeted{std::move(g)});
 }
 
-void on_refusal(self_pointer self, net::connection_id connection, const net::frame& f) {
+void on_refusal(peers_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
   wire::Refusal refusal;
   const auto bytes = f.payload.view();
@@ -175,7 +170,7 @@ void on_refusal(self_pointer self, net::connection_id connection, const net::fra
   link.refusal = absl::FailedPreconditionError(shown(refusal.message(), sentence_bytes_max));
 }
 
-void on_inbound(self_pointer self, inbound& in) {
+void on_inbound(peers_self self, inbound& in) {
   auto& s = self->state;
   // It must know itself before it answers others.
   if (s.known.mine.id.is_none()) return s.early.push_back(std::move(in));
@@ -215,7 +210,7 @@ void on_inbound(self_pointer self, inbound& in) {
 }
 
 // As long as members look for each other nothing else tells that a word was lost.
-void introduce_to_all(self_pointer self) {
+void introduce_to_all(peers_self self) {
   auto& s = self->state;
   for (const auto& [key, link] : s.links)
     if (link.up) introduce(self, link);
@@ -223,7 +218,7 @@ void introduce_to_all(self_pointer self) {
     self->delayed_send(peers_actor{self}, useful_time, redial_due{});
 }
 
-void on_roster(self_pointer self, roster& now) {
+void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
   const bool is_news = now.mine != s.known.mine;
   if (now.mine.configured != s.known.mine.configured) s.told.clear();
@@ -244,7 +239,7 @@ void on_roster(self_pointer self, roster& now) {
     on_inbound(self, in);
 }
 
-void check_callers(self_pointer self, access_guard now) {
+void check_callers(peers_self self, access_guard now) {
   auto& s = self->state;
   s.access = std::move(now);
   std::vector<std::pair<net::connection_id, absl::Status>> verdicts;
@@ -255,7 +250,7 @@ void check_callers(self_pointer self, access_guard now) {
     if (!verdict.ok()) refuse(self, connection, verdict);
 }
 
-void turn_newcomer_away(self_pointer self, const turn_away& t) {
+void turn_newcomer_away(peers_self self, const turn_away& t) {
   // That will pass, as a rule by itself.
   if (absl::IsUnavailable(t.why))
     return say(self, severity::warning, absl::StrCat(std::string(t.why.message()), "."));
@@ -266,7 +261,7 @@ void turn_newcomer_away(self_pointer self, const turn_away& t) {
     refuse(self, connection, t.why, absl::IsAborted(t.why));
 }
 
-void send_frames(self_pointer self, snapshot_frames& out) {
+void send_frames(peers_self self, snapshot_frames& out) {
   auto& s = self->state;
   const auto link = std::find_if(s.links.begin(), s.links.end(), [&](const auto& each) {
     return each.second.id == out.to && each.second.up;
@@ -274,7 +269,7 @@ void send_frames(self_pointer self, snapshot_frames& out) {
   if (link != s.links.end()) s.outside.network->send(link->second.dialled, std::move(out.bytes));
 }
 
-void on_outbox(self_pointer self, const outbox& out) {
+void on_outbox(peers_self self, const outbox& out) {
   auto& s = self->state;
   // By connection: most often there is one message to each.
   absl::InlinedVector<std::pair<net::connection_id, std::string>, 8> writes;
@@ -317,7 +312,7 @@ peers_state::~peers_state() {
 }
 
 peers_actor::behavior_type peers(
-    self_pointer self, const world& outside, const replica_setup& setup, const closing& hang_up) {
+    peers_self self, const world& outside, const replica_setup& setup, const closing& hang_up) {
   auto& s = self->state;
   s.hang_up = hang_up;
   s.outside = outside;

@@ -40,7 +40,7 @@ struct replica::parts {
 
 namespace {
 
-std::string_view name_of(actors::severity level) {
+std::string_view severity_name(actors::severity level) {
   switch (level) {
     case actors::severity::debug:
       return "debug";
@@ -57,12 +57,12 @@ std::string_view name_of(actors::severity level) {
 actors::log_sink sink_of(const replica_options& options) {
   if (options.log) {
     return [log = options.log](actors::severity level, const std::string& sentence) {
-      log(name_of(level), sentence);
+      log(severity_name(level), sentence);
     };
   }
   return [](actors::severity level, const std::string& sentence) {
     if (level == actors::severity::debug) return;
-    std::fprintf(stderr, "%s: %s\n", std::string(name_of(level)).c_str(), sentence.c_str());
+    std::fprintf(stderr, "%s: %s\n", std::string(severity_name(level)).c_str(), sentence.c_str());
   };
 }
 

@@ -6,9 +6,9 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = resource_actor::stateful_pointer<resource_state>;
+using resource_self = resource_actor::stateful_pointer<resource_state>;
 
-void run(self_pointer self, const resources::batch& work) {
+void run(resource_self self, const resources::batch& work) {
   auto& s = self->state;
   resource_results out;
   out.resource = s.parts.number;
@@ -17,7 +17,7 @@ void run(self_pointer self, const resources::batch& work) {
   self->send(s.parts.applier, std::move(out));
 }
 
-void answer(self_pointer self, const resource_queries& in) {
+void answer(resource_self self, const resource_queries& in) {
   auto& s = self->state;
   query_answers out;
   out.answers.reserve(in.queries.size());
@@ -31,7 +31,7 @@ void answer(self_pointer self, const resource_queries& in) {
 }  // namespace
 
 resource_actor::behavior_type resource(
-    self_pointer self,
+    resource_self self,
     const resource_parts& parts,
     const std::shared_ptr<resources::machine_host>& host) {
   self->state.parts = parts;

@@ -14,7 +14,7 @@ namespace atomix::actors {
 namespace {
 
 // How many snapshots may be taken until the log is cut although a member still fetches an old one.
-constexpr unsigned patience = 8;
+constexpr unsigned delivery_age_max = 8;
 // How often a leader asks others for a snapshot before it takes one itself: once for each reminder.
 constexpr unsigned attempts_max = 8;
 
@@ -119,7 +119,7 @@ raft::entry_id may_go(snapshot_keeper_state& s) {
     ++delivery.age;
     if (delivery.last.index < last.index) last = delivery.last;
   }
-  std::erase_if(s.going, [](const auto& each) { return each.second.age >= patience; });
+  std::erase_if(s.going, [](const auto& each) { return each.second.age >= delivery_age_max; });
   return last;
 }
 

@@ -57,8 +57,6 @@ struct snapshot_keeper_state {
   std::set<std::string> silent_types;  // that were complained of
 };
 
-using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
-
 /// There is another snapshot, in place and durable. `state` reads it, if this member is to
 /// go on from there.
 void take_in(

@@ -18,8 +18,6 @@
 namespace atomix::actors {
 namespace {
 
-using self_pointer = snapshots_pointer;
-
 constexpr std::uint64_t sync_distance = 1U << 20U;
 // Appends and their acknowledgements wait behind a part on the same connection.
 constexpr std::size_t member_part_bytes_max = 256U << 10U;
@@ -34,7 +32,7 @@ std::string frame_of(net::frame_type type, const Message& message) {
 
 // --- Who fetches
 
-void ask(self_pointer self) {
+void ask(snapshots_self self) {
   const auto& t = *self->state.coming;
   wire::SnapshotRequest request;
   request.set_index(t.index.value());
@@ -72,7 +70,7 @@ void discard(raft::file_system& files, transferred_file& draft) {
   files.remove(draft.path).IgnoreError();
 }
 
-void on_part(self_pointer self, node_id from, const wire::SnapshotPart& part) {
+void on_part(snapshots_self self, node_id from, const wire::SnapshotPart& part) {
   auto& s = self->state;
   if (!s.coming || s.coming->from != from || s.coming->is_storing) return;
   auto& t = *s.coming;
@@ -109,7 +107,7 @@ void on_part(self_pointer self, node_id from, const wire::SnapshotPart& part) {
 }
 
 /// From a draft to a snapshot; returns its size.
-absl::StatusOr<std::uint64_t> put_in_place(
+absl::StatusOr<std::uint64_t> place_fetched(
     raft::file_system& files,
     const snapshot_keeper_parts& parts,
     transferred_file& from,
@@ -131,7 +129,7 @@ absl::StatusOr<std::uint64_t> put_in_place(
   return facts->bytes;
 }
 
-void finish(self_pointer self) {
+void finish(snapshots_self self) {
   auto& s = self->state;
   auto& t = *s.coming;
   t.is_storing = true;
@@ -140,7 +138,7 @@ void finish(self_pointer self) {
   s.outside.disk->run(
       disk_lane::snapshots,
       [done, files = s.outside.files, parts = s.parts, file = t.file, is_needed = t.is_needed] {
-        done->bytes = put_in_place(*files, parts, *file, is_needed, *done);
+        done->bytes = place_fetched(*files, parts, *file, is_needed, *done);
         if (!done->bytes.ok()) discard(*files, *file);
       },
       [done, me = snapshots_actor{self}] { caf::anon_send(me, std::move(*done)); });
@@ -168,12 +166,12 @@ std::string frame_for(const snapshot_asker& asker, wire::SnapshotPart part) {
   return frame_of(net::frame_type::responses, batch);
 }
 
-void answer(self_pointer self, const snapshot_asker& asker, const wire::SnapshotPart& part) {
+void answer(snapshots_self self, const snapshot_asker& asker, const wire::SnapshotPart& part) {
   self->send(snapshots_actor{self}, part_read{asker, frame_for(asker, part)});
 }
 
 // Clients wait for it; members ask again.
-void promise_one(self_pointer self, const part_wanted& what) {
+void promise_one(snapshots_self self, const part_wanted& what) {
   auto& s = self->state;
   if (!what.by.client.is_none() && s.waiting.size() >= waiting_max) {
     wire::SnapshotPart none;
@@ -201,7 +199,7 @@ part_wanted wanted_by(node_id member, const wire::SnapshotRequest& r) {
 
 }  // namespace
 
-void send_part(self_pointer self, const part_wanted& what) {
+void send_part(snapshots_self self, const part_wanted& what) {
   auto& s = self->state;
   const raft::entry_id newest = s.parts.newest;
   const auto begun = s.going.find(what.by.member);
@@ -243,7 +241,7 @@ void send_part(self_pointer self, const part_wanted& what) {
       [done, me = snapshots_actor{self}] { caf::anon_send(me, std::move(*done)); });
 }
 
-void answer_waiting(self_pointer self, const std::string& error) {
+void answer_waiting(snapshots_self self, const std::string& error) {
   wire::SnapshotPart none;
   none.set_error(error);
   for (const part_wanted& what : std::exchange(self->state.waiting, {})) {
@@ -255,7 +253,7 @@ void answer_waiting(self_pointer self, const std::string& error) {
   }
 }
 
-void fetch_snapshot(self_pointer self, node_id from, index_t at_least, bool is_needed) {
+void fetch_snapshot(snapshots_self self, node_id from, index_t at_least, bool is_needed) {
   auto& s = self->state;
   const bool is_coming = s.coming && s.coming->from == from && s.coming->is_needed >= is_needed;
   if (is_coming || (s.coming && s.coming->is_storing)) {
@@ -275,7 +273,7 @@ void fetch_snapshot(self_pointer self, node_id from, index_t at_least, bool is_n
   ask(self);
 }
 
-void hear_of_snapshots(self_pointer self, const snapshot_said& in) {
+void hear_of_snapshots(snapshots_self self, const snapshot_said& in) {
   if (in.said.type == net::frame_type::snapshot_request) {
     if (const auto request = parsed<wire::SnapshotRequest>(in.said))
       send_part(self, wanted_by(in.from, *request));
@@ -284,7 +282,7 @@ void hear_of_snapshots(self_pointer self, const snapshot_said& in) {
   }
 }
 
-void note_stored(self_pointer self, const part_stored& done) {
+void note_stored(snapshots_self self, const part_stored& done) {
   auto& s = self->state;
   if (!s.coming || s.coming->number != done.transfer) return;
   s.coming->is_storing = false;
@@ -299,7 +297,7 @@ void note_stored(self_pointer self, const part_stored& done) {
   }
 }
 
-void note_fetched(self_pointer self, snapshot_fetched& done) {
+void note_fetched(snapshots_self self, snapshot_fetched& done) {
   auto& s = self->state;
   if (s.coming && s.coming->number == done.transfer) s.coming.reset();
   if (!done.bytes.ok()) return complain(self, done.bytes.status());

@@ -43,15 +43,15 @@ struct snapshot_delivery {
   unsigned age = 0;  // in snapshots that were taken meanwhile
 };
 
-using snapshots_pointer = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
+using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
 
 /// Begins to fetch a snapshot from there, or asks again for what did not come.
-void fetch_snapshot(snapshots_pointer self, node_id from, index_t at_least, bool is_needed);
-void hear_of_snapshots(snapshots_pointer self, const snapshot_said& in);
-void send_part(snapshots_pointer self, const part_wanted& what);
+void fetch_snapshot(snapshots_self self, node_id from, index_t at_least, bool is_needed);
+void hear_of_snapshots(snapshots_self self, const snapshot_said& in);
+void send_part(snapshots_self self, const part_wanted& what);
 /// Those who wanted a snapshot that there was not yet: with an error, if it does not come.
-void answer_waiting(snapshots_pointer self, const std::string& error);
-void note_stored(snapshots_pointer self, const part_stored& done);
-void note_fetched(snapshots_pointer self, snapshot_fetched& done);
+void answer_waiting(snapshots_self self, const std::string& error);
+void note_stored(snapshots_self self, const part_stored& done);
+void note_fetched(snapshots_self self, snapshot_fetched& done);
 
 }  // namespace atomix::actors

@@ -6,7 +6,7 @@
 namespace atomix::actors {
 namespace {
 
-timer_actor::behavior_type wait(
+timer_actor::behavior_type waiting_timer(
     timer_actor::pointer, const std::weak_ptr<const std::function<void()>>& call) {
   return {[call](const timer_due&) {
     if (const auto ring = call.lock()) (*ring)();
@@ -21,7 +21,7 @@ timer::timer(caf::actor_system& system, std::function<void()> ring)
         is_set_ = false;
         ring();
       })),
-      actor_(system.spawn(wait, std::weak_ptr{ring_})) {}
+      actor_(system.spawn(waiting_timer, std::weak_ptr{ring_})) {}
 
 void timer::set(time_point due) {
   if (std::exchange(is_set_, true)) return;

@@ -28,6 +28,14 @@ template <class Reply>
       absl::InternalError("The reply could not be read. The server may be of another version."));
 }
 
+/// The field `yes` of a reply.
+template <class Reply>
+[[nodiscard]] absl::StatusOr<bool> yes_or_no(const absl::StatusOr<outcome>& reply) {
+  const auto answer = parse_reply<Reply>(reply);
+  if (!answer.ok()) return answer.status();
+  return answer->yes();
+}
+
 /// Decodes a reply with `read`, which takes the message of type `Reply`.
 template <class U, class Reply, class Read>
 [[nodiscard]] auto reading(Read read) {

@@ -34,17 +34,12 @@
 #include "tools/simulator_commands.hpp"
 #include "tools/stopwatch.hpp"
 #include "tools/strict_arguments.hpp"
+#include "tools/verdict_codes.hpp"
 
 namespace atomix::tools {
 namespace {
 
 using checker::verdict;
-
-// As Jepsen's.
-constexpr int exit_valid = 0;
-constexpr int exit_invalid = 1;
-constexpr int exit_unknown = 2;
-constexpr int exit_bad_arguments = 254;
 
 struct check_flags {
   std::vector<std::string> files;
@@ -59,7 +54,7 @@ struct check_flags {
   bool order = false;
 };
 
-int complain(const std::string& sentence) {
+int refuse_check(const std::string& sentence) {
   std::cerr << "atomix check: " << sentence << "\n";
   return exit_bad_arguments;
 }
@@ -81,7 +76,7 @@ int code_of(verdict v) {
     case verdict::valid:
       return exit_valid;
     case verdict::invalid:
-      return exit_invalid;
+      return exit_violation;
     case verdict::unknown:
       return exit_unknown;
   }
@@ -91,7 +86,10 @@ int code_of(verdict v) {
 // Invalid is worse than unknown, and that worse than valid.
 int worse(int one, int other) {
   const auto rank = [](int code) {
-    return code == exit_bad_arguments ? 3 : code == exit_invalid ? 2 : code == exit_unknown ? 1 : 0;
+    return code == exit_bad_arguments ? 3
+           : code == exit_violation   ? 2
+           : code == exit_unknown     ? 1
+                                      : 0;
   };
   return rank(one) >= rank(other) ? one : other;
 }
@@ -189,11 +187,11 @@ int check_by(const check_flags& flags, const checker::history& h, const std::str
   if (!flags.init.empty()) {
     auto parsed = checker::parse_value(flags.init);
     if (!parsed.ok())
-      return complain(absl::StrCat("--init: ", std::string{parsed.status().message()}));
+      return refuse_check(absl::StrCat("--init: ", std::string{parsed.status().message()}));
     initial = *std::move(parsed);
   }
   const auto model = checker::make_model(name, initial);
-  if (!model.ok()) return complain(std::string{model.status().message()});
+  if (!model.ok()) return refuse_check(std::string{model.status().message()});
   const stopwatch watch;
   checker::search_limits limits;
   limits.configurations = ~std::size_t{0};
@@ -201,7 +199,7 @@ int check_by(const check_flags& flags, const checker::history& h, const std::str
     return watch.seconds() > flags.seconds;
   };
   const auto report = checker::check(h, **model, limits);
-  if (!report.ok()) return complain(std::string{report.status().message()});
+  if (!report.ok()) return refuse_check(std::string{report.status().message()});
   const double seconds = watch.seconds();
   limits.configurations = 100'000;  // a suggestion is not worth more
   const std::string options = report->answer == verdict::invalid
@@ -225,7 +223,7 @@ int check_by(const check_flags& flags, const checker::history& h, const std::str
 int check_self_described(const check_flags& flags, const checker::history& h) {
   const auto parts = checker::split_by_model(h);
   if (parts.empty()) {
-    return complain(absl::StrCat(
+    return refuse_check(absl::StrCat(
         h.source,
         ": --model is needed: no operation says by which model it is to be checked, as in "
         ":model :map"));
@@ -253,7 +251,7 @@ absl::StatusOr<checker::history> read_file(const check_flags& flags, const std::
 
 int check_one(const check_flags& flags, const std::string& path) {
   const auto h = read_file(flags, path);
-  if (!h.ok()) return complain(std::string{h.status().message()});
+  if (!h.ok()) return refuse_check(std::string{h.status().message()});
   if (h->operations.empty()) return tell_of_nothing(flags, *h);
   if (flags.model.empty()) return check_self_described(flags, *h);
   return check_by(flags, *h, flags.model);
@@ -312,7 +310,8 @@ void add_check_command(CLI::App& app, int& exit_code) {
   command->callback([flags, &exit_code] {
     const auto limit = parse_seconds(flags->time_limit);
     if (!limit.ok()) {
-      exit_code = complain(absl::StrCat("--time-limit: ", std::string{limit.status().message()}));
+      exit_code =
+          refuse_check(absl::StrCat("--time-limit: ", std::string{limit.status().message()}));
       return;
     }
     flags->seconds = std::chrono::duration<double>(*limit).count();

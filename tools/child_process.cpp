@@ -83,7 +83,7 @@ bool redirect(const char* path) {
   ::_exit(127);
 }
 
-absl::Status system_error(const std::string& what, int error) {
+absl::Status error_of_call(const std::string& what, int error) {
   return absl::ErrnoToStatus(error, what);
 }
 
@@ -92,7 +92,7 @@ absl::Status system_error(const std::string& what, int error) {
 absl::StatusOr<pid_t> start_child(const child_setup& setup) {
   prepared p = prepare(setup);
   std::array<int, 2> report{};
-  if (::pipe2(report.data(), O_CLOEXEC) != 0) return system_error("No pipe", errno);
+  if (::pipe2(report.data(), O_CLOEXEC) != 0) return error_of_call("No pipe", errno);
   p.report = report[1];
   // If it was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
@@ -105,10 +105,10 @@ absl::StatusOr<pid_t> start_child(const child_setup& setup) {
   int error = 0;
   const auto read = child > 0 ? ::read(report[0], &error, sizeof error) : 0;
   ::close(report[0]);
-  if (child < 0) return system_error("No new process", fork_error);
+  if (child < 0) return error_of_call("No new process", fork_error);
   if (read == sizeof error) {
     ::waitpid(child, nullptr, 0);
-    return system_error(absl::StrCat("Cannot start '", setup.command.at(0), "'"), error);
+    return error_of_call(absl::StrCat("Cannot start '", setup.command.at(0), "'"), error);
   }
   return child;
 }

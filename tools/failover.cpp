@@ -22,7 +22,7 @@ using microseconds = std::chrono::microseconds;
 
 constexpr milliseconds trial_timeout{30'000};
 
-absl::Status write(const counter& c) {
+absl::Status write_once(const counter& c) {
   const auto sum = c.increment_and_get().get_for(trial_timeout);
   return sum ? sum->status() : absl::DeadlineExceededError("A write was not answered in 30 s.");
 }
@@ -32,14 +32,14 @@ absl::StatusOr<microseconds> measure_one(
   const absl::StatusOr<std::size_t> leader = cluster.wait_until_in_sync(trial_timeout);
   if (!leader.ok()) return leader.status();
   for (int i = 0; i < 20; ++i)
-    if (absl::Status written = write(c); !written.ok()) return written;
+    if (absl::Status written = write_once(c); !written.ok()) return written;
   // Members dial one that starts for the second time within a second after a pause only: failures
   // that follow each other so fast are not measured. Any moment between two signs of life of the
   // leader is as likely as any other.
   std::this_thread::sleep_for(microseconds{1'000'000 + chance.below(100'000)});
   const auto signalled = steady::now();
   cluster.signal(*leader, signal);
-  absl::Status written = write(c);
+  absl::Status written = write_once(c);
   const auto back = steady::now();
   if (signal == SIGSTOP) cluster.signal(*leader, SIGCONT);
   if (!written.ok()) return written;

@@ -37,7 +37,7 @@ int fail_without_input(const lock_run_arguments& a) {
   return a.failed;
 }
 
-int hold(const awaited_lock& l, const lock_run_arguments& a, const stop_signals& signals) {
+int hold_lock(const awaited_lock& l, const lock_run_arguments& a, const stop_signals& signals) {
   // There is no event for a job that comes to the foreground.
   constexpr std::chrono::milliseconds background_patience{500};
   while (!l.loss().is_lost()) {
@@ -80,7 +80,7 @@ int lock_hold(const lock_run_arguments& a) {
       return a.failed;
     }
     say("held; Enter or Ctrl-C releases it.");
-    return hold(l, a, signals);
+    return hold_lock(l, a, signals);
   });
 }
 

@@ -25,7 +25,7 @@ void occupy_standard_files() {
   if (file >= 0) ::close(file);
 }
 
-int run(int argc, char** argv) {
+int run_program(int argc, char** argv) {
   CLI::App app{
       "Atomix: values, counters, maps, locks and elections that survive the failure of servers.\n"
       "Exit codes: 0 ok, 1 failed, 2 usage. Commands that can answer \"no\" say it with 1, and "
@@ -76,5 +76,5 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   atomix::tools::occupy_standard_files();
   if (atomix::tools::is_for_simulator(argc, argv)) return atomix::tools::become_simulator(argv);
-  return atomix::tools::run(argc, argv);
+  return atomix::tools::run_program(argc, argv);
 }

@@ -24,7 +24,7 @@
 namespace atomix::tools {
 namespace {
 
-using json = nlohmann::ordered_json;
+using ordered_json = nlohmann::ordered_json;
 
 // Lines come from the main thread and from listeners.
 std::mutex& output_mutex() {
@@ -59,16 +59,16 @@ void write_line(std::FILE* to, const std::string& line) {
 // As the writer of JSON sees it.
 bool is_utf8(const std::string& text) {
   try {
-    static_cast<void>(json(text).dump());
+    static_cast<void>(ordered_json(text).dump());
     return true;
-  } catch (const json::type_error&) {
+  } catch (const ordered_json::type_error&) {
     return false;
   }
 }
 
-json to_json(const field::datum& value) {
+ordered_json to_json(const field::datum& value) {
   return std::visit(
-      [](const auto& v) -> json {
+      [](const auto& v) -> ordered_json {
         if constexpr (std::is_same_v<std::decay_t<decltype(v)>, std::monostate>) {
           return nullptr;
         } else {
@@ -78,8 +78,8 @@ json to_json(const field::datum& value) {
       value);
 }
 
-json to_json(const record& line) {
-  json object = json::object();
+ordered_json to_json(const record& line) {
+  ordered_json object = ordered_json::object();
   for (const field& f : line) {
     object[f.key] = to_json(f.value);
     const auto* const text = std::get_if<std::string>(&f.value);
@@ -89,8 +89,8 @@ json to_json(const record& line) {
 }
 
 // Stored bytes need not be UTF-8; a mark takes the place of what is not.
-std::string dump(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+std::string dump(const ordered_json& value) {
+  return value.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ std::string json_text(const record& line) {
 }
 
 std::string json_text(const std::vector<record>& lines) {
-  json array = json::array();
+  ordered_json array = ordered_json::array();
   for (const record& line : lines)
     array.push_back(to_json(line));
   return dump(array);

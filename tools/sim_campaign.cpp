@@ -16,14 +16,10 @@
 
 #include "tools/output.hpp"
 #include "tools/sim_report.hpp"
+#include "tools/verdict_codes.hpp"
 
 namespace atomix::tools {
 namespace {
-
-constexpr int exit_valid = 0;
-constexpr int exit_violation = 1;
-constexpr int exit_unknown = 2;
-constexpr int exit_internal_error = 255;
 
 // From here on a campaign must have come by every probe.
 constexpr std::uint64_t probing_runs = 5'000;

@@ -30,16 +30,10 @@
 #include "tools/sim_text.hpp"
 #include "tools/simulator_commands.hpp"
 #include "tools/stopwatch.hpp"
+#include "tools/verdict_codes.hpp"
 
 namespace atomix::tools {
 namespace {
-
-// As Jepsen's: valid, invalid, unknown, wrong arguments, internal error.
-constexpr int exit_valid = 0;
-constexpr int exit_violation = 1;
-constexpr int exit_unknown = 2;
-constexpr int exit_bad_arguments = 254;
-constexpr int exit_internal_error = 255;
 
 bool parse_range(const std::string& text, seed_range& range) {
   const std::size_t dots = text.find("..");
@@ -75,7 +69,7 @@ void say_last_words(int signal) {
   std::raise(signal);
 }
 
-int complain(const std::string& sentence) {
+int refuse_sim(const std::string& sentence) {
   std::cerr << "atomix sim: " << sentence << "\n";
   return exit_bad_arguments;
 }
@@ -125,14 +119,14 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
   std::ifstream file{flags.replay};
   std::stringstream text;
   if (!file || !(text << file.rdbuf())) {
-    return complain(
+    return refuse_sim(
         absl::StrCat("cannot read ", flags.replay, "; is it the file that --shrink wrote?"));
   }
   const auto found = sim::parse_repro(text.str());
   if (!found.ok())
-    return complain(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
+    return refuse_sim(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
   if (!found->bug.empty() && !plant_bug(found->bug))
-    return complain(absl::StrCat(flags.replay, ": it needs the bug '", found->bug, "'"));
+    return refuse_sim(absl::StrCat(flags.replay, ": it needs the bug '", found->bug, "'"));
   sim_flags with_bug = flags;
   with_bug.bug = found->bug;
   return play_one(with_bug, found->what, options);
@@ -140,7 +134,7 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
 
 int run_many(const sim_flags& flags, const sim::run_options& options) {
   seed_range range;
-  if (!parse_range(flags.seeds, range)) return complain("--seeds wants a range such as 1..200");
+  if (!parse_range(flags.seeds, range)) return refuse_sim("--seeds wants a range such as 1..200");
   campaign all{flags, options, range, [](std::uint64_t seed) {
                  present_seed = seed;
                }};
@@ -157,16 +151,16 @@ int sim_command(const sim_flags& flags) {
     return exit_valid;
   }
   if (!flags.bug.empty() && !plant_bug(flags.bug)) {
-    return complain(absl::StrCat(
+    return refuse_sim(absl::StrCat(
         "--bug: '", flags.bug, "' cannot be planted; --list-bugs tells those that can"));
   }
   sim::run_options options;
   if (!parse_time(flags.time, options.time))
-    return complain("--time wants a duration of at most 4 hours, such as 60s or 1.5m");
-  if (flags.nodes > 9) return complain("--nodes wants a number from 1 to 9, or 0 to draw it");
-  if (flags.clients > 9) return complain("--clients wants a number from 1 to 9, or 0 to draw it");
+    return refuse_sim("--time wants a duration of at most 4 hours, such as 60s or 1.5m");
+  if (flags.nodes > 9) return refuse_sim("--nodes wants a number from 1 to 9, or 0 to draw it");
+  if (flags.clients > 9) return refuse_sim("--clients wants a number from 1 to 9, or 0 to draw it");
   const auto kinds = sim::parse_fault_kinds(flags.faults);
-  if (!kinds.ok()) return complain(std::string{kinds.status().message()});
+  if (!kinds.ok()) return refuse_sim(std::string{kinds.status().message()});
   options.seed = flags.seed;
   options.faults = *kinds;
   options.nodes = flags.nodes;
@@ -174,7 +168,7 @@ int sim_command(const sim_flags& flags) {
   options.disks_lie = flags.disks_lie;
   if (!flags.report.empty()) {
     if (const absl::Status ready = prepare_reports(flags); !ready.ok())
-      return complain(absl::StrCat("--report: ", std::string{ready.message()}));
+      return refuse_sim(absl::StrCat("--report: ", std::string{ready.message()}));
   }
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL})
     std::signal(signal, say_last_words);

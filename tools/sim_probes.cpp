@@ -9,16 +9,16 @@
 namespace atomix::tools {
 namespace {
 
-using counts = std::map<std::string, std::uint64_t>;
+using named_counts = std::map<std::string, std::uint64_t>;
 
-counts by_name(const probe_counts& numbers) {
-  counts named;
+named_counts probes_by_name(const probe_counts& numbers) {
+  named_counts named;
   for (const sim::probe_entry& p : sim::probe_table())
     named.emplace(p.name, numbers[static_cast<std::size_t>(p.what)]);
   return named;
 }
 
-probe_counts by_number(const counts& named) {
+probe_counts by_number(const named_counts& named) {
   probe_counts numbers{};
   for (const sim::probe_entry& p : sim::probe_table()) {
     const auto found = named.find(std::string{p.name});
@@ -36,15 +36,15 @@ void probe_tally::add(const probe_counts& run) {
   }
 }
 
-counts probe_tally::runs_by_name() const {
-  return by_name(runs_);
+named_counts probe_tally::runs_by_name() const {
+  return probes_by_name(runs_);
 }
 
-counts probe_tally::times_by_name() const {
-  return by_name(times_);
+named_counts probe_tally::times_by_name() const {
+  return probes_by_name(times_);
 }
 
-void probe_tally::restore(const counts& runs, const counts& times) {
+void probe_tally::restore(const named_counts& runs, const named_counts& times) {
   runs_ = by_number(runs);
   times_ = by_number(times);
 }

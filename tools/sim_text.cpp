@@ -92,7 +92,7 @@ std::string show_size(const sim::scenario& s) {
 
 namespace {
 
-std::string_view verdict(const sim::run_report& report) {
+std::string_view verdict_word(const sim::run_report& report) {
   if (!report.ok()) return "VIOLATION";
   return report.judged ? "valid" : "unknown: --until ended it before it was judged";
 }
@@ -115,7 +115,7 @@ std::string show_run(
       "  faults       %s\n"
       "  repeat with  %s\n",
       report.played.seed,
-      std::string{verdict(report)},
+      std::string{verdict_word(report)},
       show_violations(report.violations),
       report.trace_hash,
       simulated,

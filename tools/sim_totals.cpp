@@ -54,7 +54,7 @@ std::map<sim::fault_kind, std::uint64_t> by_kind(const counts& named) {
   return kinds;
 }
 
-campaign_totals read(const json& j) {
+campaign_totals read_totals(const json& j) {
   campaign_totals t;
   each_number(t, [&](const char* name, std::uint64_t& number) { j.at(name).get_to(number); });
   t.fired = by_kind(j.at("fired").get<counts>());
@@ -101,7 +101,7 @@ std::string campaign_totals::to_json() const {
 
 bool campaign_totals::read_json(std::string_view line) {
   try {
-    *this = read(json::parse(line));
+    *this = read_totals(json::parse(line));
     return true;
   } catch (const json::exception&) {
     return false;

@@ -13,16 +13,16 @@
 #include <string_view>
 #include <system_error>
 
+#include "tools/verdict_codes.hpp"
+
 namespace atomix::tools {
 namespace {
 
-constexpr int exit_internal_error = 255;
-
-struct command {
+struct simulator_command {
   std::string_view name;
   const char* description;
 };
-constexpr std::array<command, 3> commands{{
+constexpr std::array<simulator_command, 3> simulator_commands{{
     {"sim", "Run simulated clusters with faults from a seed and check what their clients see"},
     {"check", "Check histories for linearizability: of Jepsen, of the simulator or of any program"},
     {"torture", "Run real servers on this machine under faults and check what their clients see"},
@@ -31,7 +31,7 @@ constexpr std::array<command, 3> commands{{
 }  // namespace
 
 void list_simulator_commands(CLI::App& app) {
-  for (const command& c : commands)
+  for (const simulator_command& c : simulator_commands)
     app.add_subcommand(std::string(c.name), c.description);
 }
 
@@ -39,7 +39,9 @@ bool is_for_simulator(int argc, char** argv) {
   if (argc < 2) return false;
   const std::string_view first{argv[1]};
   return std::any_of(
-      commands.begin(), commands.end(), [&](const command& c) { return c.name == first; });
+      simulator_commands.begin(), simulator_commands.end(), [&](const simulator_command& c) {
+        return c.name == first;
+      });
 }
 
 int become_simulator(char** argv) {

@@ -13,12 +13,9 @@
 #include "tools/output.hpp"
 #include "tools/simulator_commands.hpp"
 #include "tools/strict_arguments.hpp"
+#include "tools/verdict_codes.hpp"
 
 namespace {
-
-// As Jepsen's: valid, invalid, unknown, wrong arguments, internal error.
-constexpr int exit_bad_arguments = 254;
-constexpr int exit_internal_error = 255;
 
 // A real server of the simulator's build, so that `atomix torture` can show that it finds bugs.
 void add_server_with_bugs(CLI::App& app, int& exit_code) {
@@ -34,13 +31,13 @@ void add_server_with_bugs(CLI::App& app, int& exit_code) {
   server->group("");  // for tests
 }
 
-int run(int argc, char** argv) {
+int run_simulator(int argc, char** argv) {
   CLI::App app{
       "The simulator of Atomix: clusters in virtual time, and a checker of histories.", "atomix"};
   app.set_version_flag("--version", std::string("atomix ") + atomix::version);
   app.require_subcommand(1);
   app.get_formatter()->column_width(36);
-  int exit_code = exit_internal_error;
+  int exit_code = atomix::tools::exit_internal_error;
   atomix::tools::add_sim_command(app, exit_code);
   atomix::tools::add_check_command(app, exit_code);
   atomix::tools::add_torture_command(app, exit_code);
@@ -49,9 +46,9 @@ int run(int argc, char** argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
-    exit_code = app.exit(error) == 0 ? 0 : exit_bad_arguments;
+    exit_code = app.exit(error) == 0 ? 0 : atomix::tools::exit_bad_arguments;
   }
-  return atomix::tools::check_output(exit_code, exit_internal_error);
+  return atomix::tools::check_output(exit_code, atomix::tools::exit_internal_error);
 }
 
 }  // namespace
@@ -60,5 +57,5 @@ int run(int argc, char** argv) {
 // says why.
 // NOLINTNEXTLINE(bugprone-exception-escape)
 int main(int argc, char** argv) {
-  return run(argc, argv);
+  return run_simulator(argc, argv);
 }

@@ -24,6 +24,8 @@ UNNAMED_NAMESPACE = re.compile(r"^namespace \{\n(.*?)^\}(?=  // namespace$)", re
 ALIAS = re.compile(r"^(?:using|namespace|#define) (\w+)(?: =|\()", re.M)
 # Lines that start at the left margin and declare something: nothing in a namespace is indented.
 DECLARATION = re.compile(r"^[A-Za-z[].*?(?= final\b| : |[(={;]|\[\]|$)", re.M)
+# Functions of different actors are overloads: they may have the same name.
+ACTOR_FUNCTION = re.compile(r"^[A-Za-z[][^(\n]*?(\w+)\(\s*(\w+_self) self\b", re.M)
 LAST_NAME = re.compile(r"(?<!::)\b(?!(?:TEST|TEST_F|TEST_P|RC_GTEST_PROP)\b)(\w+)\s*$")
 
 
@@ -42,8 +44,10 @@ class Batch:
 
 def owned_names(text: str) -> set[str]:
     """The names that only this source knows: in an unnamed namespace, aliases, macros."""
-    found = (LAST_NAME.search(line) for part in UNNAMED_NAMESPACE.findall(text) for line in DECLARATION.findall(part))
-    return {match[1] for match in found if match} | set(ALIAS.findall(text))
+    unnamed = "".join(UNNAMED_NAMESPACE.findall(text))
+    overloads = {f"{name}({actor})" for name, actor in ACTOR_FUNCTION.findall(unnamed)}
+    found = (LAST_NAME.search(line) for line in DECLARATION.findall(ACTOR_FUNCTION.sub("", unnamed)))
+    return {match[1] for match in found if match} | overloads | set(ALIAS.findall(text))
 
 
 def names_of(text: str) -> tuple[set[str], set[str]]:
@@ -56,6 +60,7 @@ def names_of(text: str) -> tuple[set[str], set[str]]:
     owned |= {f"{namespaces[0]}::{name}" for name in owned_names(text[start:end])}
     scopes = {""} | {name.rsplit("::", up)[0] for name in namespaces for up in range(name.count("::") + 1)}
     words = set(WORD.findall(COMMENT_OR_STRING.sub("", text)))
+    words |= {f"{word}({actor})" for actor in words if actor.endswith("_self") for word in words}
     return owned, {f"{scope}::{word}" for scope in scopes for word in words}
 
 

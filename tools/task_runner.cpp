@@ -23,7 +23,7 @@ void say_failure(const assigned_task<std::string>& task, const absl::Status& why
       "."));
 }
 
-int work(const client& c, const task_runner_arguments& a, const stop_signals& signals) {
+int work_on_tasks(const client& c, const task_runner_arguments& a, const stop_signals& signals) {
   const auto commands = std::make_shared<message_commands>(a.command, command_output::inherited);
   std::uint64_t ended = 0;
   task_worker worker;
@@ -54,7 +54,7 @@ int work(const client& c, const task_runner_arguments& a, const stop_signals& si
 
 int run_tasks(const task_runner_arguments& a) {
   const stop_signals signals;
-  return with_client(a, signals, [&](const client& c) { return work(c, a, signals); });
+  return with_client(a, signals, [&](const client& c) { return work_on_tasks(c, a, signals); });
 }
 
 }  // namespace atomix::tools

@@ -20,13 +20,12 @@
 #include "tools/strict_arguments.hpp"
 #include "tools/torture/real_faults.hpp"
 #include "tools/torture/torture_run.hpp"
+#include "tools/verdict_codes.hpp"
 
 namespace atomix::tools {
 namespace {
 
 using checker::verdict;
-
-constexpr int exit_bad_arguments = 254;
 
 struct torture_flags {
   torture_options options;
@@ -37,12 +36,12 @@ struct torture_flags {
   bool trace = false;
 };
 
-int complain(const std::string& sentence) {
+int refuse_torture(const std::string& sentence) {
   std::cerr << "atomix torture: " << sentence << "\n";
   return exit_bad_arguments;
 }
 
-const char* name_of(verdict v) {
+const char* verdict_text(verdict v) {
   return v == verdict::valid ? "valid" : v == verdict::invalid ? "invalid" : "unknown";
 }
 
@@ -60,7 +59,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
   std::string text = absl::StrFormat(
       "seed %d: %s, %d servers, %d clients, %s%s\n",
       o.seed,
-      name_of(report.answer()),
+      verdict_text(report.answer()),
       o.members,
       o.clients,
       to_text(o.time),
@@ -119,20 +118,20 @@ absl::Status choose_server(torture_flags& flags) {
 int torture_command(torture_flags& flags) {
   const auto time = parse_seconds(flags.time);
   if (!time.ok() || time->count() < 1)
-    return complain("--time wants a duration such as 20s or 1.5m");
+    return refuse_torture("--time wants a duration such as 20s or 1.5m");
   flags.options.time = *time;
   const auto kinds = sim::parse_fault_kinds(flags.faults);
-  if (!kinds.ok()) return complain(std::string{kinds.status().message()});
+  if (!kinds.ok()) return refuse_torture(std::string{kinds.status().message()});
   for (const sim::fault_kind kind : *kinds) {
     if (real_fault_kinds().contains(kind)) {
       flags.options.faults.insert(kind);
     } else if (flags.faults != "all") {
-      return complain(absl::StrCat(
+      return refuse_torture(absl::StrCat(
           "--faults: only the simulator can bring about ", std::string{sim::to_string(kind)}));
     }
   }
   if (absl::Status chosen = choose_server(flags); !chosen.ok())
-    return complain(std::string{chosen.message()});
+    return refuse_torture(std::string{chosen.message()});
   const stop_signals signals;
   flags.options.interrupted = [&signals] {
     return signals.take().has_value() || is_reader_gone();

@@ -11,7 +11,7 @@
 namespace atomix::tools {
 namespace {
 
-std::string read_to_end(int file, const std::string& flag, const std::string& name) {
+std::string read_argument_file(int file, const std::string& flag, const std::string& name) {
   std::string bytes;
   std::array<char, 65'536> part{};
   while (true) {
@@ -27,7 +27,7 @@ std::string read_to_end(int file, const std::string& flag, const std::string& na
 
 std::string read_file(const std::string& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  std::string bytes = read_to_end(file, "--file", "'" + path + "'");
+  std::string bytes = read_argument_file(file, "--file", "'" + path + "'");
   ::close(file);
   return bytes;
 }
@@ -47,7 +47,7 @@ void add_value(CLI::App& verb, std::string& into, const std::string& description
     if (given == 0) throw CLI::RequiredError("VALUE, --stdin or --file");
     if (given > 1)
       throw CLI::ValidationError("VALUE", "Give one of VALUE, --stdin and --file, not several.");
-    if (input->count() > 0) into = read_to_end(STDIN_FILENO, "--stdin", "Standard input");
+    if (input->count() > 0) into = read_argument_file(STDIN_FILENO, "--stdin", "Standard input");
     if (file->count() > 0) into = read_file(file->as<std::string>());
   });
 }

@@ -11,7 +11,7 @@ namespace atomix::raft {
 namespace {
 
 /// Of the ticks until one that acts, those before it.
-std::uint64_t before(std::uint64_t acting) {
+std::uint64_t ticks_before(std::uint64_t acting) {
   return acting == 0 ? 0 : acting - 1;
 }
 
@@ -51,24 +51,26 @@ std::uint64_t core::state::quiet_ticks() const {
   const auto* l = leading();
   if (l == nullptr) {
     if (!votes()) return std::numeric_limits<std::uint64_t>::max();
-    return election_elapsed < election_timeout ? before(election_timeout - election_elapsed) : 0;
+    return election_elapsed < election_timeout ? ticks_before(election_timeout - election_elapsed)
+                                               : 0;
   }
   // A new configuration may have left us without a quorum between two ticks.
   if (!l->clock_start || !hears_quorum()) return 0;
-  std::uint64_t quiet = before(options.heartbeat_ticks - l->heartbeat_elapsed);
+  std::uint64_t quiet = ticks_before(options.heartbeat_ticks - l->heartbeat_elapsed);
   for (const auto& [id, p] : l->peers) {
     const std::uint64_t silent = l->ticks - p.heard_tick;
     if (silent < options.election_ticks)
-      quiet = std::min(quiet, before(options.election_ticks - silent));
+      quiet = std::min(quiet, ticks_before(options.election_ticks - silent));
   }
   if (l->transfer) {
     const std::uint64_t lasts = l->ticks - l->transfer->since;
-    quiet = std::min(quiet, before(options.election_ticks - lasts));
+    quiet = std::min(quiet, ticks_before(options.election_ticks - lasts));
   }
   if (time_is_wanted()) {
     const log_time now = leader_now();
     const std::uint64_t wait = now < wanted ? wanted.value() - now.value() : 0;
-    quiet = std::min(quiet, before(wait / options.tick_ms + (wait % options.tick_ms != 0 ? 1 : 0)));
+    quiet = std::min(
+        quiet, ticks_before(wait / options.tick_ms + (wait % options.tick_ms != 0 ? 1 : 0)));
   }
   return quiet;
 }

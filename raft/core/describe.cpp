@@ -9,7 +9,7 @@
 namespace atomix::raft {
 namespace {
 
-std::string nodes(const std::set<node_id>& set) {
+std::string node_list(const std::set<node_id>& set) {
   return absl::StrCat(
       "(",
       absl::StrJoin(
@@ -20,20 +20,20 @@ std::string nodes(const std::set<node_id>& set) {
 std::string describe_configuration(const entry& e) {
   const auto c = decode_configuration(e.data.view());
   if (!c.ok()) return "configuration(damaged)";
-  std::string text = "voters" + nodes(c->voters);
-  if (!c->outgoing.empty()) text += " outgoing" + nodes(c->outgoing);
-  if (!c->learners.empty()) text += " learners" + nodes(c->learners);
+  std::string text = "voters" + node_list(c->voters);
+  if (!c->outgoing.empty()) text += " outgoing" + node_list(c->outgoing);
+  if (!c->learners.empty()) text += " learners" + node_list(c->learners);
   return text;
 }
 
-const char* name(ballot kind) {
+const char* ballot_name(ballot kind) {
   return kind == ballot::vote ? "vote" : "pre-vote";
 }
 
 struct writer {
   std::string operator()(const vote_request& m) const {
     return absl::StrCat(
-        name(m.kind),
+        ballot_name(m.kind),
         "-request term=",
         m.term.value(),
         " last=",
@@ -42,7 +42,7 @@ struct writer {
   }
   std::string operator()(const vote_reply& m) const {
     const char* answer = m.granted ? " granted" : " refused";
-    return absl::StrCat(name(m.kind), "-reply term=", m.term.value(), answer);
+    return absl::StrCat(ballot_name(m.kind), "-reply term=", m.term.value(), answer);
   }
   std::string operator()(const append_request& m) const {
     const auto entries = absl::StrJoin(

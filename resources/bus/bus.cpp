@@ -18,13 +18,13 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::bus::proto;
-using machine = resources::bus::machine;
+namespace bus_proto = resources::bus::proto;
+using bus_machine = resources::bus::machine;
 using route_list = std::vector<bus_route>;
 
-route_list routes_of(const proto::Consumers& reply) {
+route_list routes_of(const bus_proto::Consumers& reply) {
   route_list all;
-  for (const proto::Consumer& each : reply.consumers())
+  for (const bus_proto::Consumer& each : reply.consumers())
     all.push_back({each.topic(), each.address()});
   return all;
 }
@@ -139,7 +139,7 @@ future<std::string> bus::open(const std::string& address) const {
 }
 
 bus_consumer bus::consume(const std::string& topic, consumer answer) const {
-  proto::Consume op;
+  bus_proto::Consume op;
   op.set_topic(topic);
   std::uint64_t number = 0;
   {
@@ -159,11 +159,11 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
         });
   }
   return {
-      resources::register_for<machine, proto::Dismissed>(
+      resources::register_for<bus_machine, bus_proto::Dismissed>(
           exchange_->session,
           exchange_->resource,
           op,
-          proto::StopConsuming{},
+          bus_proto::StopConsuming{},
           [](std::uint64_t, std::string_view) {}),
       listening{[here = exchange_, topic, number] {
         here->stop_consuming(topic, number);
@@ -213,11 +213,11 @@ std::optional<std::uint64_t> bus::changes_not_seen() const {
   const auto note = [weak] {
     if (const auto here = weak.lock()) here->note_change();
   };
-  subscription news = resources::register_for<machine, proto::Dismissed>(
+  subscription news = resources::register_for<bus_machine, bus_proto::Dismissed>(
       exchange_->session,
       exchange_->resource,
-      proto::Listen{},
-      proto::Unlisten{},
+      bus_proto::Listen{},
+      bus_proto::Unlisten{},
       [note](std::uint64_t, std::string_view) { note(); });
   news.on_missed(note);
   const std::lock_guard lock{exchange_->mutex};
@@ -227,9 +227,9 @@ std::optional<std::uint64_t> bus::changes_not_seen() const {
 
 future<std::vector<bus_route>> bus::routes(freshness level) const {
   return query<std::vector<bus_route>>(
-      resources::encode_op<machine::queries>(proto::GetConsumers{}),
+      resources::encode_op<bus_machine::queries>(bus_proto::GetConsumers{}),
       level,
-      resources::reading<std::vector<bus_route>, proto::Consumers>(routes_of));
+      resources::reading<std::vector<bus_route>, bus_proto::Consumers>(routes_of));
 }
 
 }  // namespace atomix

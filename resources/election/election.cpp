@@ -13,29 +13,23 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::election::proto;
-using machine = resources::election::machine;
+namespace election_proto = resources::election::proto;
+using election_machine = resources::election::machine;
 using resources::decode_as;
 using resources::parse_reply;
 using resources::reading;
 
 template <class Message>
-std::string command_of(const Message& message) {
-  return resources::encode_op<machine::commands>(message);
+std::string election_command(const Message& message) {
+  return resources::encode_op<election_machine::commands>(message);
 }
 
 template <class Message>
-std::string query_of(const Message& message) {
-  return resources::encode_op<machine::queries>(message);
+std::string election_query(const Message& message) {
+  return resources::encode_op<election_machine::queries>(message);
 }
 
-absl::StatusOr<bool> yes(const absl::StatusOr<outcome>& reply) {
-  const absl::StatusOr<proto::Answer> answer = parse_reply<proto::Answer>(reply);
-  if (!answer.ok()) return answer.status();
-  return answer->yes();
-}
-
-std::optional<election_leader> leader_of(const proto::Leader& reply) {
+std::optional<election_leader> leader_of(const election_proto::Leader& reply) {
   if (reply.epoch() == 0) return std::nullopt;
   return election_leader{session_id{reply.session()}, index_t{reply.epoch()}, reply.candidate()};
 }
@@ -68,7 +62,7 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
   // handles are gone. (Nobody here keeps the session: that would be a circle.)
   listening kept;
 
-  void entered(const proto::Entered& reply, entry with) {
+  void entered(const election_proto::Entered& reply, entry with) {
     id = index_t{reply.candidacy()};
     entered_with = std::move(with);
     enters_again = false;
@@ -88,11 +82,11 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
         });
   }
   void hear(std::string_view event) {
-    const auto e = decode_as<machine::events, proto::Elected>(event);
+    const auto e = decode_as<election_machine::events, election_proto::Elected>(event);
     if (e && is_mine(e->candidacy())) return lead(index_t{e->epoch()});
-    const auto resigned = decode_as<machine::events, proto::Resigned>(event);
+    const auto resigned = decode_as<election_machine::events, election_proto::Resigned>(event);
     if (resigned && is_mine(resigned->candidacy())) give_up();
-    const auto gone = decode_as<machine::events, proto::Deleted>(event);
+    const auto gone = decode_as<election_machine::events, election_proto::Deleted>(event);
     if (!gone || !is_mine(gone->candidacy())) return;
     end();
     lost->lose();
@@ -120,7 +114,8 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
         resource,
         entered_with.operation,
         [self = shared_from_this()](const absl::StatusOr<outcome>& reply) {
-          const absl::StatusOr<proto::Entered> answer = parse_reply<proto::Entered>(reply);
+          const absl::StatusOr<election_proto::Entered> answer =
+              parse_reply<election_proto::Entered>(reply);
           self->asks_again = false;
           if (!self->enters_again) return answer.ok() ? self->withdraw() : void();
           // The outage lasts; or that session has expired as well, and the next state brings this
@@ -135,10 +130,10 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
   }
   // `resign` was called meanwhile, and could not know of this entry.
   void withdraw() const {
-    proto::Resign op;
+    election_proto::Resign op;
     op.set_handle(number);
     if (const auto by = session.lock())
-      by->command(resource, command_of(op), [](const absl::StatusOr<outcome>&) {});
+      by->command(resource, election_command(op), [](const absl::StatusOr<outcome>&) {});
   }
   void give_up() {
     end();
@@ -171,17 +166,18 @@ election::election(const std::shared_ptr<invoker>& session, const std::string& n
 
 future<void> election::run(
     std::string candidate, std::function<void(index_t epoch)> elected) const {
-  proto::Run op;
+  election_proto::Run op;
   op.set_candidate(std::move(candidate));
   op.set_handle(candidacy_->number);
   const promise<void> entered{callbacks()};
-  const std::string operation = command_of(op);
+  const std::string operation = election_command(op);
   // The decoded result is only a by-product: who entered hears of that before it is elected.
   static_cast<void>(command<void>(
       operation,
       [one = candidacy_, entered, with = candidacy::entry{operation, std::move(elected)}](
           const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<proto::Entered> answer = parse_reply<proto::Entered>(reply);
+        const absl::StatusOr<election_proto::Entered> answer =
+            parse_reply<election_proto::Entered>(reply);
         if (answer.ok()) one->entered(*answer, with);
         entered.set(answer.status());
         if (answer.ok() && answer->epoch() != 0) one->lead(index_t{answer->epoch()});
@@ -191,36 +187,38 @@ future<void> election::run(
 }
 
 future<bool> election::resign() const {
-  proto::Resign op;
+  election_proto::Resign op;
   op.set_handle(candidacy_->number);
-  return command<bool>(command_of(op), [one = candidacy_](const absl::StatusOr<outcome>& reply) {
-    absl::StatusOr<bool> answer = yes(reply);
-    // If the session ended before the answer, it may have resigned: it does not enter again.
-    const bool may_have_resigned = certainty_of(answer.status()) == certainty::unknown;
-    if (answer.ok() || (one->enters_again && may_have_resigned)) one->give_up();
-    return answer;
-  });
+  return command<bool>(
+      election_command(op), [one = candidacy_](const absl::StatusOr<outcome>& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<election_proto::Answer>(reply);
+        // If the session ended before the answer, it may have resigned: it does not enter again.
+        const bool may_have_resigned = certainty_of(answer.status()) == certainty::unknown;
+        if (answer.ok() || (one->enters_again && may_have_resigned)) one->give_up();
+        return answer;
+      });
 }
 
 future<bool> election::is_leader(index_t epoch) const {
-  proto::IsLeader op;
+  election_proto::IsLeader op;
   op.set_epoch(epoch.value());
-  return query<bool>(query_of(op), consistency::atomic, yes);
+  return query<bool>(
+      election_query(op), consistency::atomic, resources::yes_or_no<election_proto::Answer>);
 }
 
 future<std::optional<election_leader>> election::leader(freshness level) const {
   return query<std::optional<election_leader>>(
-      query_of(proto::GetLeader{}),
+      election_query(election_proto::GetLeader{}),
       level,
-      reading<std::optional<election_leader>, proto::Leader>(leader_of));
+      reading<std::optional<election_leader>, election_proto::Leader>(leader_of));
 }
 
 future<std::vector<election_candidate>> election::candidates(freshness level) const {
   using list = std::vector<election_candidate>;
   return query<list>(
-      query_of(proto::GetCandidates{}),
+      election_query(election_proto::GetCandidates{}),
       level,
-      reading<list, proto::Candidates>([](const proto::Candidates& reply) {
+      reading<list, election_proto::Candidates>([](const election_proto::Candidates& reply) {
         list result;
         for (const auto& each : reply.candidates())
           result.push_back({session_id{each.session()}, each.candidate()});
@@ -230,11 +228,13 @@ future<std::vector<election_candidate>> election::candidates(freshness level) co
 
 subscription election::on_change(std::function<void(const election_change&)> listener) const {
   const auto hear = [listener = std::move(listener)](index_t index, std::string_view event) {
-    if (const auto e = decode_as<machine::events, proto::LeaderChanged>(event))
+    if (const auto e = decode_as<election_machine::events, election_proto::LeaderChanged>(event))
       listener({index, leader_of(e->leader())});
   };
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}), hear);
+      resources::listen_operations_of<election_machine::commands>(
+          election_proto::Listen{}, election_proto::Unlisten{}),
+      hear);
 }
 
 listening election::on_lost(std::function<void(index_t epoch)> listener) const {

@@ -12,50 +12,46 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::group::proto;
-using machine = resources::group::machine;
+namespace group_proto = resources::group::proto;
+using group_machine = resources::group::machine;
 using resources::decode_as;
 using resources::parse_reply;
 using resources::reading;
 
 template <class Message>
-std::string command_of(const Message& message) {
-  return resources::encode_op<machine::commands>(message);
+std::string group_command(const Message& message) {
+  return resources::encode_op<group_machine::commands>(message);
 }
 
-constexpr auto yes = [](const proto::Answer& reply) {
-  return reply.yes();
-};
-
-group_member member_of(const proto::Member& m) {
+group_member member_of(const group_proto::Member& m) {
   return {m.member(), m.data(), index_t{m.joined()}, m.away()};
 }
 
-group_term term_of(const proto::Term& t) {
+group_term term_of(const group_proto::Term& t) {
   return {
       index_t{t.term()}, t.has_leader() ? std::optional{std::string{t.leader()}} : std::nullopt};
 }
 
 std::optional<group_change> change_of(index_t index, std::string_view event) {
-  if (const auto e = decode_as<machine::events, proto::Entered>(event))
+  if (const auto e = decode_as<group_machine::events, group_proto::Entered>(event))
     return group_change{group_change_kind::joined, index, member_of(e->member()), {}};
-  if (const auto e = decode_as<machine::events, proto::Changed>(event))
+  if (const auto e = decode_as<group_machine::events, group_proto::Changed>(event))
     return group_change{group_change_kind::updated, index, member_of(e->member()), {}};
-  if (const auto e = decode_as<machine::events, proto::Left>(event)) {
+  if (const auto e = decode_as<group_machine::events, group_proto::Left>(event)) {
     return group_change{
         group_change_kind::left,
         index,
         group_member{e->member(), {}, index_t{e->joined()}, false},
         {}};
   }
-  if (const auto e = decode_as<machine::events, proto::Term>(event))
+  if (const auto e = decode_as<group_machine::events, group_proto::Term>(event))
     return group_change{group_change_kind::term, index, {}, term_of(*e)};
   return std::nullopt;
 }
 
-std::vector<group_reply> replies_of(const proto::Handled& done) {
+std::vector<group_reply> replies_of(const group_proto::Handled& done) {
   std::vector<group_reply> all;
-  for (const proto::Handling& each : done.members()) {
+  for (const group_proto::Handling& each : done.members()) {
     all.push_back({each.member(), each.content()});
     if (!each.failed()) continue;
     all.back().content = absl::AbortedError(
@@ -65,13 +61,16 @@ std::vector<group_reply> replies_of(const proto::Handled& done) {
 }
 
 std::string message_to(
-    proto::Receivers to, const std::string& member, const std::string& topic, std::string content) {
-  proto::Send op;
+    group_proto::Receivers to,
+    const std::string& member,
+    const std::string& topic,
+    std::string content) {
+  group_proto::Send op;
   op.set_to(to);
   op.set_member(member);
   op.set_topic(topic);
   op.set_content(std::move(content));
-  return command_of(op);
+  return group_command(op);
 }
 
 }  // namespace
@@ -87,7 +86,7 @@ future<group_member> group::join(group_membership as) const {
     return ready_future<group_member>(absl::InvalidArgumentError(
         "How long a member stays must not be negative; zero means as long as its session."));
   }
-  proto::Join op;
+  group_proto::Join op;
   if (!as.id.empty()) op.set_member(as.id);
   op.set_data(std::move(as.data));
   op.set_handle(presence_->number);
@@ -97,10 +96,10 @@ future<group_member> group::join(group_membership as) const {
   // The decoded result is only a by-product: this handle knows that it is a member before others
   // hear of it.
   static_cast<void>(command<void>(
-      command_of(op),
+      group_command(op),
       [here = presence_, op, joined, handler = std::move(as.on_message)](
           const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<proto::Joined> answer = parse_reply<proto::Joined>(reply);
+        const absl::StatusOr<group_proto::Joined> answer = parse_reply<group_proto::Joined>(reply);
         if (!answer.ok()) {
           joined.set(answer.status());
           return answer.status();
@@ -113,10 +112,10 @@ future<group_member> group::join(group_membership as) const {
 }
 
 future<bool> group::leave() const {
-  proto::Leave op;
+  group_proto::Leave op;
   op.set_handle(presence_->number);
-  return command<bool>(command_of(op), [here = presence_](const absl::StatusOr<outcome>& reply) {
-    const absl::StatusOr<proto::Answer> answer = parse_reply<proto::Answer>(reply);
+  return command<bool>(group_command(op), [here = presence_](const absl::StatusOr<outcome>& reply) {
+    const absl::StatusOr<group_proto::Answer> answer = parse_reply<group_proto::Answer>(reply);
     // If the session ended before the answer, it may have left: it does not join again.
     if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
     return answer.ok() ? absl::StatusOr<bool>{answer->yes()} : answer.status();
@@ -124,13 +123,13 @@ future<bool> group::leave() const {
 }
 
 future<bool> group::update(std::string data) const {
-  proto::Update op;
+  group_proto::Update op;
   op.set_handle(presence_->number);
   op.set_data(data);
   return command<bool>(
-      command_of(op),
+      group_command(op),
       [here = presence_, data = std::move(data)](const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<proto::Answer> answer = parse_reply<proto::Answer>(reply);
+        const absl::StatusOr<group_proto::Answer> answer = parse_reply<group_proto::Answer>(reply);
         if (!answer.ok()) return absl::StatusOr<bool>{answer.status()};
         if (answer->yes()) here->updated(data);
         return absl::StatusOr<bool>{answer->yes()};
@@ -138,25 +137,25 @@ future<bool> group::update(std::string data) const {
 }
 
 future<bool> group::resign() const {
-  proto::Resign op;
+  group_proto::Resign op;
   op.set_handle(presence_->number);
-  return command<bool>(command_of(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(group_command(op), resources::yes_or_no<group_proto::Answer>);
 }
 
 future<bool> group::remove_member(const std::string& id) const {
-  proto::Remove op;
+  group_proto::Remove op;
   op.set_member(id);
-  return command<bool>(command_of(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(group_command(op), resources::yes_or_no<group_proto::Answer>);
 }
 
 future<std::vector<group_member>> group::members(freshness level) const {
   using list = std::vector<group_member>;
   return query<list>(
-      resources::encode_op<machine::queries>(proto::GetMembers{}),
+      resources::encode_op<group_machine::queries>(group_proto::GetMembers{}),
       level,
-      reading<list, proto::Members>([](const proto::Members& reply) {
+      reading<list, group_proto::Members>([](const group_proto::Members& reply) {
         list all;
-        for (const proto::Member& m : reply.members())
+        for (const group_proto::Member& m : reply.members())
           all.push_back(member_of(m));
         return all;
       }));
@@ -176,14 +175,15 @@ future<std::optional<group_member>> group::member(const std::string& id, freshne
 
 future<group_term> group::leader(freshness level) const {
   return query<group_term>(
-      resources::encode_op<machine::queries>(proto::GetTerm{}),
+      resources::encode_op<group_machine::queries>(group_proto::GetTerm{}),
       level,
-      reading<group_term, proto::Term>(term_of));
+      reading<group_term, group_proto::Term>(term_of));
 }
 
 subscription group::on_change(std::function<void(const group_change&)> listener) const {
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}),
+      resources::listen_operations_of<group_machine::commands>(
+          group_proto::Listen{}, group_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
         if (const auto change = change_of(index, event)) listener(*change);
       });
@@ -195,16 +195,16 @@ listening group::on_removed(std::function<void(std::string id)> listener) const 
 
 future<std::vector<group_reply>> group::send_and_wait(std::string operation) const {
   const promise<std::vector<group_reply>> answered{callbacks()};
-  const auto end = [answered](const absl::StatusOr<proto::Handled>& done) {
+  const auto end = [answered](const absl::StatusOr<group_proto::Handled>& done) {
     if (!done.ok()) return answered.set(done.status());
     answered.set(replies_of(*done));
   };
   // The decoded result is only a by-product: the answers come later.
   static_cast<void>(command<void>(
       std::move(operation), [here = presence_, end](const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<proto::Sent> sent = parse_reply<proto::Sent>(reply);
+        const absl::StatusOr<group_proto::Sent> sent = parse_reply<group_proto::Sent>(reply);
         if (!sent.ok()) end(sent.status());
-        if (sent.ok() && sent->receivers() == 0) end(proto::Handled{});
+        if (sent.ok() && sent->receivers() == 0) end(group_proto::Handled{});
         if (sent.ok() && sent->receivers() != 0) here->wait_for(index_t{sent->message()}, end);
         return sent.status();
       }));
@@ -222,23 +222,23 @@ future<group_reply> group::send_to_one(std::string operation) const {
 }
 
 future<std::vector<group_reply>> group::send(const std::string& topic, std::string content) const {
-  return send_and_wait(message_to(proto::ALL, {}, topic, std::move(content)));
+  return send_and_wait(message_to(group_proto::ALL, {}, topic, std::move(content)));
 }
 
 future<group_reply> group::send_to(
     const std::string& id, const std::string& topic, std::string content) const {
-  return send_to_one(message_to(proto::MEMBER, id, topic, std::move(content)));
+  return send_to_one(message_to(group_proto::MEMBER, id, topic, std::move(content)));
 }
 
 future<group_reply> group::send_to_next(const std::string& topic, std::string content) const {
-  return send_to_one(message_to(proto::NEXT, {}, topic, std::move(content)));
+  return send_to_one(message_to(group_proto::NEXT, {}, topic, std::move(content)));
 }
 
 future<std::uint64_t> group::post(const std::string& topic, std::string content) const {
   return command<std::uint64_t>(
-      message_to(proto::ALL, {}, topic, std::move(content)),
-      reading<std::uint64_t, proto::Sent>(
-          [](const proto::Sent& reply) { return reply.receivers(); }));
+      message_to(group_proto::ALL, {}, topic, std::move(content)),
+      reading<std::uint64_t, group_proto::Sent>(
+          [](const group_proto::Sent& reply) { return reply.receivers(); }));
 }
 
 }  // namespace atomix

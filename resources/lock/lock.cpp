@@ -12,22 +12,16 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::lock::proto;
-using machine = resources::lock::machine;
+namespace lock_proto = resources::lock::proto;
+using lock_machine = resources::lock::machine;
 using resources::decode_as;
 using resources::parse_reply;
 using resources::reading;
-using granted = std::optional<lock_grant>;
+using optional_grant = std::optional<lock_grant>;
 
 template <class Message>
-std::string command_of(const Message& message) {
-  return resources::encode_op<machine::commands>(message);
-}
-
-absl::StatusOr<bool> yes(const absl::StatusOr<outcome>& reply) {
-  const absl::StatusOr<proto::Answer> answer = parse_reply<proto::Answer>(reply);
-  if (!answer.ok()) return answer.status();
-  return answer->yes();
+std::string lock_command(const Message& message) {
+  return resources::encode_op<lock_machine::commands>(message);
 }
 
 }  // namespace
@@ -37,8 +31,8 @@ absl::StatusOr<bool> yes(const absl::StatusOr<outcome>& reply) {
 struct lock::requests : std::enable_shared_from_this<requests> {
   std::weak_ptr<invoker> session;
   std::uint64_t number = 0;  // tells apart the handles of a session
-  std::map<index_t, promise<granted>> waiting;
-  granted held;
+  std::map<index_t, promise<optional_grant>> waiting;
+  optional_grant held;
   // Of what was held when the session expired or the lock was deleted.
   std::shared_ptr<resources::losses<lock_grant>> lost;
   listening events;
@@ -47,29 +41,29 @@ struct lock::requests : std::enable_shared_from_this<requests> {
   // are gone. (Nobody here keeps the session: that would be a circle.)
   listening kept;
 
-  void asked(const promise<granted>& result, const absl::StatusOr<outcome>& reply) {
-    const absl::StatusOr<proto::Asked> answer = parse_reply<proto::Asked>(reply);
+  void asked(const promise<optional_grant>& result, const absl::StatusOr<outcome>& reply) {
+    const absl::StatusOr<lock_proto::Asked> answer = parse_reply<lock_proto::Asked>(reply);
     if (!answer.ok()) return result.set(answer.status());
     if (answer->token() != 0) return grant(result, index_t{answer->token()});
-    if (answer->request() == 0) return result.set(granted{});
+    if (answer->request() == 0) return result.set(optional_grant{});
     if (waiting.empty()) stay();
     waiting.emplace(index_t{answer->request()}, result);
   }
   void hear(std::string_view event) {
-    if (const auto e = decode_as<machine::events, proto::Granted>(event))
+    if (const auto e = decode_as<lock_machine::events, lock_proto::Granted>(event))
       finish(e->request(), [&](const auto& result) { grant(result, index_t{e->token()}); });
-    if (const auto e = decode_as<machine::events, proto::TimedOut>(event))
-      finish(e->request(), [](const auto& result) { result.set(granted{}); });
-    if (const auto e = decode_as<machine::events, proto::Withdrawn>(event)) {
+    if (const auto e = decode_as<lock_machine::events, lock_proto::TimedOut>(event))
+      finish(e->request(), [](const auto& result) { result.set(optional_grant{}); });
+    if (const auto e = decode_as<lock_machine::events, lock_proto::Withdrawn>(event)) {
       finish(e->request(), [](const auto& result) {
         result.set(absl::CancelledError("The wait for the lock was cancelled."));
       });
     }
-    if (const auto e = decode_as<machine::events, proto::Released>(event))
+    if (const auto e = decode_as<lock_machine::events, lock_proto::Released>(event))
       if (held && held->token == index_t{e->token()}) give_up();
-    if (const auto e = decode_as<machine::events, proto::Deleted>(event)) deleted(*e);
+    if (const auto e = decode_as<lock_machine::events, lock_proto::Deleted>(event)) deleted(*e);
   }
-  void deleted(const proto::Deleted& e) {
+  void deleted(const lock_proto::Deleted& e) {
     if (held && held->token == index_t{e.token()}) lose();
     finish(e.request(), [](const auto& result) {
       result.set(absl::AbortedError("The lock was deleted while this request waited for it."));
@@ -108,7 +102,7 @@ struct lock::requests : std::enable_shared_from_this<requests> {
     held.reset();
     lost->give_up();
   }
-  void grant(const promise<granted>& result, index_t token) {
+  void grant(const promise<optional_grant>& result, index_t token) {
     held = lock_grant{token};
     lost->hold(*held);
     result.set(held);
@@ -117,7 +111,7 @@ struct lock::requests : std::enable_shared_from_this<requests> {
   void finish(std::uint64_t request, const End& end) {
     const auto found = waiting.find(index_t{request});
     if (found == waiting.end()) return;  // another handle's
-    const promise<granted> result = std::move(found->second);
+    const promise<optional_grant> result = std::move(found->second);
     waiting.erase(found);
     if (waiting.empty()) kept.cancel();
     end(result);
@@ -140,36 +134,37 @@ lock::lock(const std::shared_ptr<invoker>& session, const std::string& name)
 }
 
 future<lock_grant> lock::acquire() const {
-  proto::Acquire op;
+  lock_proto::Acquire op;
   op.set_wait_forever(true);
   op.set_handle(requests_->number);
   return transform<lock_grant>(
-      ask(command_of(op)), [](const absl::StatusOr<granted>& r) -> absl::StatusOr<lock_grant> {
+      ask(lock_command(op)),
+      [](const absl::StatusOr<optional_grant>& r) -> absl::StatusOr<lock_grant> {
         if (!r.ok()) return r.status();
         if (!*r) return unknown_outcome(absl::InternalError("The wait ended without a grant."));
         return **r;
       });
 }
 
-future<granted> lock::try_acquire() const {
-  proto::Acquire op;
+future<optional_grant> lock::try_acquire() const {
+  lock_proto::Acquire op;
   op.set_handle(requests_->number);
-  return ask(command_of(op));
+  return ask(lock_command(op));
 }
 
-future<granted> lock::try_acquire(std::chrono::milliseconds patience) const {
+future<optional_grant> lock::try_acquire(std::chrono::milliseconds patience) const {
   if (patience.count() < 0) {
-    return ready_future<granted>(
+    return ready_future<optional_grant>(
         absl::InvalidArgumentError("The time to wait must not be negative."));
   }
-  proto::Acquire op;
+  lock_proto::Acquire op;
   op.set_wait_ms(static_cast<std::uint64_t>(patience.count()));
   op.set_handle(requests_->number);
-  return ask(command_of(op));
+  return ask(lock_command(op));
 }
 
-future<granted> lock::ask(std::string operation) const {
-  const promise<granted> result{callbacks()};
+future<optional_grant> lock::ask(std::string operation) const {
+  const promise<optional_grant> result{callbacks()};
   // The decoded result is only a by-product: a wait ends later than its command.
   static_cast<void>(command<void>(
       std::move(operation), [requests = requests_, result](const absl::StatusOr<outcome>& reply) {
@@ -180,27 +175,28 @@ future<granted> lock::ask(std::string operation) const {
 }
 
 future<bool> lock::cancel() const {
-  return command<bool>(command_of(proto::Withdraw{}), yes);
+  return command<bool>(
+      lock_command(lock_proto::Withdraw{}), resources::yes_or_no<lock_proto::Answer>);
 }
 
 future<bool> lock::release() const {
-  proto::Release op;
+  lock_proto::Release op;
   op.set_handle(requests_->number);
   return command<bool>(
-      command_of(op), [requests = requests_](const absl::StatusOr<outcome>& reply) {
-        absl::StatusOr<bool> answer = yes(reply);
+      lock_command(op), [requests = requests_](const absl::StatusOr<outcome>& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<lock_proto::Answer>(reply);
         requests->released(answer, {});
         return answer;
       });
 }
 
 future<bool> lock::release(lock_grant grant) const {
-  proto::Release op;
+  lock_proto::Release op;
   op.set_token(grant.token.value());
   op.set_handle(requests_->number);
   return command<bool>(
-      command_of(op), [requests = requests_, grant](const absl::StatusOr<outcome>& reply) {
-        absl::StatusOr<bool> answer = yes(reply);
+      lock_command(op), [requests = requests_, grant](const absl::StatusOr<outcome>& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<lock_proto::Answer>(reply);
         requests->released(answer, grant.token);
         return answer;
       });
@@ -208,17 +204,20 @@ future<bool> lock::release(lock_grant grant) const {
 
 future<lock_state> lock::state(freshness level) const {
   return query<lock_state>(
-      resources::encode_op<machine::queries>(proto::GetState{}),
+      resources::encode_op<lock_machine::queries>(lock_proto::GetState{}),
       level,
-      reading<lock_state, proto::State>([](const proto::State& reply) {
+      reading<lock_state, lock_proto::State>([](const lock_proto::State& reply) {
         return lock_state{session_id{reply.session()}, index_t{reply.token()}, reply.waiting()};
       }));
 }
 
 future<bool> lock::check(index_t token) const {
-  proto::Check op;
+  lock_proto::Check op;
   op.set_token(token.value());
-  return query<bool>(resources::encode_op<machine::queries>(op), consistency::atomic, yes);
+  return query<bool>(
+      resources::encode_op<lock_machine::queries>(op),
+      consistency::atomic,
+      resources::yes_or_no<lock_proto::Answer>);
 }
 
 bool lock::is_held(lock_grant grant) const {

@@ -11,33 +11,27 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::map::proto;
-using machine = resources::map::machine;
+namespace map_proto = resources::map::proto;
+using map_machine = resources::map::machine;
 using resources::decode_as;
 using resources::negative_ttl;
 using resources::parse_reply;
 using resources::reading;
 
 template <class Message>
-std::string command_of(const Message& message) {
-  return resources::encode_op<machine::commands>(message);
+std::string map_command(const Message& message) {
+  return resources::encode_op<map_machine::commands>(message);
 }
 
 template <class Message>
-std::string query_of(const Message& message) {
-  return resources::encode_op<machine::queries>(message);
-}
-
-absl::StatusOr<bool> yes(const absl::StatusOr<outcome>& reply) {
-  const absl::StatusOr<proto::Answer> answer = parse_reply<proto::Answer>(reply);
-  if (!answer.ok()) return answer.status();
-  return answer->yes();
+std::string map_query(const Message& message) {
+  return resources::encode_op<map_machine::queries>(message);
 }
 
 using found_bytes = std::optional<std::string>;
 
-absl::StatusOr<found_bytes> found(const absl::StatusOr<outcome>& reply) {
-  absl::StatusOr<proto::Found> answer = parse_reply<proto::Found>(reply);
+absl::StatusOr<found_bytes> found_in(const absl::StatusOr<outcome>& reply) {
+  absl::StatusOr<map_proto::Found> answer = parse_reply<map_proto::Found>(reply);
   if (!answer.ok()) return answer.status();
   if (!answer->has_value()) return found_bytes{};
   return found_bytes{std::move(*answer->mutable_value())};
@@ -53,7 +47,7 @@ Message writing(Entry entry, time_to_live ttl) {
   return op;
 }
 
-map_event<std::string, std::string> changed(index_t index, const proto::Changed& e) {
+map_event<std::string, std::string> changed(index_t index, const map_proto::Changed& e) {
   map_event<std::string, std::string> event{
       map_change::updated, index, e.key(), {}, {}, e.expired(), {}};
   if (e.has_old_value()) event.old_value = e.old_value();
@@ -63,7 +57,7 @@ map_event<std::string, std::string> changed(index_t index, const proto::Changed&
   return event;
 }
 
-resources::map_copy::page entries_in(const proto::Scanned& reply) {
+resources::map_copy::page entries_in(const map_proto::Scanned& reply) {
   resources::map_copy::page entries;
   for (int i = 0; i < reply.keys_size(); ++i)
     entries.emplace_back(reply.keys(i), reply.values(i));
@@ -71,16 +65,16 @@ resources::map_copy::page entries_in(const proto::Scanned& reply) {
 }
 
 constexpr auto page_in = [](const absl::StatusOr<outcome>& reply) {
-  return reading<resources::map_copy::page, proto::Scanned>(entries_in)(reply);
+  return reading<resources::map_copy::page, map_proto::Scanned>(entries_in)(reply);
 };
 
 }  // namespace
 
 future<std::uint64_t> map_base::size(freshness level) const {
   return query<std::uint64_t>(
-      query_of(proto::GetSize{}), level, reading<std::uint64_t, proto::Size>([](const auto& reply) {
-        return reply.entries();
-      }));
+      map_query(map_proto::GetSize{}),
+      level,
+      reading<std::uint64_t, map_proto::Size>([](const auto& reply) { return reply.entries(); }));
 }
 
 future<bool> map_base::is_empty(freshness level) const {
@@ -92,35 +86,37 @@ future<bool> map_base::is_empty(freshness level) const {
 }
 
 future<void> map_base::clear() const {
-  return command<void>(command_of(proto::Clear{}), resources::no_reply);
+  return command<void>(map_command(map_proto::Clear{}), resources::no_reply);
 }
 
 future<bool> map_base::contains_key_bytes(std::string key, freshness level) const {
-  proto::ContainsKey op;
+  map_proto::ContainsKey op;
   op.set_key(std::move(key));
-  return query<bool>(query_of(op), level, yes);
+  return query<bool>(map_query(op), level, resources::yes_or_no<map_proto::Answer>);
 }
 
 future<bool> map_base::contains_value_bytes(std::string value, freshness level) const {
-  proto::ContainsValue op;
+  map_proto::ContainsValue op;
   op.set_value(std::move(value));
-  return query<bool>(query_of(op), level, yes);
+  return query<bool>(map_query(op), level, resources::yes_or_no<map_proto::Answer>);
 }
 
 future<map_base::bytes> map_base::get_bytes(std::string key, freshness level) const {
-  proto::Get op;
+  map_proto::Get op;
   op.set_key(std::move(key));
-  return query<bytes>(query_of(op), level, found);
+  return query<bytes>(map_query(op), level, found_in);
 }
 
 future<map_base::scanned> map_base::scan(scan_range range, freshness level) const {
-  proto::Scan op;
+  map_proto::Scan op;
   op.set_keys(range.keys);
   op.set_values(range.values);
   if (range.after) op.set_after(*std::move(range.after));
   op.set_limit(range.limit);
   return query<scanned>(
-      query_of(op), level, reading<scanned, proto::Scanned>([](const proto::Scanned& reply) {
+      map_query(op),
+      level,
+      reading<scanned, map_proto::Scanned>([](const map_proto::Scanned& reply) {
         return scanned{
             {reply.keys().begin(), reply.keys().end()},
             {reply.values().begin(), reply.values().end()}};
@@ -129,64 +125,66 @@ future<map_base::scanned> map_base::scan(scan_range range, freshness level) cons
 
 future<map_base::bytes> map_base::put_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
-  auto op = writing<proto::Put>(std::move(entry), ttl);
+  auto op = writing<map_proto::Put>(std::move(entry), ttl);
   op.set_return_previous(true);
-  return command<bytes>(command_of(op), found);
+  return command<bytes>(map_command(op), found_in);
 }
 
 future<void> map_base::set_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<void>(negative_ttl());
-  return command<void>(command_of(writing<proto::Put>(std::move(entry), ttl)), resources::no_reply);
+  return command<void>(
+      map_command(writing<map_proto::Put>(std::move(entry), ttl)), resources::no_reply);
 }
 
 future<map_base::bytes> map_base::put_if_absent_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
-  return command<bytes>(command_of(writing<proto::PutIfAbsent>(std::move(entry), ttl)), found);
+  return command<bytes>(
+      map_command(writing<map_proto::PutIfAbsent>(std::move(entry), ttl)), found_in);
 }
 
 future<map_base::bytes> map_base::remove_bytes(std::string key) const {
-  proto::Remove op;
+  map_proto::Remove op;
   op.set_key(std::move(key));
-  return command<bytes>(command_of(op), found);
+  return command<bytes>(map_command(op), found_in);
 }
 
 future<bool> map_base::remove_if_bytes(entry_bytes entry) const {
-  proto::RemoveIf op;
+  map_proto::RemoveIf op;
   op.set_key(std::move(entry.key));
   op.set_value(std::move(entry.value));
-  return command<bool>(command_of(op), yes);
+  return command<bool>(map_command(op), resources::yes_or_no<map_proto::Answer>);
 }
 
 future<map_base::bytes> map_base::replace_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
-  return command<bytes>(command_of(writing<proto::Replace>(std::move(entry), ttl)), found);
+  return command<bytes>(map_command(writing<map_proto::Replace>(std::move(entry), ttl)), found_in);
 }
 
 future<bool> map_base::replace_if_bytes(
     entry_bytes entry, std::string expect, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bool>(negative_ttl());
-  proto::ReplaceIf op;
+  map_proto::ReplaceIf op;
   op.set_key(std::move(entry.key));
   op.set_update(std::move(entry.value));
   op.set_expect(std::move(expect));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(command_of(op), yes);
+  return command<bool>(map_command(op), resources::yes_or_no<map_proto::Answer>);
 }
 
 subscription map_base::listen(bytes key, std::function<void(const raw_event&)> listener) const {
-  proto::Listen listen;
-  proto::Unlisten unlisten;
+  map_proto::Listen listen;
+  map_proto::Unlisten unlisten;
   if (key) {
     listen.set_key(*key);
     unlisten.set_key(*key);
   }
   // A session hears all that any of its listeners asked for: each takes its own.
   const auto hear = [key, listener = std::move(listener)](index_t index, std::string_view event) {
-    if (const auto e = decode_as<machine::events, proto::Changed>(event)) {
+    if (const auto e = decode_as<map_machine::events, map_proto::Changed>(event)) {
       if (!key || *key == e->key()) listener(changed(index, *e));
-    } else if (decode_as<machine::events, proto::Cleared>(event)) {
+    } else if (decode_as<map_machine::events, map_proto::Cleared>(event)) {
       listener({map_change::cleared, index, {}, {}, {}, false, {}});
-    } else if (!decode_as<machine::events, proto::Dismissed>(event)) {
+    } else if (!decode_as<map_machine::events, map_proto::Dismissed>(event)) {
       listener(
           {map_change::updated,
            index,
@@ -198,7 +196,8 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
     }
   };
   return subscribe(
-      resources::listen_operations_of<machine::commands>(std::move(listen), std::move(unlisten)),
+      resources::listen_operations_of<map_machine::commands>(
+          std::move(listen), std::move(unlisten)),
       hear);
 }
 
@@ -206,7 +205,7 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
   using resources::map_copy;
   const auto read = [by = session(), of = resource_name{name(), type()}, callbacks = callbacks()](
                         const bytes& after, std::size_t count) {
-    proto::Scan op;
+    map_proto::Scan op;
     op.set_keys(true);
     op.set_values(true);
     if (after) op.set_after(*after);
@@ -214,23 +213,23 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
     const promise<map_copy::page> page{callbacks};
     resources::call_patiently(
         by,
-        [of, operation = query_of(op)](invoker& session, completion done) {
+        [of, operation = map_query(op)](invoker& session, completion done) {
           session.query(of, operation, consistency::sequential, std::move(done));
         },
         [page](const absl::StatusOr<outcome>& reply) { page.set(page_in(reply)); });
     return page.get_future();
   };
   const auto made = std::make_shared<map_copy>(read);
-  subscription changes = resources::register_for<machine, proto::Dismissed>(
+  subscription changes = resources::register_for<map_machine, map_proto::Dismissed>(
       session(),
       {name(), type()},
-      proto::Follow{},
-      proto::Unlisten{},
+      map_proto::Follow{},
+      map_proto::Unlisten{},
       [made](std::uint64_t listener, std::string_view event) {
-        if (const auto e = decode_as<machine::events, proto::Changed>(event))
+        if (const auto e = decode_as<map_machine::events, map_proto::Changed>(event))
           made->change(e->key(), e->has_new_value() ? bytes{e->new_value()} : std::nullopt);
-        if (decode_as<machine::events, proto::Cleared>(event)) made->clear();
-        const auto gone = decode_as<machine::events, proto::Dismissed>(event);
+        if (decode_as<map_machine::events, map_proto::Cleared>(event)) made->clear();
+        const auto gone = decode_as<map_machine::events, map_proto::Dismissed>(event);
         if (gone && gone->listener() == listener) made->begin();
       });
   changes.on_missed([made] { made->begin(); });

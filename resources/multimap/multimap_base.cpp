@@ -9,19 +9,19 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::multimap::proto;
-using machine = resources::multimap::machine;
+namespace multimap_proto = resources::multimap::proto;
+using multimap_machine = resources::multimap::machine;
 using resources::decode_as;
 using resources::reading;
-using raw_event = multimap_event<std::string, std::string>;
+using encoded_event = multimap_event<std::string, std::string>;
 
 template <class Message>
-std::string command_of(const Message& message) {
-  return resources::encode_op<machine::commands>(message);
+std::string multimap_command(const Message& message) {
+  return resources::encode_op<multimap_machine::commands>(message);
 }
 template <class Message>
-std::string query_of(const Message& message) {
-  return resources::encode_op<machine::queries>(message);
+std::string multimap_query(const Message& message) {
+  return resources::encode_op<multimap_machine::queries>(message);
 }
 
 template <class Message>
@@ -43,22 +43,19 @@ Message with_entry(std::pair<std::string, std::string> entry) {
   return op;
 }
 
-constexpr auto yes = [](const proto::Answer& reply) {
-  return reply.yes();
-};
-constexpr auto entries = [](const proto::Size& reply) {
+constexpr auto entries_in = [](const multimap_proto::Size& reply) {
   return reply.entries();
 };
-constexpr auto values = [](const proto::Values& reply) {
+constexpr auto values_in = [](const multimap_proto::Values& reply) {
   return std::vector<std::string>{reply.values().begin(), reply.values().end()};
 };
 
-raw_event event_of(index_t index, std::string_view event) {
-  if (const auto e = decode_as<machine::events, proto::Added>(event))
+encoded_event multimap_event_of(index_t index, std::string_view event) {
+  if (const auto e = decode_as<multimap_machine::events, multimap_proto::Added>(event))
     return {multimap_change::added, index, {{e->key(), e->value()}}, false, {}};
-  if (const auto e = decode_as<machine::events, proto::Removed>(event))
+  if (const auto e = decode_as<multimap_machine::events, multimap_proto::Removed>(event))
     return {multimap_change::removed, index, {{e->key(), e->value()}}, e->expired(), {}};
-  if (decode_as<machine::events, proto::Cleared>(event))
+  if (decode_as<multimap_machine::events, multimap_proto::Cleared>(event))
     return {multimap_change::cleared, index, {}, false, {}};
   return {
       multimap_change::added,
@@ -74,9 +71,10 @@ multimap_base::multimap_base(const std::shared_ptr<invoker>& session, const std:
     : handle(resources::session_for_name(session, name), name, type_name) {}
 
 future<std::uint64_t> multimap_base::size_of(bytes key, freshness level) const {
-  proto::GetSize op;
+  multimap_proto::GetSize op;
   if (key) op.set_key(*std::move(key));
-  return query<std::uint64_t>(query_of(op), level, reading<std::uint64_t, proto::Size>(entries));
+  return query<std::uint64_t>(
+      multimap_query(op), level, reading<std::uint64_t, multimap_proto::Size>(entries_in));
 }
 
 future<bool> multimap_base::is_empty(freshness level) const {
@@ -88,95 +86,100 @@ future<bool> multimap_base::is_empty(freshness level) const {
 }
 
 future<void> multimap_base::clear() const {
-  return command<void>(command_of(proto::Clear{}), resources::no_reply);
+  return command<void>(multimap_command(multimap_proto::Clear{}), resources::no_reply);
 }
 
 future<multimap_config> multimap_base::configure(const multimap_config& wanted) const {
-  proto::Configure op;
-  op.set_order(wanted.order == value_order::natural ? proto::NATURAL : proto::INSERTION);
+  multimap_proto::Configure op;
+  op.set_order(
+      wanted.order == value_order::natural ? multimap_proto::NATURAL : multimap_proto::INSERTION);
   return command<multimap_config>(
-      command_of(op), reading<multimap_config, proto::Configuration>([](const auto& reply) {
+      multimap_command(op),
+      reading<multimap_config, multimap_proto::Configuration>([](const auto& reply) {
         return multimap_config{
-            reply.order() == proto::NATURAL ? value_order::natural : value_order::insertion};
+            reply.order() == multimap_proto::NATURAL ? value_order::natural
+                                                     : value_order::insertion};
       }));
 }
 
 future<bool> multimap_base::put_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bool>(resources::negative_ttl());
-  auto op = with_entry<proto::Put>(std::move(entry));
+  auto op = with_entry<multimap_proto::Put>(std::move(entry));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(command_of(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(multimap_command(op), resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<multimap_base::byte_strings> multimap_base::remove_key_bytes(std::string key) const {
   return command<byte_strings>(
-      command_of(with_key<proto::RemoveKey>(std::move(key))),
-      reading<byte_strings, proto::Values>(values));
+      multimap_command(with_key<multimap_proto::RemoveKey>(std::move(key))),
+      reading<byte_strings, multimap_proto::Values>(values_in));
 }
 
 future<bool> multimap_base::remove_entry_bytes(entry_bytes entry) const {
   return command<bool>(
-      command_of(with_entry<proto::RemoveEntry>(std::move(entry))),
-      reading<bool, proto::Answer>(yes));
+      multimap_command(with_entry<multimap_proto::RemoveEntry>(std::move(entry))),
+      resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<std::uint64_t> multimap_base::remove_value_bytes(std::string value) const {
   return command<std::uint64_t>(
-      command_of(with_value<proto::RemoveValue>(std::move(value))),
-      reading<std::uint64_t, proto::Size>(entries));
+      multimap_command(with_value<multimap_proto::RemoveValue>(std::move(value))),
+      reading<std::uint64_t, multimap_proto::Size>(entries_in));
 }
 
 future<multimap_base::byte_strings> multimap_base::get_bytes(
     std::string key, freshness level) const {
   return query<byte_strings>(
-      query_of(with_key<proto::Get>(std::move(key))),
+      multimap_query(with_key<multimap_proto::Get>(std::move(key))),
       level,
-      reading<byte_strings, proto::Values>(values));
+      reading<byte_strings, multimap_proto::Values>(values_in));
 }
 
 future<bool> multimap_base::contains_key_bytes(std::string key, freshness level) const {
   return query<bool>(
-      query_of(with_key<proto::ContainsKey>(std::move(key))),
+      multimap_query(with_key<multimap_proto::ContainsKey>(std::move(key))),
       level,
-      reading<bool, proto::Answer>(yes));
+      resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<bool> multimap_base::contains_entry_bytes(entry_bytes entry, freshness level) const {
   return query<bool>(
-      query_of(with_entry<proto::ContainsEntry>(std::move(entry))),
+      multimap_query(with_entry<multimap_proto::ContainsEntry>(std::move(entry))),
       level,
-      reading<bool, proto::Answer>(yes));
+      resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<bool> multimap_base::contains_value_bytes(std::string value, freshness level) const {
   return query<bool>(
-      query_of(with_value<proto::ContainsValue>(std::move(value))),
+      multimap_query(with_value<multimap_proto::ContainsValue>(std::move(value))),
       level,
-      reading<bool, proto::Answer>(yes));
+      resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<std::vector<multimap_base::entry_bytes>> multimap_base::scan(
     std::optional<entry_bytes> after, std::size_t limit, freshness level) const {
   using list = std::vector<entry_bytes>;
-  proto::Scan op;
+  multimap_proto::Scan op;
   if (after) {
     op.set_after_key(std::move(after->first));
     op.set_after_value(std::move(after->second));
   }
   op.set_limit(limit);
-  return query<list>(query_of(op), level, reading<list, proto::Scanned>([](const auto& reply) {
-                       list all;
-                       for (const proto::Entry& each : reply.entries())
-                         all.emplace_back(each.key(), each.value());
-                       return all;
-                     }));
+  return query<list>(
+      multimap_query(op), level, reading<list, multimap_proto::Scanned>([](const auto& reply) {
+        list all;
+        for (const multimap_proto::Entry& each : reply.entries())
+          all.emplace_back(each.key(), each.value());
+        return all;
+      }));
 }
 
-subscription multimap_base::listen(std::function<void(const raw_event&)> listener) const {
+subscription multimap_base::listen(std::function<void(const encoded_event&)> listener) const {
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}),
+      resources::listen_operations_of<multimap_machine::commands>(
+          multimap_proto::Listen{}, multimap_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
-        listener(event_of(index, event));
+        listener(multimap_event_of(index, event));
       });
 }
 

@@ -12,42 +12,38 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::queue::proto;
-using machine = resources::queue::machine;
+namespace queue_proto = resources::queue::proto;
+using queue_machine = resources::queue::machine;
 using resources::decode_as;
 using resources::encode_op;
 using resources::reading;
-using bytes = std::optional<std::string>;
-using waiting_requests = resources::late_answers<bytes>;
-
-constexpr auto yes = [](const proto::Answer& reply) {
-  return reply.yes();
-};
+using optional_bytes = std::optional<std::string>;
+using waiting_requests = resources::late_answers<optional_bytes>;
 
 // Of `Found` and `Taken`.
 constexpr auto value_in = [](const auto& reply) {
-  return reply.has_value() ? bytes{reply.value()} : std::nullopt;
+  return reply.has_value() ? optional_bytes{reply.value()} : std::nullopt;
 };
 
 void end_request(waiting_requests& waiting, std::string_view event) {
-  if (const auto e = decode_as<machine::events, proto::Given>(event))
-    return waiting.settle(index_t{e->request()}, bytes{e->value()});
-  if (const auto e = decode_as<machine::events, proto::TimedOut>(event))
-    return waiting.settle(index_t{e->request()}, bytes{});
-  if (const auto e = decode_as<machine::events, proto::Deleted>(event)) {
+  if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event))
+    return waiting.settle(index_t{e->request()}, optional_bytes{e->value()});
+  if (const auto e = decode_as<queue_machine::events, queue_proto::TimedOut>(event))
+    return waiting.settle(index_t{e->request()}, optional_bytes{});
+  if (const auto e = decode_as<queue_machine::events, queue_proto::Deleted>(event)) {
     waiting.settle(
         index_t{e->request()},
         absl::AbortedError("The queue was deleted while this request waited for an element."));
   }
 }
 
-std::optional<queue_event<std::string>> change_of(index_t index, std::string_view event) {
+std::optional<queue_event<std::string>> queue_event_of(index_t index, std::string_view event) {
   using change = queue_event<std::string>;
-  if (const auto e = decode_as<machine::events, proto::Added>(event))
+  if (const auto e = decode_as<queue_machine::events, queue_proto::Added>(event))
     return change{queue_change::added, index, e->value(), {}};
-  if (const auto e = decode_as<machine::events, proto::Removed>(event))
+  if (const auto e = decode_as<queue_machine::events, queue_proto::Removed>(event))
     return change{queue_change::removed, index, e->value(), {}};
-  if (decode_as<machine::events, proto::Cleared>(event))
+  if (decode_as<queue_machine::events, queue_proto::Cleared>(event))
     return change{queue_change::cleared, index, {}, {}};
   return std::nullopt;  // the end of a request
 }
@@ -60,9 +56,10 @@ queue_base::queue_base(const std::shared_ptr<invoker>& session, const std::strin
 
 future<std::uint64_t> queue_base::size(freshness level) const {
   return query<std::uint64_t>(
-      encode_op<machine::queries>(proto::GetSize{}),
+      encode_op<queue_machine::queries>(queue_proto::GetSize{}),
       level,
-      reading<std::uint64_t, proto::Size>([](const auto& reply) { return reply.elements(); }));
+      reading<std::uint64_t, queue_proto::Size>(
+          [](const auto& reply) { return reply.elements(); }));
 }
 
 future<bool> queue_base::is_empty(freshness level) const {
@@ -74,7 +71,8 @@ future<bool> queue_base::is_empty(freshness level) const {
 }
 
 future<void> queue_base::clear() const {
-  return command<void>(encode_op<machine::commands>(proto::Clear{}), resources::no_reply);
+  return command<void>(
+      encode_op<queue_machine::commands>(queue_proto::Clear{}), resources::no_reply);
 }
 
 future<queue_config> queue_base::configure(const queue_config& wanted) const {
@@ -83,39 +81,41 @@ future<queue_config> queue_base::configure(const queue_config& wanted) const {
         "A queue holds between 1 and " + std::to_string(resources::backlog_items_max)
         + " elements."));
   }
-  proto::Configure op;
+  queue_proto::Configure op;
   op.set_elements_max(wanted.elements_max);
   return command<queue_config>(
-      encode_op<machine::commands>(op),
-      reading<queue_config, proto::Configuration>(
+      encode_op<queue_machine::commands>(op),
+      reading<queue_config, queue_proto::Configuration>(
           [](const auto& reply) { return queue_config{reply.elements_max()}; }));
 }
 
 future<void> queue_base::offer_bytes(std::string element) const {
-  proto::Offer op;
+  queue_proto::Offer op;
   op.set_value(std::move(element));
-  return command<void>(encode_op<machine::commands>(op), resources::no_reply);
+  return command<void>(encode_op<queue_machine::commands>(op), resources::no_reply);
 }
 
-future<bytes> queue_base::poll_bytes() const {
-  return command<bytes>(
-      encode_op<machine::commands>(proto::Poll{}), reading<bytes, proto::Found>(value_in));
+future<optional_bytes> queue_base::poll_bytes() const {
+  return command<optional_bytes>(
+      encode_op<queue_machine::commands>(queue_proto::Poll{}),
+      reading<optional_bytes, queue_proto::Found>(value_in));
 }
 
-future<bytes> queue_base::take_bytes(std::optional<std::chrono::milliseconds> patience) const {
+future<optional_bytes> queue_base::take_bytes(
+    std::optional<std::chrono::milliseconds> patience) const {
   if (patience && patience->count() < 0) {
-    return ready_future<bytes>(
+    return ready_future<optional_bytes>(
         absl::InvalidArgumentError("The time to wait must not be negative."));
   }
-  proto::Take op;
+  queue_proto::Take op;
   op.set_wait_forever(!patience);
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
-  const promise<bytes> taken{callbacks()};
+  const promise<optional_bytes> taken{callbacks()};
   // The decoded result is only a by-product: a wait ends later than its command.
   static_cast<void>(command<void>(
-      encode_op<machine::commands>(op),
+      encode_op<queue_machine::commands>(op),
       [waiting = waiting_, taken](const absl::StatusOr<outcome>& reply) {
-        const auto answer = resources::parse_reply<proto::Taken>(reply);
+        const auto answer = resources::parse_reply<queue_proto::Taken>(reply);
         if (!answer.ok()) {
           taken.set(answer.status());
         } else if (answer->request() != 0) {
@@ -128,37 +128,39 @@ future<bytes> queue_base::take_bytes(std::optional<std::chrono::milliseconds> pa
   return taken.get_future();
 }
 
-future<bytes> queue_base::peek_bytes(freshness level) const {
-  return query<bytes>(
-      encode_op<machine::queries>(proto::GetFirst{}),
+future<optional_bytes> queue_base::peek_bytes(freshness level) const {
+  return query<optional_bytes>(
+      encode_op<queue_machine::queries>(queue_proto::GetFirst{}),
       level,
-      reading<bytes, proto::Found>(value_in));
+      reading<optional_bytes, queue_proto::Found>(value_in));
 }
 
 future<bool> queue_base::remove_bytes(std::string element) const {
-  proto::Remove op;
+  queue_proto::Remove op;
   op.set_value(std::move(element));
-  return command<bool>(encode_op<machine::commands>(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(
+      encode_op<queue_machine::commands>(op), resources::yes_or_no<queue_proto::Answer>);
 }
 
 future<bool> queue_base::contains_bytes(std::string element, freshness level) const {
-  proto::Contains op;
+  queue_proto::Contains op;
   op.set_value(std::move(element));
-  return query<bool>(encode_op<machine::queries>(op), level, reading<bool, proto::Answer>(yes));
+  return query<bool>(
+      encode_op<queue_machine::queries>(op), level, resources::yes_or_no<queue_proto::Answer>);
 }
 
 future<std::vector<queued<std::string>>> queue_base::scan(
     index_t after, std::size_t limit, freshness level) const {
   using list = std::vector<queued<std::string>>;
-  proto::Scan op;
+  queue_proto::Scan op;
   op.set_after(after.value());
   op.set_limit(limit);
   return query<list>(
-      encode_op<machine::queries>(op),
+      encode_op<queue_machine::queries>(op),
       level,
-      reading<list, proto::Scanned>([](const proto::Scanned& reply) {
+      reading<list, queue_proto::Scanned>([](const queue_proto::Scanned& reply) {
         list all;
-        for (const proto::Element& each : reply.elements())
+        for (const queue_proto::Element& each : reply.elements())
           all.push_back({index_t{each.place()}, each.value()});
         return all;
       }));
@@ -166,9 +168,10 @@ future<std::vector<queued<std::string>>> queue_base::scan(
 
 subscription queue_base::listen(std::function<void(const raw_event&)> listener) const {
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}),
+      resources::listen_operations_of<queue_machine::commands>(
+          queue_proto::Listen{}, queue_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
-        if (const auto change = change_of(index, event)) listener(*change);
+        if (const auto change = queue_event_of(index, event)) listener(*change);
       });
 }
 

@@ -9,22 +9,18 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::set::proto;
-using machine = resources::set::machine;
+namespace set_proto = resources::set::proto;
+using set_machine = resources::set::machine;
 using resources::decode_as;
 using resources::encode_op;
 using resources::reading;
 
-constexpr auto yes = [](const proto::Answer& reply) {
-  return reply.yes();
-};
-
 set_event<std::string> event_of(index_t index, std::string_view event) {
-  if (const auto e = decode_as<machine::events, proto::Added>(event))
+  if (const auto e = decode_as<set_machine::events, set_proto::Added>(event))
     return {set_change::added, index, e->element(), false, {}};
-  if (const auto e = decode_as<machine::events, proto::Removed>(event))
+  if (const auto e = decode_as<set_machine::events, set_proto::Removed>(event))
     return {set_change::removed, index, e->element(), e->expired(), {}};
-  if (decode_as<machine::events, proto::Cleared>(event))
+  if (decode_as<set_machine::events, set_proto::Cleared>(event))
     return {set_change::cleared, index, {}, false, {}};
   return {set_change::added, index, {}, false, absl::InternalError("The event could not be read.")};
 }
@@ -36,9 +32,9 @@ set_base::set_base(const std::shared_ptr<invoker>& session, const std::string& n
 
 future<std::uint64_t> set_base::size(freshness level) const {
   return query<std::uint64_t>(
-      encode_op<machine::queries>(proto::GetSize{}),
+      encode_op<set_machine::queries>(set_proto::GetSize{}),
       level,
-      reading<std::uint64_t, proto::Size>([](const auto& reply) { return reply.elements(); }));
+      reading<std::uint64_t, set_proto::Size>([](const auto& reply) { return reply.elements(); }));
 }
 
 future<bool> set_base::is_empty(freshness level) const {
@@ -50,45 +46,49 @@ future<bool> set_base::is_empty(freshness level) const {
 }
 
 future<void> set_base::clear() const {
-  return command<void>(encode_op<machine::commands>(proto::Clear{}), resources::no_reply);
+  return command<void>(encode_op<set_machine::commands>(set_proto::Clear{}), resources::no_reply);
 }
 
 future<bool> set_base::add_bytes(std::string element, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bool>(resources::negative_ttl());
-  proto::Add op;
+  set_proto::Add op;
   op.set_element(std::move(element));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(encode_op<machine::commands>(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(
+      encode_op<set_machine::commands>(op), resources::yes_or_no<set_proto::Answer>);
 }
 
 future<bool> set_base::remove_bytes(std::string element) const {
-  proto::Remove op;
+  set_proto::Remove op;
   op.set_element(std::move(element));
-  return command<bool>(encode_op<machine::commands>(op), reading<bool, proto::Answer>(yes));
+  return command<bool>(
+      encode_op<set_machine::commands>(op), resources::yes_or_no<set_proto::Answer>);
 }
 
 future<bool> set_base::contains_bytes(std::string element, freshness level) const {
-  proto::Contains op;
+  set_proto::Contains op;
   op.set_element(std::move(element));
-  return query<bool>(encode_op<machine::queries>(op), level, reading<bool, proto::Answer>(yes));
+  return query<bool>(
+      encode_op<set_machine::queries>(op), level, resources::yes_or_no<set_proto::Answer>);
 }
 
 future<std::vector<std::string>> set_base::scan(
     bytes after, std::size_t limit, freshness level) const {
-  proto::Scan op;
+  set_proto::Scan op;
   if (after) op.set_after(*std::move(after));
   op.set_limit(limit);
   return query<std::vector<std::string>>(
-      encode_op<machine::queries>(op),
+      encode_op<set_machine::queries>(op),
       level,
-      reading<std::vector<std::string>, proto::Scanned>([](const proto::Scanned& reply) {
+      reading<std::vector<std::string>, set_proto::Scanned>([](const set_proto::Scanned& reply) {
         return std::vector<std::string>{reply.elements().begin(), reply.elements().end()};
       }));
 }
 
 subscription set_base::listen(std::function<void(const raw_event&)> listener) const {
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}),
+      resources::listen_operations_of<set_machine::commands>(
+          set_proto::Listen{}, set_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
         listener(event_of(index, event));
       });

@@ -11,19 +11,19 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::tasks::proto;
-using machine = resources::tasks::machine;
+namespace tasks_proto = resources::tasks::proto;
+using tasks_machine = resources::tasks::machine;
 using resources::encode_op;
 using resources::parse_reply;
 using resources::reading;
 using running_tasks = resources::late_answers<void>;
 
-constexpr auto count = [](const proto::Count& reply) {
+constexpr auto task_count = [](const tasks_proto::Count& reply) {
   return reply.tasks();
 };
 
 void end_task(running_tasks& running, std::string_view event) {
-  const auto e = resources::decode_as<machine::events, proto::Ended>(event);
+  const auto e = resources::decode_as<tasks_machine::events, tasks_proto::Ended>(event);
   if (!e) return;
   running.settle(
       index_t{e->task()}, e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
@@ -34,7 +34,7 @@ template <class Operation>
 std::string about(std::optional<index_t> number) {
   Operation op;
   if (number) op.set_task(number->value());
-  return encode_op<machine::commands>(op);
+  return encode_op<tasks_machine::commands>(op);
 }
 
 }  // namespace
@@ -44,23 +44,24 @@ tasks_base::tasks_base(const std::shared_ptr<invoker>& session, const std::strin
       running_(running_tasks::of(session, name, end_task)) {}
 
 future<index_t> tasks_base::submit_bytes(std::string content) const {
-  proto::Submit op;
+  tasks_proto::Submit op;
   op.set_content(std::move(content));
   return command<index_t>(
-      encode_op<machine::commands>(op),
-      reading<index_t, proto::Submitted>([](const auto& reply) { return index_t{reply.task()}; }));
+      encode_op<tasks_machine::commands>(op),
+      reading<index_t, tasks_proto::Submitted>(
+          [](const auto& reply) { return index_t{reply.task()}; }));
 }
 
 future<void> tasks_base::run_bytes(std::string content) const {
-  proto::Submit op;
+  tasks_proto::Submit op;
   op.set_content(std::move(content));
   op.set_reports(true);
   const promise<void> done{callbacks()};
   // The decoded result is only a by-product: the task ends later than its command.
   static_cast<void>(command<void>(
-      encode_op<machine::commands>(op),
+      encode_op<tasks_machine::commands>(op),
       [running = running_, done](const absl::StatusOr<outcome>& reply) {
-        const auto submitted = parse_reply<proto::Submitted>(reply);
+        const auto submitted = parse_reply<tasks_proto::Submitted>(reply);
         if (submitted.ok()) {
           running->wait(index_t{submitted->task()}, done);
         } else {
@@ -77,21 +78,21 @@ task_worker tasks_base::work_on_bytes(task_worker::body work) const {
 
 future<task_counts> tasks_base::counts(freshness level) const {
   return query<task_counts>(
-      encode_op<machine::queries>(proto::GetCounts{}),
+      encode_op<tasks_machine::queries>(tasks_proto::GetCounts{}),
       level,
-      reading<task_counts, proto::Counts>([](const proto::Counts& r) {
+      reading<task_counts, tasks_proto::Counts>([](const tasks_proto::Counts& r) {
         return task_counts{r.waiting(), r.assigned(), r.failed(), r.workers()};
       }));
 }
 
 future<std::uint64_t> tasks_base::retry(std::optional<index_t> number) const {
   return command<std::uint64_t>(
-      about<proto::Retry>(number), reading<std::uint64_t, proto::Count>(count));
+      about<tasks_proto::Retry>(number), reading<std::uint64_t, tasks_proto::Count>(task_count));
 }
 
 future<std::uint64_t> tasks_base::discard(std::optional<index_t> number) const {
   return command<std::uint64_t>(
-      about<proto::Discard>(number), reading<std::uint64_t, proto::Count>(count));
+      about<tasks_proto::Discard>(number), reading<std::uint64_t, tasks_proto::Count>(task_count));
 }
 
 future<tasks_config> tasks_base::configure(const tasks_config& wanted) const {
@@ -99,26 +100,26 @@ future<tasks_config> tasks_base::configure(const tasks_config& wanted) const {
     return ready_future<tasks_config>(
         absl::InvalidArgumentError("A task needs to be tried at least once."));
   }
-  proto::Configure op;
+  tasks_proto::Configure op;
   op.set_tries_max(wanted.tries_max);
   return command<tasks_config>(
-      encode_op<machine::commands>(op),
-      reading<tasks_config, proto::Configuration>(
+      encode_op<tasks_machine::commands>(op),
+      reading<tasks_config, tasks_proto::Configuration>(
           [](const auto& reply) { return tasks_config{reply.tries_max()}; }));
 }
 
 future<std::vector<failed_task<std::string>>> tasks_base::scan_failed(
     index_t after, std::size_t limit, freshness level) const {
   using list = std::vector<failed_task<std::string>>;
-  proto::GetFailed op;
+  tasks_proto::GetFailed op;
   op.set_after(after.value());
   op.set_limit(limit);
   return query<list>(
-      encode_op<machine::queries>(op),
+      encode_op<tasks_machine::queries>(op),
       level,
-      reading<list, proto::Failed>([](const proto::Failed& reply) {
+      reading<list, tasks_proto::Failed>([](const tasks_proto::Failed& reply) {
         list all;
-        for (const proto::FailedTask& t : reply.tasks())
+        for (const tasks_proto::FailedTask& t : reply.tasks())
           all.push_back({index_t{t.task()}, t.content(), t.tries(), t.reason()});
         return all;
       }));

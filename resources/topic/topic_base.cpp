@@ -11,12 +11,12 @@
 namespace atomix {
 namespace {
 
-namespace proto = resources::topic::proto;
-using machine = resources::topic::machine;
+namespace topic_proto = resources::topic::proto;
+using topic_machine = resources::topic::machine;
 using resources::encode_op;
 using resources::reading;
 
-constexpr auto count = [](const proto::Subscribers& reply) {
+constexpr auto subscribers_in = [](const topic_proto::Subscribers& reply) {
   return reply.sessions();
 };
 
@@ -27,16 +27,17 @@ topic_base::topic_base(const std::shared_ptr<invoker>& session, const std::strin
 
 future<std::uint64_t> topic_base::subscribers(freshness level) const {
   return query<std::uint64_t>(
-      encode_op<machine::queries>(proto::GetSubscribers{}),
+      encode_op<topic_machine::queries>(topic_proto::GetSubscribers{}),
       level,
-      reading<std::uint64_t, proto::Subscribers>(count));
+      reading<std::uint64_t, topic_proto::Subscribers>(subscribers_in));
 }
 
 future<std::uint64_t> topic_base::publish_bytes(std::string content) const {
-  proto::Publish op;
+  topic_proto::Publish op;
   op.set_content(std::move(content));
   return command<std::uint64_t>(
-      encode_op<machine::commands>(op), reading<std::uint64_t, proto::Subscribers>(count));
+      encode_op<topic_machine::commands>(op),
+      reading<std::uint64_t, topic_proto::Subscribers>(subscribers_in));
 }
 
 future<std::uint64_t> topic_base::publish_and_wait_bytes(std::string content) const {
@@ -53,9 +54,11 @@ future<std::uint64_t> topic_base::publish_and_wait_bytes(std::string content) co
 
 subscription topic_base::listen(std::function<void(index_t, const std::string&)> listener) const {
   return subscribe(
-      resources::listen_operations_of<machine::commands>(proto::Listen{}, proto::Unlisten{}),
+      resources::listen_operations_of<topic_machine::commands>(
+          topic_proto::Listen{}, topic_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
-        const auto message = resources::decode_as<machine::events, proto::Message>(event);
+        const auto message =
+            resources::decode_as<topic_machine::events, topic_proto::Message>(event);
         if (message) listener(index, message->content());
       });
 }

@@ -15,7 +15,7 @@ constexpr std::uint64_t session_timeout_ms = 5'000;
 /// How exactly planned calls are on time.
 constexpr std::chrono::milliseconds beat{2};
 
-std::vector<std::string> names_of(std::size_t clients) {
+std::vector<std::string> client_names(std::size_t clients) {
   std::vector<std::string> names;
   names.reserve(clients);
   for (std::size_t i = 0; i < clients; ++i)
@@ -32,7 +32,7 @@ real_clients::real_clients(
     clock::time_point zero)
     : zero_(zero),
       servers_(std::move(servers)),
-      names_(names_of(clients)),
+      names_(client_names(clients)),
       world_(0),
       book_([this] { return now(); }, names_),
       runtime_(std::make_unique<actors::runtime>(actors::disk_use::none, nullptr)) {

@@ -27,7 +27,7 @@ namespace atomix::tools {
 namespace {
 
 using std::chrono::milliseconds;
-using clock = real_clients::clock;
+using torture_clock = real_clients::clock;
 
 constexpr milliseconds start_patience{30'000};
 constexpr milliseconds calm_patience{30'000};
@@ -50,7 +50,7 @@ class one_run {
     if (!prepare()) return std::move(report_);
     const auto calls = planned_calls();
     clients_ = std::make_unique<real_clients>(
-        network_->fronts(), options_.clients, calls, zero_ = clock::now());
+        network_->fronts(), options_.clients, calls, zero_ = torture_clock::now());
     if (options_.trace) clients_->read_trace(options_.trace);
     clients_->start();
     suffer();
@@ -105,7 +105,7 @@ class one_run {
   }
   [[nodiscard]] sim::sim_time now() const {
     return static_cast<sim::sim_time>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(clock::now() - zero_).count());
+        std::chrono::duration_cast<std::chrono::nanoseconds>(torture_clock::now() - zero_).count());
   }
 
   void suffer() {
@@ -163,10 +163,10 @@ class one_run {
   }
 
   bool come_to_rest(const char* what) {
-    const auto deadline = clock::now() + calm_patience;
+    const auto deadline = torture_clock::now() + calm_patience;
     while (!clients_->at_rest()) {
       if (is_over()) return false;
-      if (clock::now() > deadline) {
+      if (torture_clock::now() > deadline) {
         violated(
             "liveness",
             absl::StrCat(
@@ -272,7 +272,7 @@ class one_run {
   const torture_options& options_;
   torture_report report_;
   torture_record record_;
-  clock::time_point zero_;
+  torture_clock::time_point zero_;
   std::unique_ptr<fault_network> network_;
   std::unique_ptr<local_cluster> cluster_;
   std::unique_ptr<real_faults> faults_;

@@ -11,14 +11,15 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::bus::proto;
-using resources::bus::machine;
+namespace bus_proto = resources::bus::proto;
+using bus_machine = resources::bus::machine;
 
 // Has no checker model: consumers end with their sessions, which a history does not record.
-class bus_specification final : public specification_of<machine, false> {
+class bus_specification final : public specification_of<bus_machine, false> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<bus_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override {
     listening_.end(sessions);
@@ -32,31 +33,32 @@ class bus_specification final : public specification_of<machine, false> {
       dismiss(session, listener);
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::StopConsuming, proto::Unlisten>(operation);
+    return is_one_of<bus_machine::commands, bus_proto::StopConsuming, bus_proto::Unlisten>(
+        operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const proto::GetConsumers&) {
-      proto::Consumers reply;
+    return carry_out<bus_machine::queries>(operation, [&](const bus_proto::GetConsumers&) {
+      bus_proto::Consumers reply;
       for (const consumer& each : consumers_)
         *reply.add_consumers() = each.shown;
       return with(reply);
     });
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<machine::queries>(proto::GetConsumers{})};
+    return {resources::encode_op<bus_machine::queries>(bus_proto::GetConsumers{})};
   }
 
  private:
   struct consumer {
     session_id session;
     std::uint64_t listener = 0;
-    proto::Consumer shown;
+    bus_proto::Consumer shown;
   };
 
-  specified_answer apply(session_id from, const proto::Consume& m) {
+  specified_answer apply(session_id from, const bus_proto::Consume& m) {
     const bool is_text = is_utf8(m.topic()) && is_utf8(m.address());
-    const bool is_short = m.topic().size() <= machine::topic_bytes_max
-                          && m.address().size() <= machine::address_bytes_max;
+    const bool is_short = m.topic().size() <= bus_machine::topic_bytes_max
+                          && m.address().size() <= bus_machine::address_bytes_max;
     if (!is_text || !is_short) return refused(absl::StatusCode::kInvalidArgument);
     if (m.address().empty()) return refused(absl::StatusCode::kFailedPrecondition);
     for (const consumer& each : consumers_)
@@ -68,16 +70,16 @@ class bus_specification final : public specification_of<machine, false> {
     say_change();
     return {};
   }
-  specified_answer apply(session_id from, const proto::StopConsuming& m) {
+  specified_answer apply(session_id from, const bus_proto::StopConsuming& m) {
     erase([&](const consumer& each) {
       return each.session == from && each.listener == m.listener();
     });
     return {};
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const bus_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const bus_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
 
@@ -86,12 +88,12 @@ class bus_specification final : public specification_of<machine, false> {
     if (std::erase_if(consumers_, which) != 0) say_change();
   }
   void dismiss(session_id session, std::uint64_t listener) {
-    proto::Dismissed event;
+    bus_proto::Dismissed event;
     event.set_listener(listener);
-    tell(session, resources::encode_op<machine::events>(event));
+    tell(session, resources::encode_op<bus_machine::events>(event));
   }
   void say_change() {
-    tell_all(listening_, resources::encode_op<machine::events>(proto::Changed{}));
+    tell_all(listening_, resources::encode_op<bus_machine::events>(bus_proto::Changed{}));
   }
 
   std::vector<consumer> consumers_;

@@ -10,13 +10,14 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::election::proto;
-using resources::election::machine;
+namespace election_proto = resources::election::proto;
+using election_machine = resources::election::machine;
 
-class election_specification final : public specification_of<machine> {
+class election_specification final : public specification_of<election_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<election_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   // All that end are out before the next one is elected.
   void end_sessions(const std::set<session_id>& sessions) override {
@@ -27,7 +28,7 @@ class election_specification final : public specification_of<machine> {
   }
   void remove() override {
     for (const candidate& c : race_) {
-      proto::Deleted event;
+      election_proto::Deleted event;
       event.set_candidacy(c.entered.value());
       say(c.session, event);
     }
@@ -36,57 +37,58 @@ class election_specification final : public specification_of<machine> {
     elect_next();
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Resign, proto::Unlisten>(operation);
+    return is_one_of<election_machine::commands, election_proto::Resign, election_proto::Unlisten>(
+        operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<election_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    proto::IsLeader last;
+    election_proto::IsLeader last;
     last.set_epoch(epoch_.value());
     return {
-        resources::encode_op<machine::queries>(last),
-        resources::encode_op<machine::queries>(proto::GetLeader{}),
-        resources::encode_op<machine::queries>(proto::GetCandidates{})};
+        resources::encode_op<election_machine::queries>(last),
+        resources::encode_op<election_machine::queries>(election_proto::GetLeader{}),
+        resources::encode_op<election_machine::queries>(election_proto::GetCandidates{})};
   }
 
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
-    return speak_as_model<machine>(
+    return speak_as_model<election_machine>(
         is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
   }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
     if (f == "run") {
-      const auto got = parsed<proto::Entered>(answer);
+      const auto got = parsed<election_proto::Entered>(answer);
       if (got.epoch() == 0) return {call_outcome::fail, {}, got.candidacy()};
       return {call_outcome::ok, std::to_string(got.epoch())};
     }
-    const bool said_yes = parsed<proto::Answer>(answer).yes();
+    const bool said_yes = parsed<election_proto::Answer>(answer).yes();
     if (f == "resign") return {done_if(said_yes), {}};
     if (f == "is-leader") return {call_outcome::ok, said_yes ? "true" : "false"};
-    const auto leader = parsed<proto::Leader>(answer);
+    const auto leader = parsed<election_proto::Leader>(answer);
     return {call_outcome::ok, leader.session() == 0 ? "nil" : edn_of_bytes(leader.candidate())};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
     described_event end;
     const auto tell_end = [&end](const auto& m) {
       if constexpr (requires { m.candidacy(); }) end = {m.candidacy(), call_outcome::fail, {}};
-      if constexpr (std::is_same_v<std::decay_t<decltype(m)>, proto::Elected>)
+      if constexpr (std::is_same_v<std::decay_t<decltype(m)>, election_proto::Elected>)
         end = {m.candidacy(), call_outcome::ok, std::to_string(m.epoch())};
     };
-    static_cast<void>(resources::decode_op(machine::events{}, event, tell_end));
+    static_cast<void>(resources::decode_op(election_machine::events{}, event, tell_end));
     return end;
   }
 
  private:
   // In the words of the model `election`. What is resigned may be a leadership or a candidacy: who
   // knows what was held says so.
-  static void describe(described_call& said, const proto::Run&) {
+  static void describe(described_call& said, const election_proto::Run&) {
     said = {{}, "election", "run", {}};
   }
-  static void describe(described_call& said, const proto::IsLeader& m) {
+  static void describe(described_call& said, const election_proto::IsLeader& m) {
     said = {{}, {}, "is-leader", std::to_string(m.epoch())};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
@@ -98,10 +100,10 @@ class election_specification final : public specification_of<machine> {
     index_t entered;
   };
 
-  specified_answer apply(session_id from, const proto::Run& m) {
+  specified_answer apply(session_id from, const election_proto::Run& m) {
     if (place_of(from) != race_.end()) return refused(absl::StatusCode::kFailedPrecondition);
     race_.push_back({from, m.candidate(), m.handle(), index()});
-    proto::Entered reply;
+    election_proto::Entered reply;
     reply.set_candidacy(index().value());
     if (race_.size() == 1) {
       epoch_ = std::max(index(), epoch_.next());  // never twice the same
@@ -110,13 +112,13 @@ class election_specification final : public specification_of<machine> {
     }
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Resign& m) {
-    proto::Answer reply;
+  specified_answer apply(session_id from, const election_proto::Resign& m) {
+    election_proto::Answer reply;
     const auto place = place_of(from);
     if (place == race_.end()) return with(reply);
     reply.set_yes(true);
     if (place->handle != m.handle()) {
-      proto::Resigned event;
+      election_proto::Resigned event;
       event.set_candidacy(place->entered.value());
       say(from, event);
     }
@@ -125,21 +127,23 @@ class election_specification final : public specification_of<machine> {
     if (led) elect_next();
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const election_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const election_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
 
-  [[nodiscard]] specified_answer ask(const proto::GetLeader&) const { return with(leader()); }
-  [[nodiscard]] specified_answer ask(const proto::IsLeader& m) const {
-    proto::Answer reply;
+  [[nodiscard]] specified_answer ask(const election_proto::GetLeader&) const {
+    return with(leader());
+  }
+  [[nodiscard]] specified_answer ask(const election_proto::IsLeader& m) const {
+    election_proto::Answer reply;
     reply.set_yes(!race_.empty() && m.epoch() == epoch_.value());
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::GetCandidates&) const {
-    proto::Candidates reply;
+  [[nodiscard]] specified_answer ask(const election_proto::GetCandidates&) const {
+    election_proto::Candidates reply;
     for (const candidate& c : race_) {
       auto& added = *reply.add_candidates();
       added.set_session(c.session.value());
@@ -152,7 +156,7 @@ class election_specification final : public specification_of<machine> {
   void elect_next() {
     if (!race_.empty()) {
       epoch_ = std::max(index(), epoch_.next());  // never twice the same
-      proto::Elected event;
+      election_proto::Elected event;
       event.set_candidacy(race_.front().entered.value());
       event.set_epoch(epoch_.value());
       say(race_.front().session, event);
@@ -160,12 +164,12 @@ class election_specification final : public specification_of<machine> {
     announce();
   }
   void announce() {
-    proto::LeaderChanged event;
+    election_proto::LeaderChanged event;
     if (!race_.empty()) *event.mutable_leader() = leader();
-    tell_all(listening_, resources::encode_op<machine::events>(event));
+    tell_all(listening_, resources::encode_op<election_machine::events>(event));
   }
-  [[nodiscard]] proto::Leader leader() const {
-    proto::Leader reply;
+  [[nodiscard]] election_proto::Leader leader() const {
+    election_proto::Leader reply;
     if (race_.empty()) return reply;
     reply.set_session(race_.front().session.value());
     reply.set_epoch(epoch_.value());
@@ -181,7 +185,7 @@ class election_specification final : public specification_of<machine> {
   }
   template <class Event>
   void say(session_id to, const Event& event) {
-    tell(to, resources::encode_op<machine::events>(event));
+    tell(to, resources::encode_op<election_machine::events>(event));
   }
 
   std::vector<candidate> race_;  // in the order of entering; the first one leads

@@ -15,13 +15,14 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::group::proto;
-using resources::group::machine;
+namespace group_proto = resources::group::proto;
+using group_machine = resources::group::machine;
 
-class group_specification final : public specification_of<machine, false> {
+class group_specification final : public specification_of<group_machine, false> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<group_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override {
     listening_.end(sessions);
@@ -34,7 +35,7 @@ class group_specification final : public specification_of<machine, false> {
         continue;
       }
       if (!m.stays_forever) members_[id].ends = later(now(), m.stays_ms);
-      proto::Changed event;
+      group_proto::Changed event;
       *event.mutable_member() = told(id);
       tell_all(listening_, encoded(event));
     }
@@ -49,15 +50,15 @@ class group_specification final : public specification_of<machine, false> {
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
     return is_one_of<
-        machine::commands,
-        proto::Leave,
-        proto::Resign,
-        proto::Remove,
-        proto::Unlisten,
-        proto::Reply>(operation);
+        group_machine::commands,
+        group_proto::Leave,
+        group_proto::Resign,
+        group_proto::Remove,
+        group_proto::Unlisten,
+        group_proto::Reply>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<group_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     std::optional<log_time> first;
@@ -71,8 +72,8 @@ class group_specification final : public specification_of<machine, false> {
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     return {
-        resources::encode_op<machine::queries>(proto::GetMembers{}),
-        resources::encode_op<machine::queries>(proto::GetTerm{})};
+        resources::encode_op<group_machine::queries>(group_proto::GetMembers{}),
+        resources::encode_op<group_machine::queries>(group_proto::GetTerm{})};
   }
 
  private:
@@ -88,56 +89,56 @@ class group_specification final : public specification_of<machine, false> {
   };
   struct sent_message {
     session_id sender;
-    proto::Message content;
-    std::map<std::string, std::optional<proto::Handling>> members;  // none: not handled yet
+    group_proto::Message content;
+    std::map<std::string, std::optional<group_proto::Handling>> members;  // none: not handled yet
     std::optional<log_time> repeats;
   };
 
   // --- Members
-  specified_answer apply(session_id from, const proto::Join& m) {
+  specified_answer apply(session_id from, const group_proto::Join& m) {
     const std::string id = m.has_member() ? m.member() : absl::StrCat("member-", index().value());
-    if (id.empty() || id.size() > machine::member_id_bytes_max || !is_utf8(id))
+    if (id.empty() || id.size() > group_machine::member_id_bytes_max || !is_utf8(id))
       return refused(absl::StatusCode::kInvalidArgument);
     const bool is_there = members_.contains(id) && !members_[id].session.is_none();
     if (own(from, m) || (is_there && members_[id].joined.value() != m.joined_before()))
       return refused(absl::StatusCode::kFailedPrecondition);
     members_[id] = {
         from, m.handle(), m.data(), index(), index(), m.stays_ms(), m.stays_forever(), {}};
-    proto::Entered event;
+    group_proto::Entered event;
     *event.mutable_member() = told(id);
     tell_all(listening_, encoded(event));
     elect();
     for (const std::uint64_t number : open_messages(id))
       deliver(number, id);
-    proto::Joined reply;
+    group_proto::Joined reply;
     reply.set_member(id);
     reply.set_joined(index().value());
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Leave& m) {
+  specified_answer apply(session_id from, const group_proto::Leave& m) {
     const auto id = own(from, m);
     if (!id) return yes(false);
     leave(*id);
     elect();
     return yes(true);
   }
-  specified_answer apply(session_id, const proto::Remove& m) {
+  specified_answer apply(session_id, const group_proto::Remove& m) {
     if (!members_.contains(m.member())) return yes(false);
     tell_removed(m.member(), members_[m.member()]);
     leave(m.member());
     elect();
     return yes(true);
   }
-  specified_answer apply(session_id from, const proto::Update& m) {
+  specified_answer apply(session_id from, const group_proto::Update& m) {
     const auto id = own(from, m);
     if (!id) return yes(false);
     members_[*id].data = m.data();
-    proto::Changed event;
+    group_proto::Changed event;
     *event.mutable_member() = told(*id);
     tell_all(listening_, encoded(event));
     return yes(true);
   }
-  specified_answer apply(session_id from, const proto::Resign& m) {
+  specified_answer apply(session_id from, const group_proto::Resign& m) {
     const auto present = std::count_if(members_.begin(), members_.end(), [](const auto& each) {
       return !each.second.session.is_none();
     });
@@ -155,12 +156,12 @@ class group_specification final : public specification_of<machine, false> {
     return std::nullopt;
   }
   void leave(const std::string& id) {
-    proto::Left event;
+    group_proto::Left event;
     event.set_member(id);
     event.set_joined(members_[id].joined.value());
     members_.erase(id);
     tell_all(listening_, encoded(event));
-    proto::Handling failed;
+    group_proto::Handling failed;
     failed.set_member(id);
     failed.set_failed(true);
     const auto before = messages_;
@@ -201,22 +202,22 @@ class group_specification final : public specification_of<machine, false> {
   }
 
   // --- Messages
-  specified_answer apply(session_id from, const proto::Send& m) {
+  specified_answer apply(session_id from, const group_proto::Send& m) {
     sent_message sent{from, {}, {}, {}};
     sent.content.set_message(index().value());
     sent.content.set_topic(m.topic());
     sent.content.set_content(m.content());
     for (const auto& [id, each] : members_) {
-      const bool is_one = m.to() != proto::MEMBER || id == m.member();
-      if (is_one && (m.to() != proto::NEXT || !each.session.is_none())) sent.members[id] = {};
+      const bool is_one = m.to() != group_proto::MEMBER || id == m.member();
+      if (is_one && (m.to() != group_proto::NEXT || !each.session.is_none())) sent.members[id] = {};
     }
-    if (m.to() == proto::NEXT && !sent.members.empty()) {
+    if (m.to() == group_proto::NEXT && !sent.members.empty()) {
       auto next = sent.members.upper_bound(last_receiver_);
       if (next == sent.members.end()) next = sent.members.begin();
       last_receiver_ = next->first;
       sent.members = {{last_receiver_, std::nullopt}};
     }
-    proto::Sent reply;
+    group_proto::Sent reply;
     reply.set_message(index().value());
     reply.set_receivers(sent.members.size());
     if (sent.members.empty()) return with(reply);
@@ -224,13 +225,13 @@ class group_specification final : public specification_of<machine, false> {
     repeat(index().value());
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Reply& m) {
+  specified_answer apply(session_id from, const group_proto::Reply& m) {
     const auto found = messages_.find(m.message());
     const bool waits = found != messages_.end() && found->second.members.contains(m.member())
                        && !found->second.members[m.member()]
                        && members_[m.member()].session == from;
     if (!waits) return yes(false);
-    proto::Handling how;
+    group_proto::Handling how;
     how.set_member(m.member());
     how.set_failed(m.failed());
     how.set_content(m.content());
@@ -246,7 +247,7 @@ class group_specification final : public specification_of<machine, false> {
     for (const auto& [number, each] : messages_) {
       const auto waits = each.members.find(id);
       const bool is_open = waits != each.members.end() && !waits->second;
-      if (is_open && found.size() < machine::open_messages_max) found.insert(number);
+      if (is_open && found.size() < group_machine::open_messages_max) found.insert(number);
     }
     return found;
   }
@@ -257,15 +258,15 @@ class group_specification final : public specification_of<machine, false> {
   }
   void deliver(std::uint64_t number, const std::string& to) {
     if (members_[to].session.is_none()) return;
-    proto::Message event = messages_[number].content;
+    group_proto::Message event = messages_[number].content;
     event.set_member(to);
     tell(members_[to].session, encoded(event));
-    messages_[number].repeats = later(now(), machine::repeats_after_ms);
+    messages_[number].repeats = later(now(), group_machine::repeats_after_ms);
   }
-  void handle(std::uint64_t number, const proto::Handling& how) {
+  void handle(std::uint64_t number, const group_proto::Handling& how) {
     sent_message& sent = messages_[number];
     sent.members[how.member()] = how;
-    proto::Handled event;
+    group_proto::Handled event;
     event.set_message(number);
     for (const auto& [id, each] : sent.members) {
       if (!each) return;
@@ -276,33 +277,33 @@ class group_specification final : public specification_of<machine, false> {
   }
 
   // --- Listeners, queries, helpers
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const group_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const group_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
-  [[nodiscard]] specified_answer ask(const proto::GetMembers&) const {
+  [[nodiscard]] specified_answer ask(const group_proto::GetMembers&) const {
     std::map<index_t, std::string> in_order;
     for (const auto& [id, m] : members_)
       in_order[m.joined] = id;
-    proto::Members reply;
+    group_proto::Members reply;
     for (const auto& [joined, id] : in_order)
       *reply.add_members() = told(id);
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::GetTerm&) const { return with(term()); }
-  [[nodiscard]] proto::Member told(const std::string& id) const {
+  [[nodiscard]] specified_answer ask(const group_proto::GetTerm&) const { return with(term()); }
+  [[nodiscard]] group_proto::Member told(const std::string& id) const {
     const member& m = members_.at(id);
-    proto::Member shown;
+    group_proto::Member shown;
     shown.set_member(id);
     shown.set_data(m.data);
     shown.set_joined(m.joined.value());
     shown.set_away(m.session.is_none());
     return shown;
   }
-  [[nodiscard]] proto::Term term() const {
-    proto::Term t;
+  [[nodiscard]] group_proto::Term term() const {
+    group_proto::Term t;
     t.set_term(term_.value());
     t.set_leader(leader_);
     t.set_has_leader(!leader_.empty());
@@ -310,16 +311,16 @@ class group_specification final : public specification_of<machine, false> {
   }
   void tell_removed(const std::string& id, const member& m) {
     if (m.session.is_none()) return;
-    proto::Removed event;
+    group_proto::Removed event;
     event.set_member(id);
     tell(m.session, encoded(event));
   }
   template <class Event>
   static std::string encoded(const Event& event) {
-    return resources::encode_op<machine::events>(event);
+    return resources::encode_op<group_machine::events>(event);
   }
   static specified_answer yes(bool so) {
-    proto::Answer reply;
+    group_proto::Answer reply;
     reply.set_yes(so);
     return with(reply);
   }

@@ -10,13 +10,14 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::lock::proto;
-using resources::lock::machine;
+namespace lock_proto = resources::lock::proto;
+using lock_machine = resources::lock::machine;
 
-class lock_specification final : public specification_of<machine> {
+class lock_specification final : public specification_of<lock_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<lock_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   // All that end are out before the lock is granted again.
   void end_sessions(const std::set<session_id>& sessions) override {
@@ -26,21 +27,21 @@ class lock_specification final : public specification_of<machine> {
   }
   void remove() override {
     if (holder_) {
-      proto::Deleted event;
+      lock_proto::Deleted event;
       event.set_token(token_.value());
       say(holder_->session, event);
     }
     for (const request& r : line_) {
-      proto::Deleted event;
+      lock_proto::Deleted event;
       event.set_request(r.asked.value());
       say(r.session, event);
     }
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Release, proto::Withdraw>(operation);
+    return is_one_of<lock_machine::commands, lock_proto::Release, lock_proto::Withdraw>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<lock_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     std::optional<log_time> first;
@@ -50,30 +51,30 @@ class lock_specification final : public specification_of<machine> {
     return first;
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    proto::Check last;
+    lock_proto::Check last;
     last.set_token(token_.value());
     return {
-        resources::encode_op<machine::queries>(proto::GetState{}),
-        resources::encode_op<machine::queries>(last)};
+        resources::encode_op<lock_machine::queries>(lock_proto::GetState{}),
+        resources::encode_op<lock_machine::queries>(last)};
   }
 
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
-    return speak_as_model<machine>(
+    return speak_as_model<lock_machine>(
         is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
   }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
     if (f == "acquire") {
-      const auto got = parsed<proto::Asked>(answer);
+      const auto got = parsed<lock_proto::Asked>(answer);
       if (got.token() == 0) return {call_outcome::fail, {}, got.request()};
       return {call_outcome::ok, std::to_string(got.token())};
     }
-    const bool said_yes = parsed<proto::Answer>(answer).yes();
+    const bool said_yes = parsed<lock_proto::Answer>(answer).yes();
     if (f == "release" || f == "withdraw") return {done_if(said_yes), {}};
     if (f == "check") return {call_outcome::ok, said_yes ? "true" : "false"};
-    const auto state = parsed<proto::State>(answer);
+    const auto state = parsed<lock_proto::State>(answer);
     return {
         call_outcome::ok,
         "[" + std::to_string(state.token()) + " " + std::to_string(state.waiting()) + "]"};
@@ -82,23 +83,23 @@ class lock_specification final : public specification_of<machine> {
     described_event end;
     const auto tell_end = [&end](const auto& m) {
       if constexpr (requires { m.request(); }) end = {m.request(), call_outcome::fail, {}};
-      if constexpr (std::is_same_v<std::decay_t<decltype(m)>, proto::Granted>)
+      if constexpr (std::is_same_v<std::decay_t<decltype(m)>, lock_proto::Granted>)
         end = {m.request(), call_outcome::ok, std::to_string(m.token())};
     };
-    static_cast<void>(resources::decode_op(machine::events{}, event, tell_end));
+    static_cast<void>(resources::decode_op(lock_machine::events{}, event, tell_end));
     return end;
   }
 
  private:
   // In the words of the model `lock`.
-  static void describe(described_call& said, const proto::Acquire&) {
+  static void describe(described_call& said, const lock_proto::Acquire&) {
     said = {{}, "lock", "acquire", {}};
   }
-  static void describe(described_call& said, const proto::Release& m) {
+  static void describe(described_call& said, const lock_proto::Release& m) {
     said.f = "release";
     if (m.has_token()) said = {{}, "lock", "release", std::to_string(m.token())};
   }
-  static void describe(described_call& said, const proto::Check& m) {
+  static void describe(described_call& said, const lock_proto::Check& m) {
     said = {{}, {}, "check", std::to_string(m.token())};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
@@ -110,12 +111,12 @@ class lock_specification final : public specification_of<machine> {
     std::optional<log_time> patience;  // none: for ever
   };
 
-  specified_answer apply(session_id from, const proto::Acquire& m) {
+  specified_answer apply(session_id from, const lock_proto::Acquire& m) {
     const bool waits = std::any_of(
         line_.begin(), line_.end(), [&](const request& r) { return r.session == from; });
     if (waits || holds(from)) return refused(absl::StatusCode::kFailedPrecondition);
     request r{from, m.handle(), index(), std::nullopt};
-    proto::Asked reply;
+    lock_proto::Asked reply;
     if (!holder_) {
       holder_ = r;
       token_ = std::max(index(), token_.next());  // never twice the same
@@ -127,10 +128,10 @@ class lock_specification final : public specification_of<machine> {
     }
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Release& m) {
+  specified_answer apply(session_id from, const lock_proto::Release& m) {
     if (!holds(from) || (m.has_token() && m.token() != token_.value())) return yes(false);
     if (m.handle() != holder_->handle) {
-      proto::Released event;
+      lock_proto::Released event;
       event.set_token(token_.value());
       say(from, event);
     }
@@ -138,10 +139,10 @@ class lock_specification final : public specification_of<machine> {
     go_on();
     return yes(true);
   }
-  specified_answer apply(session_id from, const proto::Withdraw&) {
+  specified_answer apply(session_id from, const lock_proto::Withdraw&) {
     for (auto r = line_.begin(); r != line_.end(); ++r) {
       if (r->session != from) continue;
-      proto::Withdrawn event;
+      lock_proto::Withdrawn event;
       event.set_request(r->asked.value());
       say(from, event);
       line_.erase(r);
@@ -150,8 +151,8 @@ class lock_specification final : public specification_of<machine> {
     return yes(false);
   }
 
-  [[nodiscard]] specified_answer ask(const proto::GetState&) const {
-    proto::State reply;
+  [[nodiscard]] specified_answer ask(const lock_proto::GetState&) const {
+    lock_proto::State reply;
     if (holder_) {
       reply.set_session(holder_->session.value());
       reply.set_token(token_.value());
@@ -159,7 +160,7 @@ class lock_specification final : public specification_of<machine> {
     reply.set_waiting(line_.size());
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::Check& m) const {
+  [[nodiscard]] specified_answer ask(const lock_proto::Check& m) const {
     return yes(holder_ && token_.value() == m.token());
   }
 
@@ -173,7 +174,7 @@ class lock_specification final : public specification_of<machine> {
       return *a.patience < *b.patience;
     });
     for (const request& r : over) {
-      proto::TimedOut event;
+      lock_proto::TimedOut event;
       event.set_request(r.asked.value());
       say(r.session, event);
       std::erase_if(line_, [&](const request& each) { return each.asked == r.asked; });
@@ -185,7 +186,7 @@ class lock_specification final : public specification_of<machine> {
     holder_ = line_.front();
     token_ = std::max(index(), token_.next());  // never twice the same
     line_.erase(line_.begin());
-    proto::Granted event;
+    lock_proto::Granted event;
     event.set_request(holder_->asked.value());
     event.set_token(token_.value());
     say(holder_->session, event);
@@ -195,10 +196,10 @@ class lock_specification final : public specification_of<machine> {
   }
   template <class Event>
   void say(session_id to, const Event& event) {
-    tell(to, resources::encode_op<machine::events>(event));
+    tell(to, resources::encode_op<lock_machine::events>(event));
   }
   static specified_answer yes(bool so) {
-    proto::Answer reply;
+    lock_proto::Answer reply;
     reply.set_yes(so);
     return with(reply);
   }

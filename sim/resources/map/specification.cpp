@@ -13,34 +13,35 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::map::proto;
-using resources::map::machine;
+namespace map_proto = resources::map::proto;
+using map_machine = resources::map::machine;
 
 /// How many entries are looked at after each change.
 constexpr std::uint64_t looked_at = 16;
 
-class map_specification final : public specification_of<machine> {
+class map_specification final : public specification_of<map_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<map_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override {
     std::erase_if(listening_, [&](const listening& each) { return sessions.contains(each.who); });
     std::erase_if(followers_, [&](const auto& each) { return sessions.contains(each.first); });
   }
   void remove() override {
-    static_cast<void>(apply({}, proto::Clear{}));
+    static_cast<void>(apply({}, map_proto::Clear{}));
     for (const auto& [who, listener] : followers_) {
-      proto::Dismissed event;
+      map_proto::Dismissed event;
       event.set_listener(listener);
-      tell(who, resources::encode_op<machine::events>(event));
+      tell(who, resources::encode_op<map_machine::events>(event));
     }
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Unlisten>(operation);
+    return is_one_of<map_machine::commands, map_proto::Unlisten>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<map_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     std::optional<log_time> first;
@@ -50,40 +51,40 @@ class map_specification final : public specification_of<machine> {
     return first;
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    proto::Scan behind;
+    map_proto::Scan behind;
     behind.set_keys(true);
     behind.set_values(true);
     behind.set_limit(looked_at);
-    proto::Get last;
+    map_proto::Get last;
     last.set_key(last_key_);
     if (entries_.size() > looked_at) behind.set_after(last_key_);
     return {
-        resources::encode_op<machine::queries>(proto::GetSize{}),
-        resources::encode_op<machine::queries>(last),
-        resources::encode_op<machine::queries>(behind)};
+        resources::encode_op<map_machine::queries>(map_proto::GetSize{}),
+        resources::encode_op<map_machine::queries>(last),
+        resources::encode_op<map_machine::queries>(behind)};
   }
 
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
-    return speak_as_model<machine>(
+    return speak_as_model<map_machine>(
         is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
   }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     if (describe_call(is_query, operation).f != "get") return {};
-    return {call_outcome::ok, edn_value(parsed<proto::Found>(answer))};
+    return {call_outcome::ok, edn_value(parsed<map_proto::Found>(answer))};
   }
 
  private:
   // In the words of the model `map`, to which each key is an object of its own. What ends by itself
   // is beyond it.
-  static void describe(described_call& said, const proto::Put& m) {
+  static void describe(described_call& said, const map_proto::Put& m) {
     said = {m.key(), m.ttl_ms() == 0 ? "map" : "", "put", edn_of_bytes(m.value())};
   }
-  static void describe(described_call& said, const proto::Remove& m) {
+  static void describe(described_call& said, const map_proto::Remove& m) {
     said = {m.key(), "map", "delete", {}};
   }
-  static void describe(described_call& said, const proto::Get& m) {
+  static void describe(described_call& said, const map_proto::Get& m) {
     said = {m.key(), "map", "get", {}};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
@@ -101,83 +102,83 @@ class map_specification final : public specification_of<machine> {
   };
 
   // --- Commands
-  specified_answer apply(session_id, const proto::Put& m) {
+  specified_answer apply(session_id, const map_proto::Put& m) {
     specified_answer before = found(m.key());
     write(m.key(), m.value(), m.ttl_ms());
     return m.return_previous() ? before : specified_answer{};
   }
-  specified_answer apply(session_id, const proto::PutIfAbsent& m) {
+  specified_answer apply(session_id, const map_proto::PutIfAbsent& m) {
     specified_answer before = found(m.key());
     if (!entries_.contains(m.key())) write(m.key(), m.value(), m.ttl_ms());
     return before;
   }
-  specified_answer apply(session_id, const proto::Remove& m) {
+  specified_answer apply(session_id, const map_proto::Remove& m) {
     specified_answer before = found(m.key());
     if (entries_.contains(m.key())) erase(m.key(), false);
     return before;
   }
-  specified_answer apply(session_id, const proto::RemoveIf& m) {
+  specified_answer apply(session_id, const map_proto::RemoveIf& m) {
     const bool matches = has(m.key(), m.value());
     if (matches) erase(m.key(), false);
     return yes(matches);
   }
-  specified_answer apply(session_id, const proto::Replace& m) {
+  specified_answer apply(session_id, const map_proto::Replace& m) {
     specified_answer before = found(m.key());
     if (entries_.contains(m.key())) write(m.key(), m.value(), m.ttl_ms());
     return before;
   }
-  specified_answer apply(session_id, const proto::ReplaceIf& m) {
+  specified_answer apply(session_id, const map_proto::ReplaceIf& m) {
     const bool matches = has(m.key(), m.expect());
     if (matches) write(m.key(), m.update(), m.ttl_ms());
     return yes(matches);
   }
-  specified_answer apply(session_id, const proto::Clear&) {
+  specified_answer apply(session_id, const map_proto::Clear&) {
     if (entries_.empty()) return {};
-    proto::Cleared event;
+    map_proto::Cleared event;
     event.set_entries(entries_.size());
     std::set<session_id> everybody;
     for (const listening& each : listening_)
       everybody.insert(each.who);
     for (const session_id who : everybody)
-      tell(who, resources::encode_op<machine::events>(event));
+      tell(who, resources::encode_op<map_machine::events>(event));
     entries_.clear();
     return {};
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const map_proto::Listen& m) {
     const listening wish = wish_of(from, m);
     std::erase(listening_, wish);
     listening_.push_back(wish);
     return {};
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const map_proto::Unlisten& m) {
     std::erase(listening_, wish_of(from, m));
     if (!m.has_key()) followers_.erase({from, m.listener()});
     return {};
   }
-  specified_answer apply(session_id from, const proto::Follow& m) {
+  specified_answer apply(session_id from, const map_proto::Follow& m) {
     followers_.emplace(from, m.listener());
-    proto::Listen to_all;
+    map_proto::Listen to_all;
     to_all.set_listener(m.listener());
     return apply(from, to_all);
   }
 
   // --- Queries
-  [[nodiscard]] specified_answer ask(const proto::Get& m) const { return found(m.key()); }
-  [[nodiscard]] specified_answer ask(const proto::ContainsKey& m) const {
+  [[nodiscard]] specified_answer ask(const map_proto::Get& m) const { return found(m.key()); }
+  [[nodiscard]] specified_answer ask(const map_proto::ContainsKey& m) const {
     return yes(entries_.contains(m.key()));
   }
-  [[nodiscard]] specified_answer ask(const proto::ContainsValue& m) const {
+  [[nodiscard]] specified_answer ask(const map_proto::ContainsValue& m) const {
     return yes(std::any_of(entries_.begin(), entries_.end(), [&](const auto& e) {
       return e.second.value == m.value();
     }));
   }
-  [[nodiscard]] specified_answer ask(const proto::GetSize&) const {
-    proto::Size reply;
+  [[nodiscard]] specified_answer ask(const map_proto::GetSize&) const {
+    map_proto::Size reply;
     reply.set_entries(entries_.size());
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::Scan& m) const {
-    proto::Scanned reply;
+  [[nodiscard]] specified_answer ask(const map_proto::Scan& m) const {
+    map_proto::Scanned reply;
     std::uint64_t room = m.limit() != 0 ? m.limit() : std::numeric_limits<std::uint64_t>::max();
     for (const auto& [key, e] : entries_) {
       if (m.has_after() && key <= m.after()) continue;
@@ -202,7 +203,7 @@ class map_specification final : public specification_of<machine> {
       erase(key, true);
   }
   void write(const std::string& key, const std::string& value, std::uint64_t ttl_ms) {
-    proto::Changed event;
+    map_proto::Changed event;
     event.set_new_value(value);
     change(key, std::move(event));
     entry& e = entries_[key];
@@ -210,12 +211,12 @@ class map_specification final : public specification_of<machine> {
     if (ttl_ms != 0) e.ends = later(now(), ttl_ms);
   }
   void erase(const std::string& key, bool expired) {
-    proto::Changed event;
+    map_proto::Changed event;
     event.set_expired(expired);
     change(key, std::move(event));
     entries_.erase(key);
   }
-  void change(const std::string& key, proto::Changed event) {
+  void change(const std::string& key, map_proto::Changed event) {
     last_key_ = key;
     event.set_key(key);
     if (entries_.contains(key)) event.set_old_value(entries_.at(key).value);
@@ -224,7 +225,7 @@ class map_specification final : public specification_of<machine> {
       if (!each.key || *each.key == key) hear.insert(each.who);
     }
     for (const session_id who : hear)
-      tell(who, resources::encode_op<machine::events>(event));
+      tell(who, resources::encode_op<map_machine::events>(event));
   }
   template <class Wish>
   static listening wish_of(session_id from, const Wish& m) {
@@ -235,12 +236,12 @@ class map_specification final : public specification_of<machine> {
     return at != entries_.end() && at->second.value == value;
   }
   [[nodiscard]] specified_answer found(const std::string& key) const {
-    proto::Found reply;
+    map_proto::Found reply;
     if (entries_.contains(key)) reply.set_value(entries_.at(key).value);
     return with(reply);
   }
   static specified_answer yes(bool so) {
-    proto::Answer reply;
+    map_proto::Answer reply;
     reply.set_yes(so);
     return with(reply);
   }

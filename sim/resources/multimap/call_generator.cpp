@@ -8,9 +8,9 @@
 namespace atomix::sim {
 namespace {
 
-using strings = multimap<std::string, std::string>;
+using text_multimap = multimap<std::string, std::string>;
 
-class multimap_calls final : public calls_of<strings> {
+class multimap_calls final : public calls_of<text_multimap> {
  public:
   using calls_of::calls_of;
 
@@ -37,7 +37,7 @@ class multimap_calls final : public calls_of<strings> {
       case 7:
         return wait_for(it().count(key, level));
       case 8:
-        return wait_for(it().entries(strings::entry{key, value}, chance.below(3), level));
+        return wait_for(it().entries(text_multimap::entry{key, value}, chance.below(3), level));
       case 9:
       case 10:
         return wait_for(it().get(key, level));
@@ -50,7 +50,7 @@ class multimap_calls final : public calls_of<strings> {
   }
   void look() override { wait_for(it().entries()); }
   [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().on_change([this, hear = std::move(hear)](const strings::event& change) {
+    return it().on_change([this, hear = std::move(hear)](const text_multimap::event& change) {
       if (hear(change.index)) static_cast<void>(it().entries({}, 0, consistency::sequential));
     });
   }

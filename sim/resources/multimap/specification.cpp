@@ -11,21 +11,22 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::multimap::proto;
-using resources::multimap::machine;
+namespace multimap_proto = resources::multimap::proto;
+using multimap_machine = resources::multimap::machine;
 
-class multimap_specification final : public specification_of<machine> {
+class multimap_specification final : public specification_of<multimap_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<multimap_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
-  void remove() override { static_cast<void>(apply({}, proto::Clear{})); }
+  void remove() override { static_cast<void>(apply({}, multimap_proto::Clear{})); }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Unlisten>(operation);
+    return is_one_of<multimap_machine::commands, multimap_proto::Unlisten>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<multimap_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     std::optional<log_time> first;
@@ -35,7 +36,7 @@ class multimap_specification final : public specification_of<machine> {
     return first;
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<machine::queries>(proto::Scan{})};
+    return {resources::encode_op<multimap_machine::queries>(multimap_proto::Scan{})};
   }
 
  private:
@@ -48,12 +49,12 @@ class multimap_specification final : public specification_of<machine> {
   using entries = std::vector<entry>;  // in the order of insertion
 
   // --- Commands
-  specified_answer apply(session_id, const proto::Put& m) {
+  specified_answer apply(session_id, const multimap_proto::Put& m) {
     const auto at = find(m.key(), m.value());
     const bool is_new = at == entries_.size();
     if (is_new) {
       entries_.push_back({m.key(), m.value(), {}, 0});
-      proto::Added event;
+      multimap_proto::Added event;
       event.set_key(m.key());
       event.set_value(m.value());
       say(event);
@@ -64,18 +65,18 @@ class multimap_specification final : public specification_of<machine> {
     if (m.ttl_ms() != 0) e.ends = later(now(), m.ttl_ms());
     return yes(is_new);
   }
-  specified_answer apply(session_id, const proto::RemoveKey& m) {
-    const proto::Values all = values_of(m.key());
+  specified_answer apply(session_id, const multimap_proto::RemoveKey& m) {
+    const multimap_proto::Values all = values_of(m.key());
     for (const std::string& value : all.values())
       take_out(m.key(), value, false);
     return with(all);
   }
-  specified_answer apply(session_id, const proto::RemoveEntry& m) {
+  specified_answer apply(session_id, const multimap_proto::RemoveEntry& m) {
     const bool was_there = find(m.key(), m.value()) != entries_.size();
     if (was_there) take_out(m.key(), m.value(), false);
     return yes(was_there);
   }
-  specified_answer apply(session_id, const proto::RemoveValue& m) {
+  specified_answer apply(session_id, const multimap_proto::RemoveValue& m) {
     std::set<std::string> had_it;
     for (const entry& e : entries_)
       if (e.value == m.value()) had_it.insert(e.key);
@@ -83,44 +84,46 @@ class multimap_specification final : public specification_of<machine> {
       take_out(key, m.value(), false);
     return count(had_it.size());
   }
-  specified_answer apply(session_id, const proto::Clear&) {
+  specified_answer apply(session_id, const multimap_proto::Clear&) {
     if (entries_.empty()) return {};
-    proto::Cleared event;
+    multimap_proto::Cleared event;
     event.set_entries(entries_.size());
     entries_.clear();
     say(event);
     return {};
   }
-  specified_answer apply(session_id, const proto::Configure& m) {
+  specified_answer apply(session_id, const multimap_proto::Configure& m) {
     if (!order_) order_ = m.order();
-    proto::Configuration reply;
+    multimap_proto::Configuration reply;
     reply.set_order(*order_);
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const multimap_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const multimap_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
 
   // --- Queries
-  [[nodiscard]] specified_answer ask(const proto::Get& m) const { return with(values_of(m.key())); }
-  [[nodiscard]] specified_answer ask(const proto::ContainsKey& m) const {
+  [[nodiscard]] specified_answer ask(const multimap_proto::Get& m) const {
+    return with(values_of(m.key()));
+  }
+  [[nodiscard]] specified_answer ask(const multimap_proto::ContainsKey& m) const {
     return yes(values_of(m.key()).values_size() != 0);
   }
-  [[nodiscard]] specified_answer ask(const proto::ContainsEntry& m) const {
+  [[nodiscard]] specified_answer ask(const multimap_proto::ContainsEntry& m) const {
     return yes(find(m.key(), m.value()) != entries_.size());
   }
-  [[nodiscard]] specified_answer ask(const proto::ContainsValue& m) const {
+  [[nodiscard]] specified_answer ask(const multimap_proto::ContainsValue& m) const {
     return yes(std::any_of(
         entries_.begin(), entries_.end(), [&](const entry& e) { return e.value == m.value(); }));
   }
-  [[nodiscard]] specified_answer ask(const proto::GetSize& m) const {
+  [[nodiscard]] specified_answer ask(const multimap_proto::GetSize& m) const {
     return count(
         m.has_key() ? static_cast<std::size_t>(values_of(m.key()).values_size()) : entries_.size());
   }
-  [[nodiscard]] specified_answer ask(const proto::Scan& m) const {
+  [[nodiscard]] specified_answer ask(const multimap_proto::Scan& m) const {
     std::vector<std::pair<std::string, std::string>> found;
     for (const entry& e : entries_) {
       const bool is_behind =
@@ -129,7 +132,7 @@ class multimap_specification final : public specification_of<machine> {
     }
     std::sort(found.begin(), found.end());
     if (m.limit() != 0 && found.size() > m.limit()) found.resize(m.limit());
-    proto::Scanned reply;
+    multimap_proto::Scanned reply;
     for (const auto& [key, value] : found) {
       auto& shown = *reply.add_entries();
       shown.set_key(key);
@@ -157,19 +160,19 @@ class multimap_specification final : public specification_of<machine> {
       ++at;
     return at;
   }
-  [[nodiscard]] proto::Values values_of(const std::string& key) const {
+  [[nodiscard]] multimap_proto::Values values_of(const std::string& key) const {
     std::vector<std::string> found;
     for (const entry& e : entries_)
       if (e.key == key) found.push_back(e.value);
-    if (order_ == proto::NATURAL) std::sort(found.begin(), found.end());
-    proto::Values all;
+    if (order_ == multimap_proto::NATURAL) std::sort(found.begin(), found.end());
+    multimap_proto::Values all;
     for (const std::string& value : found)
       all.add_values(value);
     return all;
   }
   void take_out(const std::string& key, const std::string& value, bool expired) {
     entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(find(key, value)));
-    proto::Removed event;
+    multimap_proto::Removed event;
     event.set_key(key);
     event.set_value(value);
     event.set_expired(expired);
@@ -177,22 +180,22 @@ class multimap_specification final : public specification_of<machine> {
   }
   template <class Event>
   void say(const Event& event) {
-    tell_all(listening_, resources::encode_op<machine::events>(event));
+    tell_all(listening_, resources::encode_op<multimap_machine::events>(event));
   }
   static specified_answer count(std::size_t entries) {
-    proto::Size reply;
+    multimap_proto::Size reply;
     reply.set_entries(entries);
     return with(reply);
   }
   static specified_answer yes(bool so) {
-    proto::Answer reply;
+    multimap_proto::Answer reply;
     reply.set_yes(so);
     return with(reply);
   }
 
   entries entries_;
   std::uint64_t writes_ = 0;
-  std::optional<proto::Order> order_;
+  std::optional<multimap_proto::Order> order_;
   listener_set listening_;
 };
 

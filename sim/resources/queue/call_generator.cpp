@@ -8,11 +8,11 @@
 namespace atomix::sim {
 namespace {
 
-using strings = queue<std::string>;
+using text_queue = queue<std::string>;
 
 /// What the model of queues understands. Each element is added once, so that it is known which one
 /// came back.
-class producer_and_consumer final : public calls_of<strings> {
+class producer_and_consumer final : public calls_of<text_queue> {
  public:
   using calls_of::calls_of;
 
@@ -32,7 +32,7 @@ class producer_and_consumer final : public calls_of<strings> {
   std::uint64_t offered_ = 0;
 };
 
-class queue_calls final : public calls_of<strings> {
+class queue_calls final : public calls_of<text_queue> {
  public:
   using calls_of::calls_of;
 
@@ -62,7 +62,7 @@ class queue_calls final : public calls_of<strings> {
   }
   void look() override { wait_for(it().elements()); }
   [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
-    const auto listener = [this, hear = std::move(hear)](const strings::event& change) {
+    const auto listener = [this, hear = std::move(hear)](const text_queue::event& change) {
       if (hear(change.index)) static_cast<void>(it().elements({}, 0, consistency::sequential));
     };
     switch (chance.below(3)) {

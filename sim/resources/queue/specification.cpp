@@ -12,13 +12,14 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::queue::proto;
-using resources::queue::machine;
+namespace queue_proto = resources::queue::proto;
+using queue_machine = resources::queue::machine;
 
-class queue_specification final : public specification_of<machine> {
+class queue_specification final : public specification_of<queue_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<queue_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override {
     listening_.end(sessions);
@@ -26,17 +27,17 @@ class queue_specification final : public specification_of<machine> {
   }
   void remove() override {
     for (const request& r : requests_) {
-      proto::Deleted event;
+      queue_proto::Deleted event;
       event.set_request(r.asked.value());
       tell(r.session, encoded(event));
     }
-    static_cast<void>(apply({}, proto::Clear{}));
+    static_cast<void>(apply({}, queue_proto::Clear{}));
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Unlisten>(operation);
+    return is_one_of<queue_machine::commands, queue_proto::Unlisten>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<queue_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     std::optional<log_time> first;
@@ -46,13 +47,13 @@ class queue_specification final : public specification_of<machine> {
     return first;
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<machine::queries>(proto::Scan{})};
+    return {resources::encode_op<queue_machine::queries>(queue_proto::Scan{})};
   }
 
   // In the words of the model `queue`, which knows only how elements come and go.
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
-    return speak_as_model<machine>(
+    return speak_as_model<queue_machine>(
         is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
   }
   [[nodiscard]] described_answer describe_answer(
@@ -60,7 +61,7 @@ class queue_specification final : public specification_of<machine> {
     const std::string f = describe_call(is_query, operation).f;
     if (f != "dequeue") return specification_of::describe_answer(is_query, operation, answer);
     // `Found` has the same first field.
-    const auto got = parsed<proto::Taken>(answer);
+    const auto got = parsed<queue_proto::Taken>(answer);
     return {call_outcome::ok, edn_value(got), got.request()};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
@@ -68,10 +69,10 @@ class queue_specification final : public specification_of<machine> {
     const auto tell_end = [&end]<class Event>(const Event& m) {
       // A request that timed out changed nothing.
       if constexpr (requires { m.request(); }) end = {m.request(), call_outcome::fail, {}};
-      if constexpr (std::is_same_v<Event, proto::Given>)
+      if constexpr (std::is_same_v<Event, queue_proto::Given>)
         end = {m.request(), call_outcome::ok, edn_of_bytes(m.value())};
     };
-    static_cast<void>(resources::decode_op(machine::events{}, event, tell_end));
+    static_cast<void>(resources::decode_op(queue_machine::events{}, event, tell_end));
     return end;
   }
 
@@ -86,39 +87,39 @@ class queue_specification final : public specification_of<machine> {
     std::optional<log_time> patience;  // none: for ever
   };
 
-  static void describe(described_call& said, const proto::Offer& m) {
+  static void describe(described_call& said, const queue_proto::Offer& m) {
     said = {{}, "queue", "enqueue", edn_of_bytes(m.value())};
   }
-  static void describe(described_call& said, const proto::Poll&) {
+  static void describe(described_call& said, const queue_proto::Poll&) {
     said = {{}, "queue", "dequeue", {}};
   }
-  static void describe(described_call& said, const proto::Take&) {
+  static void describe(described_call& said, const queue_proto::Take&) {
     said = {{}, "queue", "dequeue", {}};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
 
-  specified_answer apply(session_id, const proto::Offer& m) {
+  specified_answer apply(session_id, const queue_proto::Offer& m) {
     if (elements_.size() >= elements_max_.value_or(resources::backlog_items_max))
       return refused(absl::StatusCode::kResourceExhausted);
-    proto::Added event;
+    queue_proto::Added event;
     event.set_value(m.value());
     tell_all(listening_, encoded(event));
     elements_.push_back({index(), m.value()});
     if (requests_.empty()) return {};
-    proto::Given given;
+    queue_proto::Given given;
     given.set_request(requests_.front().asked.value());
     given.set_value(take_out(0));
     tell(requests_.front().session, encoded(given));
     requests_.erase(requests_.begin());
     return {};
   }
-  specified_answer apply(session_id, const proto::Poll&) {
-    proto::Found reply;
+  specified_answer apply(session_id, const queue_proto::Poll&) {
+    queue_proto::Found reply;
     if (!elements_.empty()) reply.set_value(take_out(0));
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Take& m) {
-    proto::Taken reply;
+  specified_answer apply(session_id from, const queue_proto::Take& m) {
+    queue_proto::Taken reply;
     if (!elements_.empty()) {
       reply.set_value(take_out(0));
     } else if (m.wait_forever() || m.wait_ms() != 0) {
@@ -128,50 +129,50 @@ class queue_specification final : public specification_of<machine> {
     }
     return with(reply);
   }
-  specified_answer apply(session_id, const proto::Remove& m) {
+  specified_answer apply(session_id, const queue_proto::Remove& m) {
     const std::size_t at = place_of(m.value());
     if (at == elements_.size()) return yes(false);
     static_cast<void>(take_out(at));
     return yes(true);
   }
-  specified_answer apply(session_id, const proto::Clear&) {
+  specified_answer apply(session_id, const queue_proto::Clear&) {
     if (elements_.empty()) return {};
-    proto::Cleared event;
+    queue_proto::Cleared event;
     event.set_elements(elements_.size());
     elements_.clear();
     tell_all(listening_, encoded(event));
     return {};
   }
-  specified_answer apply(session_id, const proto::Configure& m) {
+  specified_answer apply(session_id, const queue_proto::Configure& m) {
     const std::uint64_t most = resources::backlog_items_max;
     if (!elements_max_)
       elements_max_ = m.elements_max() == 0 ? most : std::min(m.elements_max(), most);
-    proto::Configuration reply;
+    queue_proto::Configuration reply;
     reply.set_elements_max(*elements_max_);
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const queue_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const queue_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
 
-  [[nodiscard]] specified_answer ask(const proto::GetFirst&) const {
-    proto::Found reply;
+  [[nodiscard]] specified_answer ask(const queue_proto::GetFirst&) const {
+    queue_proto::Found reply;
     if (!elements_.empty()) reply.set_value(elements_.front().value);
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::Contains& m) const {
+  [[nodiscard]] specified_answer ask(const queue_proto::Contains& m) const {
     return yes(place_of(m.value()) != elements_.size());
   }
-  [[nodiscard]] specified_answer ask(const proto::GetSize&) const {
-    proto::Size reply;
+  [[nodiscard]] specified_answer ask(const queue_proto::GetSize&) const {
+    queue_proto::Size reply;
     reply.set_elements(elements_.size());
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::Scan& m) const {
-    proto::Scanned reply;
+  [[nodiscard]] specified_answer ask(const queue_proto::Scan& m) const {
+    queue_proto::Scanned reply;
     for (const element& e : elements_) {
       const auto count = static_cast<std::uint64_t>(reply.elements_size());
       if (e.place.value() <= m.after() || (m.limit() != 0 && count == m.limit())) continue;
@@ -192,7 +193,7 @@ class queue_specification final : public specification_of<machine> {
       return std::tie(*a.patience, a.asked) < std::tie(*b.patience, b.asked);
     });
     for (const request& r : over) {
-      proto::TimedOut event;
+      queue_proto::TimedOut event;
       event.set_request(r.asked.value());
       tell(r.session, encoded(event));
       std::erase_if(requests_, [&](const request& each) { return each.asked == r.asked; });
@@ -208,17 +209,17 @@ class queue_specification final : public specification_of<machine> {
   std::string take_out(std::size_t at) {
     std::string value = elements_[at].value;
     elements_.erase(elements_.begin() + static_cast<std::ptrdiff_t>(at));
-    proto::Removed event;
+    queue_proto::Removed event;
     event.set_value(value);
     tell_all(listening_, encoded(event));
     return value;
   }
   template <class Event>
   static std::string encoded(const Event& event) {
-    return resources::encode_op<machine::events>(event);
+    return resources::encode_op<queue_machine::events>(event);
   }
   static specified_answer yes(bool so) {
-    proto::Answer reply;
+    queue_proto::Answer reply;
     reply.set_yes(so);
     return with(reply);
   }

@@ -11,11 +11,11 @@
 namespace atomix::sim {
 namespace {
 
-using strings = tasks<std::string>;
+using text_tasks = tasks<std::string>;
 
 /// Every client submits tasks and does them. No task that the cluster has accepted may be lost: in
 /// the end a worker has done it, or it is in the list of failed tasks.
-class tasks_calls final : public calls_of<strings> {
+class tasks_calls final : public calls_of<text_tasks> {
  public:
   using calls_of::calls_of;
 

@@ -10,15 +10,15 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::tasks::proto;
-using resources::tasks::machine;
+namespace tasks_proto = resources::tasks::proto;
+using tasks_machine = resources::tasks::machine;
 
 // Without a model: which worker gets a task is not in a history.
-class tasks_specification final : public specification_of<machine, false> {
+class tasks_specification final : public specification_of<tasks_machine, false> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    specified_answer answer =
-        carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    specified_answer answer = carry_out<tasks_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
     assign();
     return answer;
   }
@@ -48,26 +48,26 @@ class tasks_specification final : public specification_of<machine, false> {
       dismissed.emplace_back(w.session, w.listener);
     std::sort(dismissed.begin(), dismissed.end());
     for (const auto& [session, listener] : dismissed) {
-      proto::Dismissed event;
+      tasks_proto::Dismissed event;
       event.set_listener(listener);
       tell(session, encoded(event));
     }
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
     return is_one_of<
-        machine::commands,
-        proto::StopWork,
-        proto::Finish,
-        proto::Retry,
-        proto::Discard>(operation);
+        tasks_machine::commands,
+        tasks_proto::StopWork,
+        tasks_proto::Finish,
+        tasks_proto::Retry,
+        tasks_proto::Discard>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(operation, [&](const auto& m) { return ask(m); });
+    return carry_out<tasks_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     return {
-        resources::encode_op<machine::queries>(proto::GetCounts{}),
-        resources::encode_op<machine::queries>(proto::GetFailed{})};
+        resources::encode_op<tasks_machine::queries>(tasks_proto::GetCounts{}),
+        resources::encode_op<tasks_machine::queries>(tasks_proto::GetFailed{})};
   }
 
  private:
@@ -86,17 +86,17 @@ class tasks_specification final : public specification_of<machine, false> {
   using all_tasks = std::vector<task>;
 
   // --- Commands
-  specified_answer apply(session_id from, const proto::Submit& m) {
+  specified_answer apply(session_id from, const tasks_proto::Submit& m) {
     waiting_.push_back({index(), m.content(), m.reports() ? from : session_id{}, 0, {}});
-    proto::Submitted reply;
+    tasks_proto::Submitted reply;
     reply.set_task(index().value());
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Work& m) {
+  specified_answer apply(session_id from, const tasks_proto::Work& m) {
     if (find(from, m.listener()) == workers_.end()) workers_.push_back({from, m.listener(), {}});
     return {};
   }
-  specified_answer apply(session_id from, const proto::StopWork& m) {
+  specified_answer apply(session_id from, const tasks_proto::StopWork& m) {
     const auto w = find(from, m.listener());
     if (w == workers_.end()) return {};
     if (w->task) {
@@ -107,10 +107,10 @@ class tasks_specification final : public specification_of<machine, false> {
     workers_.erase(w);
     return {};
   }
-  specified_answer apply(session_id from, const proto::Finish& m) {
+  specified_answer apply(session_id from, const tasks_proto::Finish& m) {
     const auto w = find(from, m.listener());
     const bool has_it = w != workers_.end() && w->task == index_t{m.task()};
-    proto::Answer reply;
+    tasks_proto::Answer reply;
     reply.set_yes(has_it);
     if (!has_it) return with(reply);
     task done = take(*w->task);
@@ -124,13 +124,13 @@ class tasks_specification final : public specification_of<machine, false> {
     }
     return with(reply);
   }
-  specified_answer apply(session_id, const proto::Configure& m) {
-    if (!tries_max_) tries_max_ = m.tries_max() == 0 ? machine::tries_default : m.tries_max();
-    proto::Configuration reply;
+  specified_answer apply(session_id, const tasks_proto::Configure& m) {
+    if (!tries_max_) tries_max_ = m.tries_max() == 0 ? tasks_machine::tries_default : m.tries_max();
+    tasks_proto::Configuration reply;
     reply.set_tries_max(*tries_max_);
     return with(reply);
   }
-  specified_answer apply(session_id, const proto::Retry& m) {
+  specified_answer apply(session_id, const tasks_proto::Retry& m) {
     all_tasks again = take_failed(m);
     for (task& t : again) {
       t.tries = 0;
@@ -138,21 +138,21 @@ class tasks_specification final : public specification_of<machine, false> {
     }
     return count(again.size());
   }
-  specified_answer apply(session_id, const proto::Discard& m) {
+  specified_answer apply(session_id, const tasks_proto::Discard& m) {
     return count(take_failed(m).size());
   }
 
   // --- Queries
-  [[nodiscard]] specified_answer ask(const proto::GetCounts&) const {
-    proto::Counts reply;
+  [[nodiscard]] specified_answer ask(const tasks_proto::GetCounts&) const {
+    tasks_proto::Counts reply;
     reply.set_waiting(waiting_.size());
     reply.set_assigned(assigned_.size());
     reply.set_failed(failed_.size());
     reply.set_workers(workers_.size());
     return with(reply);
   }
-  [[nodiscard]] specified_answer ask(const proto::GetFailed& m) const {
-    proto::Failed reply;
+  [[nodiscard]] specified_answer ask(const tasks_proto::GetFailed& m) const {
+    tasks_proto::Failed reply;
     for (const task& t : failed_) {
       const auto listed = static_cast<std::uint64_t>(reply.tasks_size());
       if (t.number.value() <= m.after() || (m.limit() != 0 && listed == m.limit())) continue;
@@ -179,7 +179,7 @@ class tasks_specification final : public specification_of<machine, false> {
     }
   }
   void send(const worker& to, const task& t) {
-    proto::Assigned event;
+    tasks_proto::Assigned event;
     event.set_task(t.number.value());
     event.set_listener(to.listener);
     event.set_tries(t.tries);
@@ -188,7 +188,7 @@ class tasks_specification final : public specification_of<machine, false> {
   }
   void fail(task t, const std::string& reason) {
     t.reason = reason;
-    if (t.tries < tries_max_.value_or(machine::tries_default)) {
+    if (t.tries < tries_max_.value_or(tasks_machine::tries_default)) {
       waiting_.insert(waiting_.begin(), std::move(t));
       return;
     }
@@ -201,7 +201,7 @@ class tasks_specification final : public specification_of<machine, false> {
   }
   void report(const task& t, bool failed, const std::string& reason) {
     if (t.submitter.is_none()) return;
-    proto::Ended event;
+    tasks_proto::Ended event;
     event.set_task(t.number.value());
     event.set_failed(failed);
     event.set_reason(reason);
@@ -234,10 +234,10 @@ class tasks_specification final : public specification_of<machine, false> {
   }
   template <class Event>
   static std::string encoded(const Event& event) {
-    return resources::encode_op<machine::events>(event);
+    return resources::encode_op<tasks_machine::events>(event);
   }
   static specified_answer count(std::size_t tasks) {
-    proto::Count reply;
+    tasks_proto::Count reply;
     reply.set_tasks(tasks);
     return with(reply);
   }

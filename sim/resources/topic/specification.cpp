@@ -7,43 +7,44 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::topic::proto;
-using resources::topic::machine;
+namespace topic_proto = resources::topic::proto;
+using topic_machine = resources::topic::machine;
 
 // Without a model: answers count subscribers, which are not in a history.
-class topic_specification final : public specification_of<machine, false> {
+class topic_specification final : public specification_of<topic_machine, false> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<topic_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override {}
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Unlisten>(operation);
+    return is_one_of<topic_machine::commands, topic_proto::Unlisten>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(
-        operation, [&](const proto::GetSubscribers&) { return subscribers(); });
+    return carry_out<topic_machine::queries>(
+        operation, [&](const topic_proto::GetSubscribers&) { return subscribers(); });
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<machine::queries>(proto::GetSubscribers{})};
+    return {resources::encode_op<topic_machine::queries>(topic_proto::GetSubscribers{})};
   }
 
  private:
-  specified_answer apply(session_id, const proto::Publish& m) {
-    proto::Message event;
+  specified_answer apply(session_id, const topic_proto::Publish& m) {
+    topic_proto::Message event;
     event.set_content(m.content());
-    tell_all(listening_, resources::encode_op<machine::events>(event));
+    tell_all(listening_, resources::encode_op<topic_machine::events>(event));
     return subscribers();
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const topic_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const topic_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
   [[nodiscard]] specified_answer subscribers() const {
-    proto::Subscribers reply;
+    topic_proto::Subscribers reply;
     reply.set_sessions(listening_.sessions().size());
     return with(reply);
   }

@@ -8,54 +8,55 @@
 namespace atomix::sim {
 namespace {
 
-namespace proto = resources::value::proto;
-using resources::value::machine;
+namespace value_proto = resources::value::proto;
+using value_machine = resources::value::machine;
 using content = std::optional<std::string>;
 
-class value_specification final : public specification_of<machine> {
+class value_specification final : public specification_of<value_machine> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<machine::commands>(operation, [&](const auto& m) { return apply(from, m); });
+    return carry_out<value_machine::commands>(
+        operation, [&](const auto& m) { return apply(from, m); });
   }
   void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override { become(std::nullopt); }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<machine::commands, proto::Unlisten>(operation);
+    return is_one_of<value_machine::commands, value_proto::Unlisten>(operation);
   }
   [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<machine::queries>(
-        operation, [&](const proto::Get&) { return with(current()); });
+    return carry_out<value_machine::queries>(
+        operation, [&](const value_proto::Get&) { return with(current()); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override { return ends_; }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<machine::queries>(proto::Get{})};
+    return {resources::encode_op<value_machine::queries>(value_proto::Get{})};
   }
 
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
-    return speak_as_model<machine>(
+    return speak_as_model<value_machine>(
         is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
   }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
-    if (f == "read") return {call_outcome::ok, edn_value(parsed<proto::Current>(answer))};
-    if (f == "cas") return {done_if(parsed<proto::Swapped>(answer).swapped()), {}};
+    if (f == "read") return {call_outcome::ok, edn_value(parsed<value_proto::Current>(answer))};
+    if (f == "cas") return {done_if(parsed<value_proto::Swapped>(answer).swapped()), {}};
     return {};
   }
 
  private:
   // In the words of the model `cas-register`. What ends by itself is beyond it.
   static std::string model_of(std::uint64_t ttl_ms) { return ttl_ms == 0 ? "cas-register" : ""; }
-  static void describe(described_call& said, const proto::Set& m) {
+  static void describe(described_call& said, const value_proto::Set& m) {
     said = {{}, model_of(m.ttl_ms()), "write", edn_value(m)};
   }
-  static void describe(described_call& said, const proto::CompareAndSet& m) {
+  static void describe(described_call& said, const value_proto::CompareAndSet& m) {
     const std::string expect = m.has_expect() ? edn_of_bytes(m.expect()) : "nil";
     const std::string update = m.has_update() ? edn_of_bytes(m.update()) : "nil";
     said = {{}, model_of(m.ttl_ms()), "cas", "[" + expect + " " + update + "]"};
   }
-  static void describe(described_call& said, const proto::Get&) {
+  static void describe(described_call& said, const value_proto::Get&) {
     said = {{}, "cas-register", "read", {}};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
@@ -65,26 +66,26 @@ class value_specification final : public specification_of<machine> {
     return m.has_value() ? content{m.value()} : std::nullopt;
   }
 
-  specified_answer apply(session_id, const proto::Set& m) {
+  specified_answer apply(session_id, const value_proto::Set& m) {
     write(written_by(m), m.ttl_ms());
     return {};
   }
-  specified_answer apply(session_id, const proto::GetAndSet& m) {
+  specified_answer apply(session_id, const value_proto::GetAndSet& m) {
     specified_answer before = with(current());
     write(written_by(m), m.ttl_ms());
     return before;
   }
-  specified_answer apply(session_id, const proto::CompareAndSet& m) {
+  specified_answer apply(session_id, const value_proto::CompareAndSet& m) {
     const content expect = m.has_expect() ? content{m.expect()} : std::nullopt;
-    proto::Swapped reply;
+    value_proto::Swapped reply;
     reply.set_swapped(value_ == expect);
     if (reply.swapped()) write(m.has_update() ? content{m.update()} : std::nullopt, m.ttl_ms());
     return with(reply);
   }
-  specified_answer apply(session_id from, const proto::Listen& m) {
+  specified_answer apply(session_id from, const value_proto::Listen& m) {
     return listening_.join(from, m.listener());
   }
-  specified_answer apply(session_id from, const proto::Unlisten& m) {
+  specified_answer apply(session_id from, const value_proto::Unlisten& m) {
     return listening_.leave(from, m.listener());
   }
 
@@ -98,15 +99,15 @@ class value_specification final : public specification_of<machine> {
   void become(content to) {
     ends_.reset();
     if (!value_ && !to) return;
-    proto::Changed event;
+    value_proto::Changed event;
     if (value_) event.set_old_value(*value_);
     if (to) event.set_new_value(*to);
-    tell_all(listening_, resources::encode_op<machine::events>(event));
+    tell_all(listening_, resources::encode_op<value_machine::events>(event));
     value_ = std::move(to);
     version_ = index();
   }
-  [[nodiscard]] proto::Current current() const {
-    proto::Current reply;
+  [[nodiscard]] value_proto::Current current() const {
+    value_proto::Current reply;
     if (value_) reply.set_value(*value_);
     reply.set_version(version_.value());
     return reply;
