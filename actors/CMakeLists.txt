@@ -28,6 +28,7 @@ atomix_library(
          callback_thread.cpp
          client.cpp
          client_administration.cpp
+         command_view.cpp
          direct_port.cpp
          disk_threads.cpp
          door.cpp

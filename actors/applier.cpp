@@ -40,21 +40,37 @@ std::vector<placed<Item>> in_log_order(applier_self self, run_in_flight& run, Me
       return std::pair{index_t{}, (one.resource * id.value()) >> 7U};
     return std::pair{one.item.index, one.resource};
   };
-  if (all.size() < 2) return all;
+  if (run.results.size() < 2) return all;
   // Stable: what one entry published on one resource stays in its order.
   std::stable_sort(
       all.begin(), all.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
   return all;
 }
 
+resources::cached_reply cached(resources::task_reply& r) {
+  return {r.sequence, r.index, r.code, std::move(r.error), std::move(r.result)};
+}
+
+// It applies what its log held at the start.
+bool is_replaying(const applier_state& s) {
+  return s.reached.id < s.last_at_start;
+}
+
 void complete_replies(applier_self self, run_in_flight& run) {
   auto& s = self->state;
+  // Nobody waits here: a client that misses a reply proposes its command again.
+  if (!s.leads || is_replaying(s)) {
+    for (auto& [number, results] : run.results) {
+      for (auto& r : results.replies)
+        s.sessions.complete(r.session, cached(r));
+    }
+    return;
+  }
   auto all = in_log_order<resources::task_reply>(self, run, &resources::batch_results::replies);
+  run.output.replies.reserve(run.output.replies.size() + all.size());
   for (auto& [number, r] : all) {
-    resources::cached_reply reply{
-        r.sequence, r.index, r.code, std::move(r.error), std::move(r.result)};
-    s.sessions.complete(r.session, reply);
-    run.output.replies.push_back({r.session, std::move(reply)});
+    run.output.replies.push_back({r.session, cached(r)});
+    s.sessions.complete(r.session, run.output.replies.back().reply);
   }
 }
 
@@ -65,6 +81,7 @@ void publish_events(applier_self self, run_in_flight& run) {
     const auto slot = s.slots.find(number);
     if (slot == s.slots.end()) continue;
     if (!s.sessions.publish(e.to, e.index, slot->second.name, std::move(e.event))) continue;
+    if (!s.leads) continue;
     if (const auto* fresh = s.sessions.last_event(e.to))
       run.output.events.push_back({e.to, *fresh});
   }
@@ -97,7 +114,7 @@ void tell_of_growth(applier_self self) {
   auto& s = self->state;
   auto& next = s.next_snapshot;
   if (!snapshots_are_on(s) || next.due_at == 0 || s.bytes_applied < next.due_at) return;
-  if (s.reached.id < s.last_at_start) return;  // a member that starts gets ready first
+  if (is_replaying(s)) return;  // a member that starts gets ready first
   next.due_at = s.bytes_applied + next.reminder;
   self->send(s.others.snapshots, snapshot_due{s.applied, s.bytes_applied, s.leads});
 }

@@ -58,7 +58,7 @@ struct capture_in_progress {
 };
 
 /// Encoding this much of a snapshot takes a fraction of a millisecond.
-inline constexpr std::size_t slice_bytes_max = 64U << 10U;
+inline constexpr std::size_t slice_bytes_max = 32U << 10U;
 
 struct applier_state {
   static constexpr const char* name = "applier";

@@ -15,7 +15,7 @@ namespace {
 
 // The most that is encoded in one piece on the thread of the actors.
 std::size_t inline_bytes_max(const applier_state& s) {
-  return 16 * s.slice_bytes;
+  return 32 * s.slice_bytes;
 }
 
 // By way of the disk worker: in between, the event loop serves its sockets.

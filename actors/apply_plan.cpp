@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier.hpp"
+#include "actors/command_view.hpp"
 
 #include "resources/session.pb.h"
 
@@ -51,22 +52,22 @@ void end_session(const planning& p, session_id session, bool closed) {
   }
 }
 
-void answer_command(const planning& p, const log::Command& c, resources::cached_reply reply) {
-  p.state().sessions.complete(session_id{c.session()}, reply);
-  p.run.output.replies.push_back({session_id{c.session()}, std::move(reply)});
+void answer_command(const planning& p, const command_view& c, resources::cached_reply reply) {
+  p.state().sessions.complete(c.session, reply);
+  p.run.output.replies.push_back({c.session, std::move(reply)});
 }
 
-void answer_with(const planning& p, const log::Command& c, const absl::Status& status) {
-  answer_command(p, c, {c.sequence(), p.index(), status.code(), std::string(status.message()), {}});
+void answer_with(const planning& p, const command_view& c, const absl::Status& status) {
+  answer_command(p, c, {c.sequence, p.index(), status.code(), std::string(status.message()), {}});
 }
 
 resource_slot& make_resource(
-    const planning& p, const log::Command& c, std::shared_ptr<resources::machine_host> host) {
-  const auto number = p.state().directory.add(c.resource(), c.type());
+    const planning& p, const command_view& c, std::shared_ptr<resources::machine_host> host) {
+  const auto number = p.state().directory.add(std::string(c.resource), std::string(c.type));
   return open_slot(p.self, number, std::move(host));
 }
 
-void remove_resource(const planning& p, const log::Command& c, resource_slot& slot) {
+void remove_resource(const planning& p, const command_view& c, resource_slot& slot) {
   auto& s = p.state();
   sometimes(probe::resource_deleted);
   // What the log did to it before this entry still counts: it goes with the end of the run.
@@ -76,17 +77,12 @@ void remove_resource(const planning& p, const log::Command& c, resource_slot& sl
   answer_with(p, c, absl::OkStatus());
 }
 
-resources::task task_of(const planning& p, log::Command& c) {
-  return {
-      resources::task_kind::command,
-      p.index(),
-      session_id{c.session()},
-      c.sequence(),
-      shared_bytes{std::move(*c.mutable_operation())}};
+resources::task task_of(const planning& p, command_view& c) {
+  return {resources::task_kind::command, p.index(), c.session, c.sequence, std::move(c.operation)};
 }
 
 // It answers, and is gone.
-void apply_to_temporary(const planning& p, log::Command& c, resources::machine_host& host) {
+void apply_to_temporary(const planning& p, command_view& c, resources::machine_host& host) {
   sometimes(probe::undo_without_resource);
   const std::vector<resources::clock_mark> clock{{p.index(), p.time}};
   auto done = host.run(
@@ -98,54 +94,59 @@ void apply_to_temporary(const planning& p, log::Command& c, resources::machine_h
       {reply.sequence, reply.index, reply.code, std::move(reply.error), std::move(reply.result)});
 }
 
-void apply_to(const planning& p, log::Command& c, resource_slot& slot) {
-  p.state().directory.note_use(slot.number, session_id{c.session()});
+void apply_to(const planning& p, command_view& c, resource_slot& slot) {
+  p.state().directory.note_use(slot.number, c.session);
   give(p, slot, task_of(p, c));
 }
 
-void apply_to_new(const planning& p, log::Command& c) {
-  std::shared_ptr<resources::machine_host> host = make_machine(p.state(), c.type());
+void apply_to_new(const planning& p, command_view& c) {
+  std::shared_ptr<resources::machine_host> host = make_machine(p.state(), std::string(c.type));
   if (host == nullptr) {
     return answer_with(
         p,
         c,
-        absl::InvalidArgumentError(
-            absl::StrCat("unknown resource type '", c.type(), "': the servers do not have it")));
+        absl::InvalidArgumentError(absl::StrCat(
+            "unknown resource type '", std::string(c.type), "': the servers do not have it")));
   }
   // Nothing is made only to remove it, or to take back what was never done to it.
-  if (c.operation().empty()) return answer_with(p, c, absl::OkStatus());
-  if (host->undoes(c.operation())) return apply_to_temporary(p, c, *host);
+  if (c.operation.empty()) return answer_with(p, c, absl::OkStatus());
+  if (host->undoes(c.operation.view())) return apply_to_temporary(p, c, *host);
   apply_to(p, c, make_resource(p, c, std::move(host)));
 }
 
-void apply_fresh(const planning& p, log::Command& c) {
+void apply_fresh(const planning& p, command_view& c) {
   auto& s = p.state();
-  if (c.resource().empty())
+  if (c.resource.empty())
     return answer_with(p, c, absl::InvalidArgumentError("a resource needs a name"));
-  const auto number = s.directory.find(c.resource());
+  const auto number = s.directory.find(c.resource);
   if (!number) return apply_to_new(p, c);
   auto& slot = s.slots.at(*number);
   const std::string& type = s.directory.at(*number).type;
-  if (type != c.type()) {
+  if (type != c.type) {
     return answer_with(
         p,
         c,
         absl::FailedPreconditionError(absl::StrCat(
-            "inconsistent resource type: '", c.resource(), "' is a ", type, ", not a ", c.type())));
+            "inconsistent resource type: '",
+            std::string(c.resource),
+            "' is a ",
+            type,
+            ", not a ",
+            std::string(c.type))));
   }
-  if (c.operation().empty()) return remove_resource(p, c, slot);
+  if (c.operation.empty()) return remove_resource(p, c, slot);
   apply_to(p, c, slot);
 }
 
-void apply_command(const planning& p, log::Command& c) {
+void apply_command(const planning& p, command_view c) {
   auto& s = p.state();
-  const session_id session{c.session()};
-  if (!s.sessions.keep_alive(session, c.replies_seen(), c.events_seen(), p.time)) {
+  const session_id session{c.session};
+  if (!s.sessions.keep_alive(session, c.replies_seen, c.events_seen, p.time)) {
     sometimes(probe::command_after_session_end);
     p.run.output.gone.push_back({session, false});
     return;
   }
-  const auto admitted = s.sessions.admit(session, c.sequence(), p.index(), p.time);
+  const auto admitted = s.sessions.admit(session, c.sequence, p.index(), p.time);
   switch (admitted.verdict) {
     case resources::admission::fresh:
       return apply_fresh(p, c);
@@ -187,6 +188,7 @@ void apply_close(const planning& p, const log::CloseSession& c) {
 
 void apply_entry(const planning& p) {
   auto& s = p.state();
+  if (auto c = command_view::in(p.entry.data)) return apply_command(p, *std::move(c));
   log::Entry e;
   const auto bytes = p.entry.data.view();
   if (!e.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
@@ -199,7 +201,7 @@ void apply_entry(const planning& p) {
       return;
     }
     case body::kCommand:
-      return apply_command(p, *e.mutable_command());
+      return apply_command(p, command_view::of(e.command()));
     case body::kKeepAlive:
       return apply_keep_alive(p, e.keep_alive());
     case body::kKeepAlives:

@@ -125,8 +125,9 @@ void say(gateway_self self, net::connection_id to, session_reply r) {
   reply->set_sequence(r.reply.sequence);
   reply->set_index(r.reply.index.value());
   reply->set_code(static_cast<std::uint32_t>(r.reply.code));
-  reply->set_error(std::move(r.reply.error));
-  reply->set_result(std::move(r.reply.result));
+  // Setting an empty string allocates, too.
+  if (!r.reply.error.empty()) reply->set_error(std::move(r.reply.error));
+  if (!r.reply.result.empty()) reply->set_result(std::move(r.reply.result));
 }
 
 void add_reply(gateway_self self, session_reply& r) {
@@ -153,9 +154,11 @@ void add_event(gateway_self self, event_for& e) {
 // In the order of the log, each command's answer before what it published: a batch may be cut into
 // several frames anywhere, and clients hand out what each one brings.
 void add_results(gateway_self self, applied_output& out) {
-  std::stable_sort(out.replies.begin(), out.replies.end(), [](const auto& a, const auto& b) {
+  const auto by_index = [](const auto& a, const auto& b) {
     return a.reply.index < b.reply.index;
-  });
+  };
+  if (!std::is_sorted(out.replies.begin(), out.replies.end(), by_index))
+    std::stable_sort(out.replies.begin(), out.replies.end(), by_index);
   auto e = out.events.begin();
   for (auto& r : out.replies) {
     for (; e != out.events.end() && e->event.index < r.reply.index; ++e)
@@ -260,7 +263,7 @@ void on_answers(gateway_self self, query_answers& in) {
     reply->set_id(a.id);
     reply->set_index(a.index.value());
     reply->set_code(static_cast<std::uint32_t>(a.result.code));
-    reply->set_error(std::move(a.result.error));
+    if (!a.result.error.empty()) reply->set_error(std::move(a.result.error));
     reply->set_result(std::move(a.result.result));
   }
 }

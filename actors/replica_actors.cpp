@@ -256,7 +256,7 @@ absl::Status assembled::start(caf::actor_system& system) {
           *std::move(snapshot),
           setup_.tls.has_value(),
           recovered->entries.empty() ? recovered->start.id : recovered->entries.back().id,
-          std::clamp<std::size_t>(setup_.snapshot_bytes / 32, 64, slice_bytes_max)});
+          std::clamp<std::size_t>(setup_.snapshot_bytes / 32, 32, slice_bytes_max)});
   all_.snapshots = system.spawn(snapshot_keeper, outside_, keeper);
   all_.node = system.spawn(node, parts, std::move(recovered));
   door_ = std::make_unique<door>(system, all_.peers, all_.gateway, outside_);

@@ -32,6 +32,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/listening.hpp
     resources/local_invoker.hpp
     resources/local_port.hpp
+    resources/lookup_cache.hpp
     resources/machine.hpp
     resources/machine_host.hpp
     resources/machine_registry.hpp

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The few pieces of Protobuf's wire format that the hot path writes and reads by hand.
-/// Internal to net/.
 #pragma once
 
 #include <bit>

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "resources/frozen_map.hpp"
+#include "resources/lookup_cache.hpp"
 
 #include "raft/base/check.hpp"
 
@@ -43,7 +44,9 @@ class large_map {
   [[nodiscard]] iterator end() const { return entries_.end(); }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
   [[nodiscard]] bool empty() const { return entries_.empty(); }
-  [[nodiscard]] iterator lower_bound(const Key& key) const { return entries_.lower_bound(key); }
+  [[nodiscard]] iterator lower_bound(const Key& key) const {
+    return cache_.lower_bound(entries_, key);
+  }
   [[nodiscard]] iterator upper_bound(const Key& key) const { return entries_.upper_bound(key); }
   [[nodiscard]] iterator find(const Key& key) const {
     const auto found = lower_bound(key);
@@ -71,6 +74,7 @@ class large_map {
   }
   iterator erase(iterator place) {
     if (const auto frozen = frozen_.lock()) frozen->before_change(*place);
+    cache_.forget(place->first);
     return entries_.erase(place);
   }
   std::size_t erase(const Key& key) {
@@ -82,6 +86,7 @@ class large_map {
   void clear() noexcept {
     if (const auto frozen = std::exchange(frozen_, {}).lock()) frozen->adopt(entries_);
     entries_.clear();
+    cache_ = {};
   }
 
   /// For snapshots. Requires: it is not empty, and the result of an earlier call is gone.
@@ -96,11 +101,13 @@ class large_map {
   // Requires: this one is empty and not frozen.
   void take(large_map& other) noexcept {
     entries_.swap(other.entries_);
+    other.cache_ = {};
     frozen_.swap(other.frozen_);
     if (const auto frozen = frozen_.lock()) frozen->moved_to(entries_);
   }
 
   tree entries_;
+  mutable detail::lookup_cache<tree> cache_;
   mutable std::weak_ptr<detail::frozen_map<tree>> frozen_;
 };
 
