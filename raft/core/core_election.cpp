@@ -180,13 +180,16 @@ void core::state::retry_soon() {
   election_timeout = static_cast<unsigned>(random.between(low, high));
 }
 
-/// The connection to the leader broke: nothing holds our vote back any more, and after a short
-/// pause, so that two followers rarely collide, we ask for votes ourselves.
+/// The connection to the leader broke: nothing holds our vote back any more. Followers ask
+/// for votes in the order of their numbers, the first at once, so that they rarely collide.
 void core::state::leader_lost() {
   sometimes(probe::leader_connection_lost);
+  const std::uint64_t pause = std::max(options.election_ticks / 20, 1U);
+  election_timeout = 0;
+  for (const node_id voter : active().voters)
+    if (voter < options.self && voter != known_leader()) election_timeout += pause;
   role = follower{};
   election_elapsed = 0;
-  election_timeout = static_cast<unsigned>(random.below(options.election_ticks / 8 + 1));
   if (election_timeout == 0 && votes()) start_pre_vote();
 }
 
