@@ -246,7 +246,8 @@ void on_loaded(applier_self self, const state_loaded& in) {
 void on_encoded(applier_self self, part_encoded& in) {
   auto& s = self->state;
   s.is_paused = false;
-  s.capture->parts.add(std::move(in.label), resources::sliced_state{std::move(in.state)});
+  if (!in.label.empty())
+    s.capture->parts.add(std::move(in.label), resources::sliced_state{std::move(in.state)});
   if (s.run) return dispatch(self);
   go_on(self);
 }

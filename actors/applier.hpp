@@ -87,7 +87,8 @@ struct applier_state {
   std::uint64_t bytes_applied = 0;  // of the log
   snapshot_plan next_snapshot;
   std::optional<capture_in_progress> capture;
-  std::uint64_t captures = 0;  // that have begun
+  std::uint64_t captures = 0;                // that have begun
+  resources::resource_number unsavable = 0;  // the last one that prevented a snapshot
   std::size_t slice_bytes = 0;
   bool has_tls = false;
   raft::entry_id last_at_start;                 // of the log

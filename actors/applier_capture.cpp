@@ -6,6 +6,7 @@
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <tuple>
 #include <utility>
@@ -48,6 +49,7 @@ std::size_t capture_machine(applier_self self, resource_slot& slot) {
   if (s.run) sometimes(probe::saved_before_change);
   const machine_label label{slot.number, slot.host->state_shape()};
   if (label.shape.empty()) {
+    s.unsavable = slot.number;
     saved_state refused;
     refused.silent_type = slot.host->type_name();
     end_capture(self, std::move(refused));
@@ -73,6 +75,10 @@ void begin_capture(applier_self self) {
   ++s.captures;
   const auto last = s.slots.empty() ? 0 : s.slots.rbegin()->first;
   s.capture = capture_in_progress{state_capture{s.reached}, 0, last, s.bytes_applied, true};
+  if (const auto known = s.slots.find(s.unsavable); known != s.slots.end()) {
+    capture_machine(self, known->second);  // refuses again, before any work is wasted
+    return;
+  }
   auto tables = s.shared;
   if (planted(bug::sessions_not_in_snapshot)) {
     tables = std::make_shared<applier_state::tables>();
@@ -92,8 +98,8 @@ void capture_slice(applier_self self) {
   constexpr std::size_t machine_cost = 512;  // in bytes that take as long to copy
   auto& s = self->state;
   // A busy log must not outgrow the snapshot.
-  const std::size_t budget =
-      s.slice_bytes + 2 * (s.bytes_applied - std::exchange(s.capture->sliced_at, s.bytes_applied));
+  const std::size_t grown = s.bytes_applied - std::exchange(s.capture->sliced_at, s.bytes_applied);
+  const std::size_t budget = std::min(s.slice_bytes + 2 * grown, 4 * inline_bytes_max(s));
   std::size_t spent = 0;
   const auto end = s.slots.upper_bound(s.capture->last);
   for (auto i = s.slots.upper_bound(s.capture->visited); i != end && spent < budget; ++i) {
@@ -110,9 +116,12 @@ void capture_slice(applier_self self) {
 
 void capture_before_run(applier_self self) {
   auto& s = self->state;
+  std::size_t spent = 0;
   for (const std::uint64_t number : s.run->busy) {
     if (!s.capture || s.is_paused) return;
-    capture_machine(self, s.slots.at(number));
+    // An empty part: the event loop serves its sockets before this goes on.
+    if (spent > inline_bytes_max(s)) return encode_in_pause(self, {}, [] { return std::string{}; });
+    spent += capture_machine(self, s.slots.at(number));
   }
 }
 

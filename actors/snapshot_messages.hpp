@@ -28,7 +28,7 @@ struct encode_state {
 struct slice_due {};
 /// From the disk worker: the end of a pause.
 struct part_encoded {
-  std::string label;
+  std::string label;  ///< empty: nothing was encoded
   std::string state;
 };
 /// The log has begun anew behind this snapshot, which was checked and is not loaded yet.
