@@ -50,6 +50,10 @@ void core::state::receive(node_id from, const vote_request& m) {
   const vote_reply reply{granted ? m.term : hard.term, m.kind, granted};
   if (m.kind == ballot::pre_vote) {
     send(from, reply);
+    // It may have ignored our request a moment before it lost the leader itself.
+    const auto* own = std::get_if<pre_candidate>(&role);
+    if (own != nullptr && !up_to_date && !own->ballots.contains(from))
+      send(from, vote_request{hard.term.next(), log.last(), ballot::pre_vote});
     return;
   }
   if (granted) {
