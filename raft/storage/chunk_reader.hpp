@@ -48,10 +48,10 @@ class chunk_reader {
 
   [[nodiscard]] absl::Status load(std::uint64_t offset, std::size_t size) {
     const std::size_t wanted = std::max(size, chunk_bytes);
-    auto bytes = source_.read(offset, wanted);
+    auto bytes = source_.read_shared(offset, wanted);
     if (!bytes.ok()) return bytes.status();
     at_end_ = bytes->size() < wanted;
-    chunk_ = shared_bytes(*std::move(bytes));
+    chunk_ = *std::move(bytes);
     start_ = offset;
     return absl::OkStatus();
   }

@@ -3,6 +3,8 @@
 /// what was not synced. Calls block: they are made by a disk worker, never by an actor.
 #pragma once
 
+#include "raft/base/shared_bytes.hpp"
+
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
@@ -10,6 +12,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace atomix::raft {
@@ -34,6 +37,14 @@ class file {
   [[nodiscard]] virtual absl::Status sync() = 0;
   [[nodiscard]] virtual absl::Status truncate(std::uint64_t size) = 0;
   [[nodiscard]] virtual absl::StatusOr<std::uint64_t> size() = 0;
+  /// As `read`, but the result may show the file itself instead of a copy. Requires: the bytes that
+  /// are used do not change while it lives, and the file is not truncated. It may be removed.
+  [[nodiscard]] virtual absl::StatusOr<shared_bytes> read_shared(
+      std::uint64_t offset, std::size_t size) {
+    auto copy = read(offset, size);
+    if (!copy.ok()) return copy.status();
+    return shared_bytes{*std::move(copy)};
+  }
 };
 
 enum class open_mode : std::uint8_t {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/posix_file_system.hpp"
 
+#include "raft/storage/mapped_bytes.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <dirent.h>
 #include <fcntl.h>
@@ -113,11 +115,9 @@ class posix_file final : public file {
   }
 
   absl::StatusOr<std::string> read(std::uint64_t offset, std::size_t wanted) override {
-    // What is asked for may lie far beyond the end: a buffer for that would only be thrown away.
-    auto end = size();
-    if (!end.ok()) return end.status();
-    const std::uint64_t there = *end > offset ? *end - offset : 0;
-    std::string out(static_cast<std::size_t>(std::min<std::uint64_t>(wanted, there)), '\0');
+    const auto there = available(offset, wanted);
+    if (!there.ok()) return there.status();
+    std::string out(*there, '\0');
     std::size_t done = 0;
     while (done < out.size()) {
       const auto at = static_cast<off_t>(offset + done);
@@ -129,6 +129,13 @@ class posix_file final : public file {
     }
     out.resize(done);
     return out;
+  }
+
+  absl::StatusOr<shared_bytes> read_shared(std::uint64_t offset, std::size_t wanted) override {
+    const auto there = available(offset, wanted);
+    if (!there.ok()) return there.status();
+    if (auto mapped = map_bytes(fd_.get(), offset, *there)) return *std::move(mapped);
+    return file::read_shared(offset, wanted);
   }
 
   absl::Status sync() override {
@@ -155,6 +162,14 @@ class posix_file final : public file {
   }
 
  private:
+  // What is asked for may lie far beyond the end of the file.
+  absl::StatusOr<std::size_t> available(std::uint64_t offset, std::size_t wanted) {
+    const auto end = size();
+    if (!end.ok()) return end.status();
+    const std::uint64_t there = *end > offset ? *end - offset : 0;
+    return static_cast<std::size_t>(std::min<std::uint64_t>(wanted, there));
+  }
+
   descriptor fd_;
   std::string path_;
   std::uint64_t size_;  // the largest end this handle knows of

@@ -144,6 +144,27 @@ TEST_F(posix, a_batch_on_blocks_filled_ahead_costs_one_fdatasync) {
   EXPECT_EQ(data_syncs, 5);
 }
 
+TEST_F(posix, shared_reads_equal_copies_and_outlive_the_file) {
+  ASSERT_TRUE(files_->make_directory(root_).ok());
+  std::string content;
+  for (int i = 0; content.size() < 1'000'000; ++i)
+    absl::StrAppend(&content, i);
+  std::vector<std::pair<shared_bytes, std::string>> parts;
+  {
+    const auto f = files_->open(in("f"), open_mode::create);
+    ASSERT_TRUE(f.ok()) << f.status();
+    ASSERT_TRUE((*f)->write(0, content).ok());
+    for (const std::size_t offset : {0U, 4'097U, 600'000U, 999'000U, 2'000'000U}) {
+      const auto part = (*f)->read_shared(offset, 500'000);
+      ASSERT_TRUE(part.ok()) << part.status();
+      parts.emplace_back(*part, content.substr(std::min(offset, content.size()), 500'000));
+    }
+  }
+  ASSERT_TRUE(files_->remove(in("f")).ok());
+  for (const auto& [part, expected] : parts)
+    EXPECT_TRUE(part.view() == expected) << part.size() << " bytes, expected " << expected.size();
+}
+
 TEST_F(posix, a_file_that_grew_is_synced_with_its_size) {
   ASSERT_TRUE(files_->make_directory(root_).ok());
   auto f = files_->open(in("f"), open_mode::create);
