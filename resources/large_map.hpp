@@ -68,8 +68,9 @@ class large_map {
   iterator insert(iterator hint, std::pair<Key, Value> entry) {
     const std::size_t before = size();
     const auto place = entries_.try_emplace(hint, std::move(entry.first), std::move(entry.second));
-    const auto frozen = frozen_.lock();
-    if (frozen && size() > before) frozen->after_insert(place->first);
+    if (size() == before) return place;
+    cache_.inserted(entries_, place);
+    if (const auto frozen = frozen_.lock()) frozen->after_insert(place->first);
     return place;
   }
   iterator erase(iterator place) {
@@ -101,7 +102,7 @@ class large_map {
   // Requires: this one is empty and not frozen.
   void take(large_map& other) noexcept {
     entries_.swap(other.entries_);
-    other.cache_ = {};
+    cache_ = std::exchange(other.cache_, {});  // iterators follow their entries
     frozen_.swap(other.frozen_);
     if (const auto frozen = frozen_.lock()) frozen->moved_to(entries_);
   }

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace atomix::resources::detail {
@@ -17,6 +19,7 @@ template <class Tree, class Key = typename Tree::key_type>
 class lookup_cache {
  public:
   auto lower_bound(const Tree& tree, const Key& key) { return tree.lower_bound(key); }
+  void inserted(const Tree& /*tree*/, typename Tree::const_iterator /*place*/) {}
   void forget(const Key& /*key*/) {}
 };
 
@@ -26,36 +29,62 @@ class lookup_cache<Tree, std::string> {
   using iterator = typename Tree::const_iterator;
 
   iterator lower_bound(const Tree& tree, const std::string& key) {
-    if (tree.size() < tree_size_min) return tree.lower_bound(key);
-    // Growing starts from empty: rehashing would stall commands.
-    const std::size_t wanted = std::min(2 * tree.size(), slots_max);
-    if (slots_.size() < wanted) slots_.assign(std::bit_ceil(wanted), {});
+    if (buckets_.empty()) return tree.lower_bound(key);
+    if (tree.empty() || tree.rbegin()->first < key) return tree.end();  // ascending keys
     const std::size_t hash = hash_of(key);
-    slot& known = slot_of(hash);
-    if (known.hash == hash && known.place->first == key) return known.place;
+    for (const slot& known : bucket_of(hash))
+      if (known.hash == hash && known.place->first == key) return known.place;
     const auto found = tree.lower_bound(key);
-    if (found != tree.end() && found->first == key) known = {hash, found};
+    if (found->first == key) remember({hash, found});
     return found;
+  }
+  /// After the entry at `place` was added.
+  void inserted(const Tree& tree, iterator place) {
+    if (tree.size() < tree_size_min) return;
+    // On average a bucket is at most half full.
+    const std::size_t wanted = std::min(2 * tree.size() / bucket_slots, buckets_max);
+    if (buckets_.size() < wanted) grow(std::bit_ceil(wanted));
+    remember({hash_of(place->first), place});
   }
   /// Before the key is erased.
   void forget(const std::string& key) {
-    if (!slots_.empty()) slot_of(hash_of(key)) = {};
+    if (buckets_.empty()) return;
+    const std::size_t hash = hash_of(key);
+    for (slot& known : bucket_of(hash))
+      if (known.hash == hash) known = {};
   }
 
  private:
   static constexpr std::size_t tree_size_min = 32;
-  static constexpr std::size_t slots_max = 1U << 20U;  // 16 MiB
+  static constexpr std::size_t bucket_slots = 4;
+  static constexpr std::size_t buckets_max = 1U << 19U;  // 32 MiB: bounds the pause of `grow`
   struct slot {
     std::size_t hash = 0;  // 0: empty
     iterator place;
+  };
+  struct alignas(64) bucket {  // one cache line
+    std::array<slot, bucket_slots> slots;
   };
 
   static std::size_t hash_of(const std::string& key) {
     return std::max<std::size_t>(std::hash<std::string>{}(key), 1);
   }
-  slot& slot_of(std::size_t hash) { return slots_[hash & (slots_.size() - 1)]; }
+  auto& bucket_of(std::size_t hash) { return buckets_[hash & (buckets_.size() - 1)].slots; }
+  // A full bucket loses its last key.
+  void remember(const slot& added) {
+    auto& slots = bucket_of(added.hash);
+    const auto is_empty = [](const slot& known) {
+      return known.hash == 0;
+    };
+    *std::find_if(slots.begin(), slots.end() - 1, is_empty) = added;
+  }
+  void grow(std::size_t count) {
+    for (const bucket& old : std::exchange(buckets_, std::vector<bucket>(count)))
+      for (const slot& known : old.slots)
+        if (known.hash != 0) remember(known);
+  }
 
-  std::vector<slot> slots_;
+  std::vector<bucket> buckets_;
 };
 
 }  // namespace atomix::resources::detail

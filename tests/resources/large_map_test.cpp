@@ -73,6 +73,27 @@ TEST(large_maps, are_saved_as_they_were_frozen_whatever_changes_between_slices) 
   }
 }
 
+// Enough keys for the look-up cache to grow, and for some of its buckets to overflow.
+TEST(large_maps, find_what_a_standard_map_finds) {
+  prng random{2};
+  large_texts large;
+  plain_texts plain;
+  for (int step = 0; step < 100'000; ++step) {
+    const std::string key = std::to_string(random.below(5'000));
+    const auto found = large.lower_bound(key);
+    const auto expected = plain.lower_bound(key);
+    ASSERT_EQ(found == large.end(), expected == plain.end()) << "step " << step;
+    if (found != large.end()) {
+      ASSERT_EQ(*found, *expected) << "step " << step;
+    }
+    if (random.below(3) == 0) {
+      ASSERT_EQ(large.erase(key), plain.erase(key));
+    } else {
+      large[key] = plain[key] = std::to_string(step);
+    }
+  }
+}
+
 TEST(large_maps, are_saved_after_their_end) {
   std::map<int, large_texts> nested;
   nested[1]["a"] = "x";
