@@ -288,7 +288,7 @@ class session_door final : public session {
   }
 
   void call(session_call c) {
-    absl::Status refused = session_has_ended();
+    absl::Status refused;
     {
       const std::lock_guard lock{mailbox_->mutex};
       auto& m = *mailbox_;
@@ -303,7 +303,7 @@ class session_door final : public session {
         if (!std::exchange(m.calls_queued, true)) tell(calls_due{});
         return;
       }
-      if (!ends) refused = too_many_calls(options_);
+      refused = ends ? session_has_ended() : too_many_calls(options_);
     }
     c.done(refused);
   }

@@ -177,6 +177,7 @@ class promise {
     holder(const holder&) = delete;
     holder& operator=(const holder&) = delete;
     ~holder() {  // NOLINT(bugprone-exception-escape): an exception ends the process
+      if (shared->value) return;  // only promises write it, and this was the last one
       shared->set(
           unknown_outcome(absl::CancelledError("The session ended before the answer came.")));
     }
