@@ -29,8 +29,8 @@ struct replica_options {
   std::string listen;              ///< "host:port"; empty: the member's own address
   std::string directory;           ///< data; made if absent
   std::string cluster = "atomix";  ///< nodes and clients of another cluster are refused
-  /// A follower that hears nothing asks for votes after one to two of these. Too short: elections
-  /// under load; too long: slow recovery from a silent leader. [50 ms, 60 s]
+  /// A follower that hears nothing from its leader for this long asks for votes. Too short:
+  /// elections under load; too long: slow recovery from a silent leader. [50 ms, 60 s]
   std::chrono::milliseconds election_timeout{400};
   std::chrono::milliseconds heartbeat{80};          ///< less than half of `election_timeout`
   std::chrono::milliseconds session_timeout{5000};  ///< of this replica's own session

@@ -23,8 +23,8 @@ struct session_options {
   std::string cluster;                ///< empty: any
   /// The session expires if the cluster hears nothing from it for this long. [500 ms, 1 h]
   std::uint64_t timeout_ms = 5000;
-  std::uint64_t ping_ms = 150;     ///< pings a silent server this often
-  std::uint64_t silence_ms = 600;  ///< tries another server after this much silence; > ping_ms
+  std::uint64_t ping_ms = 150;     ///< pings a silent server this often; sooner while calls wait
+  std::uint64_t silence_ms = 550;  ///< tries another server after this much silence; > ping_ms
   std::size_t outstanding_max = 65'536;            ///< unanswered calls; more are refused
   std::size_t outstanding_bytes_max = 32U << 20U;  ///< and their bytes
   std::size_t operation_bytes_max = 4U << 20U;     ///< larger operations are refused

@@ -21,6 +21,14 @@ bool is_greeted(const session_self_state& s) {
   return s.link.phase == link_phase::greeted || is_attached(s);
 }
 
+std::uint64_t calls_wait_since(const session_self_state& s) {
+  if (!s.live) return never;
+  const auto& calls = s.live->calls;
+  return std::min(
+      calls.commands.empty() ? never : calls.command_waits_ms,
+      calls.queries.empty() ? never : calls.query_waits_ms);
+}
+
 }  // namespace
 
 std::uint64_t close(const session_self_state& s) {
@@ -76,17 +84,20 @@ std::uint64_t leaderless(const session_self_state& s) {
   return s.link.since_ms + (is_first_round(s) ? first_round_ms_max : leaderless_ms_max);
 }
 
+// Sooner while a call waits: the client then leaves a stopped leader when the next one is elected.
 std::uint64_t ping(const session_self_state& s) {
-  return is_greeted(s) ? std::max(s.link.heard_ms, s.link.pinged_ms) + s.options.ping_ms : never;
+  if (!is_greeted(s)) return never;
+  const std::uint64_t last = std::max(s.link.heard_ms, s.link.pinged_ms);
+  const std::uint64_t waits = calls_wait_since(s);
+  const std::uint64_t idle = last + s.options.ping_ms;
+  return waits == never ? idle : std::min(idle, std::max(last, waits) + s.options.ping_ms / 3);
 }
 
 std::uint64_t calls(const session_self_state& s) {
   if (!is_attached(s)) return never;
   if (!s.live) return s.link.since_ms + resend_ms;
-  const auto& calls = s.live->calls;
-  return std::min(
-      calls.commands.empty() ? never : calls.command_waits_ms + resend_ms,
-      calls.queries.empty() ? never : calls.query_waits_ms + resend_ms);
+  const std::uint64_t waits = calls_wait_since(s);
+  return waits == never ? never : waits + resend_ms;
 }
 
 std::uint64_t kept(const session_self_state& s) {

@@ -102,6 +102,8 @@ core::state::state(const raft::options& o, recovered_state recovered)
     configurations.emplace_back(i, *std::move(c));
   }
   reset_election_timer();
+  // The only voter has no leader to wait for.
+  if (has_quorum(active(), [&](node_id id) { return id == o.self; })) election_timeout = 0;
 }
 
 bool core::state::votes() const {

@@ -17,9 +17,10 @@ struct options {
   node_id self;
   configuration initial;   ///< the configuration before any in the log; without voters: not known
   std::uint64_t seed = 0;  ///< the only source of chance in the core
-  std::uint64_t tick_ms = 10;    ///< how long a `tick` is
-  unsigned election_ticks = 40;  ///< the timeout is drawn from [base, 2 * base) (thesis 3.4)
-  unsigned heartbeat_ticks = 8;  ///< pause between heartbeats
+  std::uint64_t tick_ms = 10;  ///< how long a `tick` is
+  /// The shortest timeout. Without a leader it is drawn from [base, 2 * base) (thesis 3.4).
+  unsigned election_ticks = 40;
+  unsigned heartbeat_ticks = 8;                ///< pause between heartbeats
   std::size_t append_bytes_max = 1U << 20U;    ///< data in one append; at least one entry goes
   std::size_t inflight_bytes_max = 8U << 20U;  ///< unacknowledged data per follower
   std::size_t cache_bytes_max = 64U << 20U;    ///< applied entries kept in memory for followers

@@ -170,10 +170,22 @@ void core::state::become_leader() {
   replicate_to_all();
 }
 
+/// The followers of a leader hear it at about the same time, so fixed turns keep them apart, and
+/// sooner than random timeouts do. Without a leader the timeout is random (thesis 3.4).
 void core::state::reset_election_timer() {
   election_elapsed = 0;
-  election_timeout =
-      options.election_ticks + static_cast<unsigned>(random.below(options.election_ticks));
+  const bool follows = !known_leader().is_none();
+  election_timeout = options.election_ticks
+                     + (follows ? ticks_until_turn() : random.below(options.election_ticks));
+}
+
+/// Followers ask for votes in the order of their numbers, so that they rarely collide.
+std::uint64_t core::state::ticks_until_turn() const {
+  const std::uint64_t pause = std::max(options.election_ticks / 20, 1U);
+  std::uint64_t ticks = 0;
+  for (const node_id voter : active().voters)
+    if (voter < options.self && voter != known_leader()) ticks += pause;
+  return ticks;
 }
 
 /// A ballot is lost, or a pre-vote is under way: nobody leads, so do not wait a full timeout.
@@ -184,14 +196,10 @@ void core::state::retry_soon() {
   election_timeout = static_cast<unsigned>(random.between(low, high));
 }
 
-/// The connection to the leader broke: nothing holds our vote back any more. Followers ask
-/// for votes in the order of their numbers, the first at once, so that they rarely collide.
+/// The connection to the leader broke: nothing holds our vote back any more.
 void core::state::leader_lost() {
   sometimes(probe::leader_connection_lost);
-  const std::uint64_t pause = std::max(options.election_ticks / 20, 1U);
-  election_timeout = 0;
-  for (const node_id voter : active().voters)
-    if (voter < options.self && voter != known_leader()) election_timeout += pause;
+  election_timeout = ticks_until_turn();
   role = follower{};
   election_elapsed = 0;
   if (election_timeout == 0 && votes()) start_pre_vote();

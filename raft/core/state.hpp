@@ -115,6 +115,7 @@ struct core::state {
   void follow_nobody(term_t term);
   void become_leader();
   void reset_election_timer();
+  [[nodiscard]] std::uint64_t ticks_until_turn() const;
   void retry_soon();
   void leader_lost();
   void check_quorum();

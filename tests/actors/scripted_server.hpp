@@ -75,6 +75,7 @@ class scripted_server final : public net::transport {
   [[nodiscard]] const std::optional<wire::ServerHello>& greeting() const { return greeting_; }
   /// Every ping is answered like this from now on.
   void answer_pings(wire::ResponseBatch answer) { ping_answer_ = std::move(answer); }
+  void ignore_pings() { ping_answer_.reset(); }
 
   log_of<net::address> dials;
   log_of<wire::Request> requests;

@@ -99,6 +99,17 @@ TEST_F(session_time, is_believed_in_from_the_question_on_however_late_the_answer
   EXPECT_EQ(state, session_state::expired);
 }
 
+// By then the followers of a stopped leader have elected the next one.
+TEST_F(session_time, leaves_a_stopped_server_450_ms_after_a_call) {
+  pass(160);  // just after a ping was answered
+  server.ignore_pings();
+  subject->command({"r", "t"}, "write", [](const auto&) {});
+  pass(440);
+  EXPECT_EQ(server.dials.all().size(), 1U);
+  pass(11);
+  EXPECT_EQ(server.dials.all().size(), 2U);
+}
+
 // Its pings are what its server answers, and it sent none.
 TEST_F(session_time, does_not_hold_it_against_its_server_that_it_slept_itself) {
   pass(500);

@@ -152,6 +152,32 @@ TEST(followers, campaign_when_nobody_leads_for_an_election_timeout) {
   EXPECT_EQ(l.at(one).running->view().role, role_name::pre_candidate);
 }
 
+TEST(followers, of_a_silent_leader_campaign_in_turn) {
+  const auto ticks_until_campaign = [](node_id self, std::uint64_t seed) {
+    options o = of_three(self);
+    o.election_ticks = 40;
+    o.seed = seed;
+    core c{o, {}};
+    (void)hear(c, two, heartbeat{term_t{1}, {}, 0});
+    int ticks = 0;
+    for (; c.view().role == role_name::follower; ++ticks)
+      (void)c.step(tick{});
+    return ticks;
+  };
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    EXPECT_EQ(ticks_until_campaign(one, seed), 40);
+    EXPECT_EQ(ticks_until_campaign(three, seed), 42) << "the leader has no turn";
+  }
+}
+
+TEST(followers, that_vote_alone_campaign_at_their_first_tick) {
+  options o = of_three(one);
+  o.initial.voters = {one};
+  core c{o, {}};
+  (void)c.step(tick{});
+  EXPECT_EQ(c.view().role, role_name::candidate);
+}
+
 TEST(followers, do_not_campaign_while_they_hear_of_a_leader) {
   core c = node_with({1});
   for (int i = 0; i < 200; ++i) {
