@@ -50,6 +50,8 @@ record report_of(const std::string& op, const arguments& a, const load_result& r
       {"max_us", micros(r.latencies.largest())},
       {"server_cpu_us_per_op", {}}};
   if (!a.load.pids.empty() && ops > 0) line.back().value = r.server_cpu_seconds * 1e6 / count;
+  line.push_back({"server_memory_bytes", {}});
+  if (!a.load.pids.empty()) line.back().value = r.server_memory_bytes;
   return line;
 }
 

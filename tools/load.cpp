@@ -164,6 +164,17 @@ absl::Status fill(const client& c, const load_options& options) {
   return all;
 }
 
+std::uint64_t resident_bytes(const std::vector<pid_t>& pids) {
+  std::uint64_t pages = 0;
+  for (const pid_t pid : pids) {
+    std::ifstream file{absl::StrCat("/proc/", pid, "/statm")};
+    std::uint64_t mapped = 0;
+    std::uint64_t resident = 0;
+    if (file >> mapped >> resident) pages += resident;
+  }
+  return pages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
 void sleep_until(steady::time_point when) {
   std::this_thread::sleep_until(when);
 }
@@ -208,6 +219,7 @@ absl::StatusOr<load_result> run_load(
   }
   sleep_until(when.end);
   result.server_cpu_seconds = cpu_seconds(options.pids) - cpu_before;
+  result.server_memory_bytes = resident_bytes(options.pids);
   result.seconds = std::chrono::duration<double>(options.time).count();
   const auto deadline = when.end + std::chrono::seconds{15};
   for (const auto& one : lanes) {

@@ -47,6 +47,7 @@ struct load_result {
   histogram in_snapshot;  ///< the same during snapshots; these are not in `latencies`
   std::uint64_t errors = 0;
   double seconds = 0;
+  std::uint64_t server_memory_bytes = 0;  ///< resident, of all servers, at the end
   double server_cpu_seconds = 0;
 };
 
