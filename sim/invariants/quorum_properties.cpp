@@ -56,6 +56,9 @@ void quorum_properties::stepped(
     index_t committed) {
   node_facts& node = nodes_[now.self];
   const auto* got = std::get_if<raft::received>(&in);
+  // The only voter campaigns in its very first step, which does not change its members.
+  if (std::holds_alternative<raft::tick>(in) && now.role == raft::role_name::candidate)
+    follow_members(node, after);
   // Of what it knew before this step.
   if (got != nullptr && !after.members().voters.empty()) check_ballot(now, *got, out);
   check_lost(node, now, in);
