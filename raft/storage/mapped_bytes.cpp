@@ -40,9 +40,9 @@ std::optional<shared_bytes> map_bytes(int fd, std::uint64_t offset, std::size_t 
   if (start == MAP_FAILED) return std::nullopt;
   ++mappings();
   std::shared_ptr<const void> owner{start, [length](void* mapped) {
-    ::munmap(mapped, length);
-    --mappings();
-  }};
+                                      ::munmap(mapped, length);
+                                      --mappings();
+                                    }};
   if (!populate(start, length)) return std::nullopt;
   return shared_bytes{std::move(owner), {static_cast<const char*>(start) + skipped, size}};
 }

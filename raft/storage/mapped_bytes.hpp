@@ -11,7 +11,7 @@
 
 namespace atomix::raft {
 
-/// None if a copy is cheaper, or if the kernel cannot map and read all of it: `pread` then says why.
+/// None if a copy is cheaper, or if the kernel cannot map and read all of it.
 /// Requires: the file has these bytes, and keeps them while the result lives.
 [[nodiscard]] std::optional<shared_bytes> map_bytes(int fd, std::uint64_t offset, std::size_t size);
 
