@@ -79,9 +79,10 @@ class lookup_cache<Tree, std::string> {
     *std::find_if(slots.begin(), slots.end() - 1, is_empty) = added;
   }
   void grow(std::size_t count) {
-    for (const bucket& old : std::exchange(buckets_, std::vector<bucket>(count)))
+    for (const bucket& old : std::exchange(buckets_, std::vector<bucket>(count))) {
       for (const slot& known : old.slots)
         if (known.hash != 0) remember(known);
+    }
   }
 
   std::vector<bucket> buckets_;
