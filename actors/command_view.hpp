@@ -10,7 +10,7 @@
 #include <string_view>
 
 namespace atomix::log {
-class Command;
+class Command;  // NOLINT(readability-identifier-naming)
 }  // namespace atomix::log
 
 namespace atomix::actors {
