@@ -47,6 +47,10 @@ void session_table::touch(session_id id, session& s, log_time now) {
   s.due = s.deadline;
   s.graced = false;
   if (!overdue_.empty()) overdue_.erase(id);
+  // An outdated deadline makes an idle leader write an entry. Moving it each time costs too much.
+  if (s.due < later(s.filed, s.timeout_ms / 4)) return;
+  by_deadline_.erase({std::exchange(s.filed, s.due), id});
+  by_deadline_.emplace(s.filed, id);
 }
 
 std::map<std::string, std::uint64_t> session_limits::by_name() const {

@@ -174,6 +174,15 @@ TEST_F(session_table_test, next_deadline_is_never_late_and_always_ahead) {
   EXPECT_EQ(table.next_deadline(), std::nullopt);
 }
 
+// The leader would write an entry only to let that time pass.
+TEST_F(session_table_test, next_deadline_never_comes_before_the_next_keep_alive) {
+  for (std::uint64_t ms = 250; ms < 5'000; ms += 250) {
+    at(ms);
+    ASSERT_TRUE(seen(0));
+    EXPECT_GT(table.next_deadline(), log_time{ms + 500});
+  }
+}
+
 TEST_F(session_table_test, verdicts) {
   EXPECT_EQ(admit(0), admission::gap);
   EXPECT_EQ(admit(2), admission::gap);
