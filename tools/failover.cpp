@@ -16,9 +16,8 @@
 namespace atomix::tools {
 namespace {
 
-using steady = std::chrono::steady_clock;
+using std::chrono::microseconds;
 using std::chrono::milliseconds;
-using microseconds = std::chrono::microseconds;
 
 constexpr milliseconds trial_timeout{30'000};
 
@@ -37,10 +36,10 @@ absl::StatusOr<microseconds> measure_one(
   // that follow each other so fast are not measured. Any moment between two signs of life of the
   // leader is as likely as any other.
   std::this_thread::sleep_for(microseconds{1'000'000 + chance.below(100'000)});
-  const auto signalled = steady::now();
+  const auto signalled = std::chrono::steady_clock::now();
   cluster.signal(*leader, signal);
   absl::Status written = write_once(c);
-  const auto back = steady::now();
+  const auto back = std::chrono::steady_clock::now();
   if (signal == SIGSTOP) cluster.signal(*leader, SIGCONT);
   if (!written.ok()) return written;
   if (signal != SIGSTOP)

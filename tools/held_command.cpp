@@ -19,8 +19,8 @@
 namespace atomix::tools {
 namespace {
 
-using steady = std::chrono::steady_clock;
 using std::chrono::milliseconds;
+using std::chrono::steady_clock;
 
 // As shells and `timeout` have it.
 constexpr int exit_not_executable = 126;
@@ -47,7 +47,7 @@ class guarded_work {
     } else if (!loss.is_suspended()) {
       suspended_ = false;
     } else if (!std::exchange(suspended_, true)) {
-      suspended_since_ = steady::now();
+      suspended_since_ = steady_clock::now();
     }
   }
 
@@ -58,7 +58,8 @@ class guarded_work {
     if (killed_) work_.signal(SIGKILL);
     if (killed_ || (exit_code_ && !suspended_)) return soon;
     if (!suspended_) return std::nullopt;
-    const auto silent = std::chrono::duration_cast<milliseconds>(steady::now() - suspended_since_);
+    const auto silent =
+        std::chrono::duration_cast<milliseconds>(steady_clock::now() - suspended_since_);
     const milliseconds term_at = session_timeout_ * 35 / 100;
     const milliseconds kill_at = session_timeout_ / 2;
     if (silent >= kill_at) {
@@ -78,7 +79,7 @@ class guarded_work {
     while ((child = ::waitpid(-1, &status, WNOHANG)) > 0) {
       if (child != command_.pid()) continue;
       exit_code_ = exit_code_of(status);
-      ended_at_ = steady::now();
+      ended_at_ = steady_clock::now();
     }
     if (!exit_code_) return std::nullopt;
     const bool has_children = child == 0;
@@ -106,7 +107,7 @@ class guarded_work {
 
   void explain_wait() {
     constexpr std::chrono::seconds soon{1};
-    if (explained_ || lost_ || steady::now() - ended_at_ < soon) return;
+    if (explained_ || lost_ || steady_clock::now() - ended_at_ < soon) return;
     explained_ = true;
     say(absl::StrCat(
         "The command has ended, but not what it started: ",
@@ -119,11 +120,11 @@ class guarded_work {
   command_work work_;
   milliseconds session_timeout_;
   bool suspended_ = false;
-  steady::time_point suspended_since_;  // while `suspended_`
+  steady_clock::time_point suspended_since_;  // while `suspended_`
   bool lost_ = false;
   bool killed_ = false;
   std::optional<int> exit_code_;
-  steady::time_point ended_at_;  // if there is an exit code
+  steady_clock::time_point ended_at_;  // if there is an exit code
   bool explained_ = false;
 };
 
@@ -134,7 +135,7 @@ class front_watch {
   explicit front_watch(partner& front) : front_(front) {}
 
   void keep(guarded_work& work) {
-    const auto now = steady::now();
+    const auto now = steady_clock::now();
     const bool was_stopped = now - std::exchange(last_, now) > front_.beat_interval() * 10;
     front_.beat();
     const bool is_silent = front_.is_silent();
@@ -148,7 +149,7 @@ class front_watch {
 
  private:
   partner& front_;
-  steady::time_point last_ = steady::now();
+  steady_clock::time_point last_ = steady_clock::now();
 };
 
 int guard(const keeper_parts& parts, const held_for_command& held, milliseconds session_timeout) {
@@ -181,7 +182,7 @@ int fail_to_start(const std::string& program, int error) {
   return error == ENOENT ? exit_not_found : exit_not_executable;
 }
 
-int keep(
+int hold_while_running(
     const call_arguments& a,
     const std::string& program,
     const holder_of& hold,
@@ -214,7 +215,7 @@ int keep(
 int run_while_held(
     const call_arguments& a, const std::vector<std::string>& command, const holder_of& hold) {
   return run_with_keeper(command, a.session_timeout / 2, [&](const keeper_parts& parts) {
-    return keep(a, command.at(0), hold, parts);
+    return hold_while_running(a, command.at(0), hold, parts);
   });
 }
 

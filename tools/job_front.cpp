@@ -36,7 +36,7 @@ std::vector<int> signals_to_take() {
 
 // If standard files are closed, the next ones that are opened would take their place and get what
 // is printed. The command finds them closed.
-void occupy_standard_files() {
+void occupy_standard_files_for_job() {
   int file = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   while (file >= 0 && file <= STDERR_FILENO)
     file = ::open("/dev/null", O_RDWR | O_CLOEXEC);
@@ -57,9 +57,10 @@ void block(int signal) {
   ::sigprocmask(SIG_BLOCK, &one, nullptr);
 }
 
-class front {
+class front_process {
  public:
-  front(const stop_signals& signals, std::vector<pid_t> earlier, pid_t keeper, partner& line)
+  front_process(
+      const stop_signals& signals, std::vector<pid_t> earlier, pid_t keeper, partner& line)
       : signals_(signals), earlier_(std::move(earlier)), keeper_pid_(keeper), keeper_(line) {}
 
   int run() {
@@ -157,7 +158,7 @@ int run_with_keeper(
     const std::vector<std::string>& command,
     std::chrono::milliseconds patience,
     const std::function<int(const keeper_parts&)>& keep) {
-  occupy_standard_files();
+  occupy_standard_files_for_job();
   // If it was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
   adopt_orphans();
@@ -174,7 +175,7 @@ int run_with_keeper(
   }
   ::close(connection[1]);
   partner line{connection[0], patience};
-  return front{signals, earlier, keeper, line}.run();
+  return front_process{signals, earlier, keeper, line}.run();
 }
 
 }  // namespace atomix::tools

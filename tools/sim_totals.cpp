@@ -14,7 +14,7 @@ namespace atomix::tools {
 namespace {
 
 using nlohmann::json;
-using counts = std::map<std::string, std::uint64_t>;
+using counts_by_name = std::map<std::string, std::uint64_t>;
 
 long peak_megabytes() {
   rusage used{};
@@ -38,14 +38,14 @@ void each_number(Totals& t, Visit visit) {
   visit("unknown", t.clients.unknown);
 }
 
-counts by_name(const std::map<sim::fault_kind, std::uint64_t>& kinds) {
-  counts named;
+counts_by_name by_name(const std::map<sim::fault_kind, std::uint64_t>& kinds) {
+  counts_by_name named;
   for (const auto& [kind, count] : kinds)
     named.emplace(sim::to_string(kind), count);
   return named;
 }
 
-std::map<sim::fault_kind, std::uint64_t> by_kind(const counts& named) {
+std::map<sim::fault_kind, std::uint64_t> by_kind(const counts_by_name& named) {
   std::map<sim::fault_kind, std::uint64_t> kinds;
   for (const sim::fault_kind kind : sim::all_fault_kinds()) {
     const auto found = named.find(std::string{sim::to_string(kind)});
@@ -57,10 +57,10 @@ std::map<sim::fault_kind, std::uint64_t> by_kind(const counts& named) {
 campaign_totals read_totals(const json& j) {
   campaign_totals t;
   each_number(t, [&](const char* name, std::uint64_t& number) { j.at(name).get_to(number); });
-  t.fired = by_kind(j.at("fired").get<counts>());
-  t.mattered = by_kind(j.at("mattered").get<counts>());
+  t.fired = by_kind(j.at("fired").get<counts_by_name>());
+  t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
   j.at("points").get_to(t.points);
-  t.probes.restore(j.at("probed_runs").get<counts>(), j.at("probed").get<counts>());
+  t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
   return t;
 }
 

@@ -7,15 +7,15 @@
 
 namespace atomix {
 namespace {
-thread_local fault_point_listener* present_listener = nullptr;
+thread_local fault_point_listener* point_listener = nullptr;
 }  // namespace
 
 fault_point_listener* listen_to_fault_points(fault_point_listener* listener) {
-  return std::exchange(present_listener, listener);
+  return std::exchange(point_listener, listener);
 }
 
 void fault_point(std::string_view point) {
-  if (present_listener != nullptr) present_listener->reached(point);
+  if (point_listener != nullptr) point_listener->reached(point);
 }
 
 }  // namespace atomix

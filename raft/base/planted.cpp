@@ -5,15 +5,15 @@
 
 namespace atomix {
 namespace {
-bug present = bug::none;
+bug present_bug = bug::none;
 }  // namespace
 
 void plant(bug b) {
-  present = b;
+  present_bug = b;
 }
 
 bool planted(bug b) {
-  return present == b;
+  return present_bug == b;
 }
 
 }  // namespace atomix

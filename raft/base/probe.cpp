@@ -7,20 +7,20 @@
 
 namespace atomix {
 namespace {
-thread_local probe_counts present{};
+thread_local probe_counts present_counts{};
 }  // namespace
 
 void sometimes(probe what) {
-  ++present[static_cast<std::size_t>(what)];
+  ++present_counts[static_cast<std::size_t>(what)];
 }
 
 probe_counts take_probes() {
-  return std::exchange(present, {});
+  return std::exchange(present_counts, {});
 }
 
-uncounted::uncounted() : before_(present) {}
+uncounted::uncounted() : before_(present_counts) {}
 uncounted::~uncounted() {
-  present = before_;
+  present_counts = before_;
 }
 
 }  // namespace atomix

@@ -57,7 +57,7 @@ map_event<std::string, std::string> changed(index_t index, const map_proto::Chan
   return event;
 }
 
-resources::map_copy::page entries_in(const map_proto::Scanned& reply) {
+resources::map_copy::page page_of_entries(const map_proto::Scanned& reply) {
   resources::map_copy::page entries;
   for (int i = 0; i < reply.keys_size(); ++i)
     entries.emplace_back(reply.keys(i), reply.values(i));
@@ -65,7 +65,7 @@ resources::map_copy::page entries_in(const map_proto::Scanned& reply) {
 }
 
 constexpr auto page_in = [](const absl::StatusOr<outcome>& reply) {
-  return reading<resources::map_copy::page, map_proto::Scanned>(entries_in)(reply);
+  return reading<resources::map_copy::page, map_proto::Scanned>(page_of_entries)(reply);
 };
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t whole_max = 64;  // bytes
 constexpr std::size_t head_max = 32;
 constexpr std::size_t tail_max = 16;
-constexpr std::string_view replacement = "\xef\xbf\xbd";
+constexpr std::string_view replacement_character = "\xef\xbf\xbd";
 
 // Controls of ASCII, and those that are characters of two bytes.
 bool is_control(std::string_view character) {
@@ -28,7 +28,7 @@ std::string printable(std::string_view text) {
   while (!text.empty()) {
     const std::size_t size = first_character(text);
     const std::string_view character = text.substr(0, std::max<std::size_t>(size, 1));
-    clean += size == 0 || is_control(character) ? replacement : character;
+    clean += size == 0 || is_control(character) ? replacement_character : character;
     text.remove_prefix(character.size());
   }
   return clean;

@@ -68,7 +68,7 @@ std::vector<std::size_t> open_with(const part& p, std::size_t failing) {
 }
 
 // The value that the operation read; null if it did not read a single written value.
-const value* seen_by(const operation& op) {
+const value* value_seen_by(const operation& op) {
   const bool refused = op.f == "cas" && op.result == value{false};
   if (op.known != certainty::ok || op.f == "txn" || refused) return nullptr;
   const auto* pair = op.f == "cas" ? op.argument.items() : nullptr;
@@ -106,7 +106,7 @@ void mention_failed_release(part_report& report, const history& h) {
 // Mentions a failed call that a reader of the history could mistake for the cause of the result.
 void mention_failed(part_report& report, const history& h, const std::optional<value>& unknown) {
   const operation& failing = h.operations[*report.failing];
-  const value* seen = unknown ? &*unknown : seen_by(failing);
+  const value* seen = unknown ? &*unknown : value_seen_by(failing);
   if (seen == nullptr || seen->is_nil()) return;
   const operation* last = nullptr;
   for (const operation& op : h.operations) {
@@ -119,7 +119,7 @@ void mention_failed(part_report& report, const history& h, const std::optional<v
   if (last != nullptr) leave_out(report, h, *last);
 }
 
-void blame(part_report& report, const part& p, finding found) {
+void note_finding(part_report& report, const part& p, finding found) {
   report.failing = found.number;
   report.concurrent = open_with(p, found.number);
   report.explanation = std::move(found.sentence);
@@ -128,7 +128,7 @@ void blame(part_report& report, const part& p, finding found) {
   mention_failed_release(report, *p.whole);
 }
 
-void blame(part_report& report, const model& m, const part& p, first_failure found) {
+void note_finding(part_report& report, const model& m, const part& p, first_failure found) {
   report.failing = found.number;
   report.concurrent = open_with(p, found.number);
   report.order = std::move(found.order);
@@ -142,14 +142,14 @@ part_report check_part(model& m, const part& p, const search_limits& limits) {
   report.operations = p.size();
   if (auto found = m.screen(p)) {
     report.answer = verdict::invalid;
-    blame(report, p, *std::move(found));
+    note_finding(report, p, *std::move(found));
   } else if (auto decided = m.decide(p)) {
     report.answer = decided->possible ? verdict::valid : verdict::invalid;
     report.order = std::move(decided->order);
     if (decided->why_not) {
-      blame(report, p, *std::move(decided->why_not));
+      note_finding(report, p, *std::move(decided->why_not));
     } else if (!decided->possible) {
-      blame(report, m, p, find_first_failure(m, p, 0, limits));
+      note_finding(report, m, p, find_first_failure(m, p, 0, limits));
     }
   } else if (const auto logged = order_of_log(m, p)) {
     report.answer = verdict::valid;
@@ -160,7 +160,7 @@ part_report check_part(model& m, const part& p, const search_limits& limits) {
     report.answer = outcome.answer;
     report.configurations = outcome.configurations;
     if (outcome.answer == verdict::invalid) {
-      blame(report, m, p, find_first_failure(m, p, outcome.reached, limits));
+      note_finding(report, m, p, find_first_failure(m, p, outcome.reached, limits));
     } else {
       for (const std::size_t i : outcome.order)
         report.order.push_back(p.numbers[i]);

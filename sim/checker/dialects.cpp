@@ -39,7 +39,7 @@ void drop_key(value& v) {
 
 // Calls and returns of the dequeues of one drain. If nothing else happened meanwhile, they come one
 // after another; else each may be anywhere.
-struct moment {
+struct timed_event {
   std::size_t position, within;
   std::size_t number;  // of the operation that begins or ends
   bool ends;
@@ -92,7 +92,7 @@ class drain_expander {
     made_.push_back(std::move(op));
   }
   history renumbered() {
-    std::sort(moments_.begin(), moments_.end(), [](const moment& a, const moment& b) {
+    std::sort(moments_.begin(), moments_.end(), [](const timed_event& a, const timed_event& b) {
       return std::tie(a.position, a.within) < std::tie(b.position, b.within);
     });
     std::vector<std::size_t> by_call;
@@ -109,7 +109,7 @@ class drain_expander {
 
   history source_;
   std::vector<operation> made_;
-  std::vector<moment> moments_;
+  std::vector<timed_event> moments_;
 };
 
 }  // namespace

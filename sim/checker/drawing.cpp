@@ -11,7 +11,7 @@ namespace atomix::checker {
 namespace {
 
 constexpr std::size_t width = 60;
-constexpr std::size_t most = 12;         // lines
+constexpr std::size_t lines_max = 12;
 constexpr std::size_t shown_before = 4;  // operations before the failing one
 
 struct stretch {
@@ -57,7 +57,7 @@ std::string use_of(const history& h, const part_report& part, std::size_t open) 
 std::vector<std::size_t> shown(const history& h, const part_report& part) {
   std::vector<std::size_t> chosen{*part.failing};
   const auto choose = [&](std::size_t i) {
-    if (chosen.size() < most && std::find(chosen.begin(), chosen.end(), i) == chosen.end())
+    if (chosen.size() < lines_max && std::find(chosen.begin(), chosen.end(), i) == chosen.end())
       chosen.push_back(i);
   };
   std::for_each(part.named.begin(), part.named.end(), choose);

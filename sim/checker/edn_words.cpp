@@ -21,7 +21,7 @@ bool are_digits(std::string_view text) {
 }
 
 template <class T, class... Format>
-std::optional<T> number_in(std::string_view text, Format... format) {
+std::optional<T> parse_number(std::string_view text, Format... format) {
   T n{};
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n, format...);
   if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
@@ -38,20 +38,20 @@ value real_of(double d) {
 }
 
 // Begins with a digit, or a sign and a digit.
-value number_of(std::string_view word) {
+value number_of_word(std::string_view word) {
   std::string_view digits = word;
   if (digits.starts_with('+')) digits.remove_prefix(1);
   if (digits.ends_with('N')) digits.remove_suffix(1);
-  if (const auto n = number_in<std::int64_t>(digits)) return *n;
+  if (const auto n = parse_number<std::int64_t>(digits)) return *n;
   const std::string_view without_sign = digits.substr(digits.starts_with('-') ? 1 : 0);
   // Too large a number must not become equal to its neighbours.
   if (are_digits(without_sign)) return symbol_of(digits);
   if (digits.ends_with('M')) digits.remove_suffix(1);
   const std::size_t slash = std::min(digits.find('/'), digits.size());
-  const auto above = number_in<double>(digits.substr(0, slash));
+  const auto above = parse_number<double>(digits.substr(0, slash));
   if (slash == digits.size()) return above ? real_of(*above) : symbol_of(word);
   const std::string_view divisor = digits.substr(slash + 1);
-  const auto below = are_digits(divisor) ? number_in<double>(divisor) : std::nullopt;
+  const auto below = are_digits(divisor) ? parse_number<double>(divisor) : std::nullopt;
   return above && below && *below != 0 ? real_of(*above / *below) : symbol_of(word);
 }
 
@@ -63,7 +63,7 @@ value value_of_word(std::string_view word) {
   if (word == "false") return false;
   if (word.front() == ':') return value::word(std::string{word.substr(1)});
   const bool sign = word.size() > 1 && (word.front() == '-' || word.front() == '+');
-  return is_digit(word[sign ? 1 : 0]) ? number_of(word) : symbol_of(word);
+  return is_digit(word[sign ? 1 : 0]) ? number_of_word(word) : symbol_of(word);
 }
 
 value value_of_character(std::string_view name) {
@@ -85,7 +85,7 @@ value value_of_character(std::string_view name) {
 }
 
 std::optional<std::uint32_t> code_of(std::string_view digits, int base) {
-  return number_in<std::uint32_t>(digits, base);
+  return parse_number<std::uint32_t>(digits, base);
 }
 
 }  // namespace atomix::checker

@@ -15,13 +15,13 @@
 namespace atomix::checker {
 namespace {
 
-struct moment {
+struct call_or_return {
   std::int64_t time;
   bool returns;
   std::size_t number;
 };
 
-const std::int64_t* number_in(const value& v, const char* name) {
+const std::int64_t* integer_field(const value& v, const char* name) {
   const value* found = v.find(value::word(name));
   return found == nullptr ? nullptr : found->as<std::int64_t>();
 }
@@ -43,8 +43,8 @@ class flat_reader {
  public:
   absl::Status add(const value& v, std::size_t line) {
     const value f = content_in(v, "f");
-    const auto* call = number_in(v, "call");
-    const auto* ret = number_in(v, "ret");
+    const auto* call = integer_field(v, "call");
+    const auto* ret = integer_field(v, "ret");
     if (f.as<std::string>() == nullptr || call == nullptr || ret == nullptr) {
       return absl::InvalidArgumentError(
           R"(an operation needs "f", "call" and "ret", as in {"p":0,"f":"read","a":[],"r":1,"call":2,"ret":3})");
@@ -76,9 +76,10 @@ class flat_reader {
 
   // In place: long histories would take their memory twice.
   history take() {
-    std::sort(moments_.begin(), moments_.end(), [](const moment& a, const moment& b) {
-      return std::tie(a.time, a.returns, a.number) < std::tie(b.time, b.returns, b.number);
-    });
+    std::sort(
+        moments_.begin(), moments_.end(), [](const call_or_return& a, const call_or_return& b) {
+          return std::tie(a.time, a.returns, a.number) < std::tie(b.time, b.returns, b.number);
+        });
     for (std::size_t position = 0; position < moments_.size(); ++position) {
       operation& op = operations_[moments_[position].number];
       (moments_[position].returns ? op.ret : op.call) = position;
@@ -93,7 +94,7 @@ class flat_reader {
 
  private:
   std::vector<operation> operations_;
-  std::vector<moment> moments_;
+  std::vector<call_or_return> moments_;
 };
 
 }  // namespace

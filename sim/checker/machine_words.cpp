@@ -22,7 +22,7 @@ std::string with_dashes(std::string name) {
   return name;
 }
 
-value number(std::uint64_t n) {
+value unsigned_value(std::uint64_t n) {
   constexpr auto most = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
   return n <= most ? value{static_cast<std::int64_t>(n)} : value{std::to_string(n)};
 }
@@ -52,9 +52,9 @@ value field_of(const Message& m, const FieldDescriptor& field) {
     case FieldDescriptor::CPPTYPE_INT64:
       return r.GetInt64(m, &field);
     case FieldDescriptor::CPPTYPE_UINT32:
-      return number(r.GetUInt32(m, &field));
+      return unsigned_value(r.GetUInt32(m, &field));
     case FieldDescriptor::CPPTYPE_UINT64:
-      return number(r.GetUInt64(m, &field));
+      return unsigned_value(r.GetUInt64(m, &field));
     case FieldDescriptor::CPPTYPE_DOUBLE:
       return value::data{r.GetDouble(m, &field)};
     case FieldDescriptor::CPPTYPE_FLOAT:
@@ -113,7 +113,7 @@ bool set_word(Message& m, const FieldDescriptor& field, const std::string& word)
   return false;
 }
 
-bool set(Message& m, const FieldDescriptor& field, const value& v) {
+bool assign_field(Message& m, const FieldDescriptor& field, const value& v) {
   if (v.is_nil()) return true;  // as if it were not there
   if (field.is_repeated()) return false;
   if (const auto* n = v.as<std::int64_t>()) return set_number(m, field, *n);
@@ -129,7 +129,7 @@ bool set(Message& m, const FieldDescriptor& field, const value& v) {
   return true;
 }
 
-absl::Status refused(const Message& m, std::string_view field, const value& v) {
+absl::Status wrong_field_value(const Message& m, std::string_view field, const value& v) {
   return absl::InvalidArgumentError(
       cat("'", word_of(m), "' cannot take ", brief(v), " as its '", field, "'."));
 }
@@ -142,7 +142,7 @@ absl::Status fill_named(Message& m, const dictionary& named) {
       if (with_dashes(m.GetDescriptor()->field(i)->name()) == name->name)
         found = m.GetDescriptor()->field(i);
     }
-    if (found == nullptr || !set(m, *found, v)) return refused(m, brief(key), v);
+    if (found == nullptr || !assign_field(m, *found, v)) return wrong_field_value(m, brief(key), v);
   }
   return absl::OkStatus();
 }
@@ -191,9 +191,10 @@ absl::Status fill(Message& operation, const value& argument) {
   const std::vector<value> values = many != nullptr ? *many : std::vector<value>{argument};
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (static_cast<int>(i) >= operation.GetDescriptor()->field_count())
-      return refused(operation, cat("field ", i + 1), values[i]);
+      return wrong_field_value(operation, cat("field ", i + 1), values[i]);
     const FieldDescriptor& field = *operation.GetDescriptor()->field(static_cast<int>(i));
-    if (!set(operation, field, values[i])) return refused(operation, field.name(), values[i]);
+    if (!assign_field(operation, field, values[i]))
+      return wrong_field_value(operation, field.name(), values[i]);
   }
   return absl::OkStatus();
 }

@@ -10,13 +10,13 @@
 namespace atomix::checker {
 namespace {
 
-struct entry {
+struct model_entry {
   std::string_view name;
   model_ptr (*make)(const std::optional<value>& initial);
   bool may_start;  // with a value of the user's
 };
 
-constexpr entry catalog[] = {
+constexpr model_entry model_catalog[] = {
     {"register", [](const auto& initial) { return make_register_model(initial, false); }, true},
     {"cas-register", [](const auto& initial) { return make_register_model(initial, true); }, true},
     {"multi-register", make_multi_register_model, true},
@@ -39,7 +39,7 @@ std::string model::show(const value& state) const {
 const std::vector<std::string>& model_names() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all;
-    for (const entry& e : catalog)
+    for (const model_entry& e : model_catalog)
       all.emplace_back(e.name);
     for (const machine_model_entry& e : machine_models())
       all.push_back(e.name);
@@ -67,7 +67,7 @@ absl::StatusOr<model_ptr> make_model(std::string_view name, const std::optional<
     if (initial) return cannot_start();
     return e.make(e.name);
   }
-  for (const entry& e : catalog) {
+  for (const model_entry& e : model_catalog) {
     if (e.name != name) continue;
     if (initial && !e.may_start) return cannot_start();
     model_ptr made = e.make(initial);

@@ -42,9 +42,9 @@ class groups {
   std::vector<std::size_t> parents_;
 };
 
-using names = std::map<value, std::size_t>;
+using numbered_keys = std::map<value, std::size_t>;
 
-std::vector<part> by_key(const history& h, const model& m) {
+std::vector<part> parts_by_key(const history& h, const model& m) {
   std::vector<part> parts;
   std::map<std::optional<value>, std::size_t> known;
   for (std::size_t i = 0; i < h.operations.size(); ++i) {
@@ -66,7 +66,7 @@ std::vector<part> by_key(const history& h, const model& m) {
 // Within one object. Nothing if it does not divide.
 std::optional<std::vector<part>> divided(const part& whole, const model& m) {
   groups sets;
-  names known;
+  numbered_keys known;
   std::vector<std::size_t> set_of;
   for (std::size_t i = 0; i < whole.size(); ++i) {
     const std::vector<value> touched = m.touches(whole.at(i));
@@ -101,7 +101,7 @@ absl::StatusOr<std::vector<part>> partition(const history& h, const model& m) {
           h.source.empty() ? "" : h.source + ": ", called_at(op), ": ", std::string{s.message()}));
     }
   }
-  std::vector<part> parts = by_key(h, m);
+  std::vector<part> parts = parts_by_key(h, m);
   if (!m.divides()) return parts;
   std::vector<part> smaller;
   for (part& p : parts) {

@@ -34,7 +34,7 @@ std::string name_of(const value& v) {
   return {};
 }
 
-absl::Status wrong(const std::string& sentence) {
+absl::Status history_error(const std::string& sentence) {
   return absl::InvalidArgumentError(sentence);
 }
 
@@ -44,7 +44,7 @@ bool is_nemesis(const value& process) {
 }
 
 // Knossos also has events as [process type f value].
-bool is_tuple(const std::vector<value>& items) {
+bool is_event_tuple(const std::vector<value>& items) {
   return items.size() >= 3 && items[1].as<keyword>() != nullptr && kind_of(name_of(items[1]));
 }
 
@@ -79,7 +79,7 @@ class edn_history {
       if (!next.ok()) return next.status();
       if (!next->has_value()) return absl::OkStatus();
       if (const absl::Status s = add(**next); !s.ok())
-        return wrong(cat("line ", reader_.line(), ": ", std::string{s.message()}));
+        return history_error(cat("line ", reader_.line(), ": ", std::string{s.message()}));
     }
   }
   event_pairing& pairing() { return pairing_; }
@@ -87,14 +87,14 @@ class edn_history {
  private:
   absl::Status add(const value& v) {
     if (const auto* items = v.items()) {
-      if (is_tuple(*items)) return add_tuple(*items);
+      if (is_event_tuple(*items)) return add_tuple(*items);
       for (const value& item : *items)
         if (absl::Status s = add(item); !s.ok()) return s;
       return absl::OkStatus();
     }
     if (const auto* tag = v.as<tagged>()) return add(tag->items.front());
     if (v.as<dictionary>() == nullptr) {
-      return wrong(
+      return history_error(
           cat("an event is expected, not ",
               brief(v),
               ". Write {:process 0, :type :invoke, :f :read, :value nil}."));
@@ -115,15 +115,17 @@ class edn_history {
 
   absl::Status add_event(const value& v) {
     const value* process = v.find(names_.process);
-    if (process == nullptr)
-      return wrong("an event has no :process. Write the number of the client, as in :process 0.");
+    if (process == nullptr) {
+      return history_error(
+          "an event has no :process. Write the number of the client, as in :process 0.");
+    }
     if (is_nemesis(*process)) return absl::OkStatus();
     const value* type = v.find(names_.type);
     const auto kind = type == nullptr ? std::nullopt : kind_of(name_of(*type));
-    if (!kind) return wrong("an event has no :type. Write :invoke, :ok, :fail or :info.");
+    if (!kind) return history_error("an event has no :type. Write :invoke, :ok, :fail or :info.");
     const value* f = v.find(names_.f);
     if (f == nullptr || name_of(*f).empty())
-      return wrong("an event has no :f. Write what was called, as in :f :read.");
+      return history_error("an event has no :f. Write what was called, as in :f :read.");
     event e;
     e.kind = *kind;
     e.process = *process;
@@ -159,7 +161,7 @@ class edn_history {
 };
 
 // Takes the next word off a line.
-std::string_view take_word(std::string_view& line) {
+std::string_view next_word_of(std::string_view& line) {
   constexpr std::string_view spaces = " \t\r";
   line.remove_prefix(std::min(line.find_first_not_of(spaces), line.size()));
   const std::string_view word = line.substr(0, line.find_first_of(spaces));
@@ -174,7 +176,7 @@ absl::Status read_content(std::string_view line, event& e) {
   if (!content.ok()) {
     if (e.kind == event_kind::info) return absl::OkStatus();
     const std::string said{content.status().message()};
-    return wrong(cat(
+    return history_error(cat(
         "the value of ", brief_text(e.f), " cannot be read, ", said.substr(said.find(": ") + 2)));
   }
   if (content->has_value()) e.content = **std::move(content);
@@ -187,10 +189,10 @@ absl::Status read_content(std::string_view line, event& e) {
 // Nothing if the line tells of no client: other lines of a log are none of our business.
 absl::StatusOr<std::optional<event>> event_of_line(std::string_view line) {
   std::string_view before;
-  std::string_view word = take_word(line);
+  std::string_view word = next_word_of(line);
   while (!word.empty() && (word.front() != ':' || !kind_of(word.substr(1)))) {
     before = word;
-    word = take_word(line);
+    word = next_word_of(line);
   }
   if (word.empty() || before.empty()) return std::optional<event>{};
   const auto process = parse_value(before);
@@ -198,7 +200,7 @@ absl::StatusOr<std::optional<event>> event_of_line(std::string_view line) {
   event e;
   e.kind = *kind_of(word.substr(1));
   e.process = *process;
-  const std::string_view f = take_word(line);
+  const std::string_view f = next_word_of(line);
   if (f.size() < 2 || f.front() != ':') return std::optional<event>{};
   e.f = std::string{f.substr(1)};
   if (absl::Status s = read_content(line, e); !s.ok()) return s;
@@ -221,7 +223,7 @@ absl::Status read_console_log(
       take_key(**e, options.independent);
       s = pairing.add(**std::move(e));
     }
-    if (!s.ok()) return wrong(cat("line ", number, ": ", std::string{s.message()}));
+    if (!s.ok()) return history_error(cat("line ", number, ": ", std::string{s.message()}));
   }
   return absl::OkStatus();
 }
@@ -256,10 +258,10 @@ absl::StatusOr<history> read_history(
   edn_history from_edn{
       text, options, json ? edn_reader::notation::json : edn_reader::notation::edn};
   const absl::Status done = log ? read_console_log(text, options, from_log) : from_edn.read();
-  if (!done.ok()) return wrong(cat(source, ": ", std::string{done.message()}));
+  if (!done.ok()) return history_error(cat(source, ": ", std::string{done.message()}));
   history h = (log ? from_log : from_edn.pairing()).take();
   if (log && h.operations.empty() && text.find_first_not_of(" \t\r\n") != std::string_view::npos) {
-    return wrong(
+    return history_error(
         cat(source,
             ": line 1: no event in the whole text. Give EDN such as {:process 0, :type :invoke, :f "
             ":read, :value nil}, or lines of Jepsen's console log."));

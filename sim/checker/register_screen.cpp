@@ -12,7 +12,7 @@
 namespace atomix::checker {
 namespace {
 
-constexpr std::uint32_t none = ~0U;
+constexpr std::uint32_t no_write = ~0U;
 
 struct setter {
   const operation* op;
@@ -58,11 +58,11 @@ class register_screen {
   }
   [[nodiscard]] std::uint32_t find(const value& v) const {
     const auto i = ids_.find(hash_of(v));
-    if (i == ids_.end()) return none;
+    if (i == ids_.end()) return no_write;
     if (*values_[i->second] == v) return i->second;
     for (std::uint32_t k = 0; k < values_.size(); ++k)
       if (*values_[k] == v) return k;
-    return none;
+    return no_write;
   }
 
   // For each moment, the certain set that began last among those that ended by then, and the one
@@ -81,7 +81,7 @@ class register_screen {
       const register_access& a, std::uint32_t first) const {
     const operation& reader = op(a);
     const std::uint32_t id = find(*a.sees);
-    if (id == none) return say(a, "nobody ever wrote it.");
+    if (id == no_write) return say(a, "nobody ever wrote it.");
     // When could the value have been set at the latest, and by when at the earliest?
     bool possible = id == first;
     std::size_t last_return = 0;

@@ -28,7 +28,7 @@ bool has(const value& set, const value& item) {
 }
 
 // What is known of one item: enough to refute a read.
-struct fate {
+struct element_fate {
   std::size_t first_call = operation::never;    // of the adds
   std::size_t first_return = operation::never;  // of the adds that certainly happened
   std::size_t first_done = 0;                   // index of that add in the part
@@ -75,7 +75,7 @@ class set_model final : public model {
     return changes ? changed(state, op.argument, !present) : state;
   }
   [[nodiscard]] std::optional<finding> screen(const part& p) const override {
-    const std::map<value, fate> fates = fates_of(p);
+    const std::map<value, element_fate> fates = fates_of(p);
     for (std::size_t i = 0; i < p.size(); ++i) {
       const operation& op = p.at(i);
       if (op.f != "read" || op.known != certainty::ok || unobserved(op.result)) continue;
@@ -151,13 +151,13 @@ class set_model final : public model {
     }
     return next;
   }
-  static std::map<value, fate> fates_of(const part& p) {
-    std::map<value, fate> fates;
+  static std::map<value, element_fate> fates_of(const part& p) {
+    std::map<value, element_fate> fates;
     for (std::size_t i = 0; i < p.size(); ++i) {
       const operation& op = p.at(i);
       if (op.f == "remove") fates[op.argument].removed = true;
       if (op.f != "add") continue;
-      fate& f = fates[op.argument];
+      element_fate& f = fates[op.argument];
       f.first_call = std::min(f.first_call, op.call);
       if (op.ret >= f.first_return) continue;
       f.first_return = op.ret;

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t first_place = 0x51ce'0b1a'0000'0000;
 constexpr std::uint64_t first_session = 0x5e55'104e'0000'0000;
-constexpr std::uint64_t many = 1ULL << 32U;
+constexpr std::uint64_t countless = 1ULL << 32U;
 // A machine may take the number behind a place, too: elections do, if two fall on one entry.
 constexpr std::uint64_t distance = 16;
 
@@ -22,15 +22,15 @@ index_t stand_ins::next_place() {
 }
 
 session_id stand_ins::session(std::int64_t process) {
-  return session_id{first_session + static_cast<std::uint64_t>(process) % many};
+  return session_id{first_session + static_cast<std::uint64_t>(process) % countless};
 }
 
 bool stand_ins::is_place(std::uint64_t number) {
-  return number - first_place < many;
+  return number - first_place < countless;
 }
 
 bool stand_ins::is_session(std::uint64_t number) {
-  return number - first_session < many;
+  return number - first_session < countless;
 }
 
 bool stand_ins::equate(std::uint64_t own, std::uint64_t told) {

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::uint64_t sector = pages::sector_bytes;
 
-struct place {
+struct record_place {
   std::string path;
   std::uint64_t offset = 0;
 };
@@ -29,10 +29,10 @@ std::string path_of(std::uint64_t sequence) {
 
 /// A byte of some entry anywhere; or of whatever stands in the last segment before the last batch:
 /// its header, votes, entries that were replaced.
-std::optional<place> draw_byte(const raft::scanned_log& log, prng& chance) {
+std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance) {
   const raft::byte_range& last = *log.last_batch;
   if (last.begin > 0 && chance.chance(1, 3))
-    return place{path_of(last.sequence), chance.below(last.begin)};
+    return record_place{path_of(last.sequence), chance.below(last.begin)};
   const auto proven = [&](const raft::entry_location& at) {
     return at.sequence < last.sequence || at.offset < last.begin;
   };
@@ -45,7 +45,7 @@ std::optional<place> draw_byte(const raft::scanned_log& log, prng& chance) {
   const raft::entry_location at = log.index.at(chosen);
   const raft::entry* const entry = log.recovered.find(chosen);
   const std::size_t bytes = raft::record_bytes(entry == nullptr ? 0 : entry->data.size());
-  return place{path_of(at.sequence), at.offset + chance.below(bytes)};
+  return record_place{path_of(at.sequence), at.offset + chance.below(bytes)};
 }
 
 }  // namespace

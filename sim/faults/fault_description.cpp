@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-std::string words_of(ending how) {
+std::string ending_words(ending how) {
   switch (how) {
     case ending::power_loss:
       return "without power";
@@ -50,7 +50,7 @@ void fault_injector::tell_replica(
 
 void fault_injector::tell_end(
     const fault& f, std::size_t replica, ending how, const std::string& where) const {
-  tell_replica(f, f.duration, replica, words_of(how) + where);
+  tell_replica(f, f.duration, replica, ending_words(how) + where);
 }
 
 /// No fault of the plan, but a reason for what follows.

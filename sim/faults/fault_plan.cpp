@@ -69,12 +69,12 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::moved_member, "moved-member", 20, 2'000},
 };
 
-const known_kind& known(fault_kind kind) {
+const known_kind& facts_of_kind(fault_kind kind) {
   return known_kinds[static_cast<std::size_t>(kind)];
 }
 
 sim_duration draw_duration(prng& chance, fault_kind kind) {
-  return chance.between(known(kind).shortest, known(kind).longest) * millisecond;
+  return chance.between(facts_of_kind(kind).shortest, facts_of_kind(kind).longest) * millisecond;
 }
 
 std::uint64_t draw_up_to(prng& chance, std::size_t most, std::size_t replicas) {
@@ -149,7 +149,7 @@ const std::vector<fault_kind>& all_fault_kinds() {
 }
 
 std::string_view to_string(fault_kind kind) {
-  return known(kind).name;
+  return facts_of_kind(kind).name;
 }
 
 absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {

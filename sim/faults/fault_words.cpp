@@ -11,12 +11,12 @@ namespace {
 /// More are counted: nobody reads so many.
 constexpr std::size_t links_named = 6;
 
-std::string name_of(host_id host, const host_counts& hosts) {
+std::string name_of_host(host_id host, const host_counts& hosts) {
   const bool replica = host < hosts.replicas;
   return absl::StrCat(replica ? "n" : "c", replica ? host + 1 : host + 1 - hosts.replicas);
 }
 
-bool has(const host_pairs& pairs, host_id from, host_id to) {
+bool has_pair(const host_pairs& pairs, host_id from, host_id to) {
   return std::find(pairs.begin(), pairs.end(), std::pair{from, to}) != pairs.end();
 }
 
@@ -40,8 +40,8 @@ std::string words_around(host_id one, const host_pairs& cut, const host_counts& 
   std::vector<host_id> unheard;  // by `one`
   std::vector<host_id> deaf;     // to it
   for (host_id other = 0; other < hosts.all(); ++other) {
-    if (has(cut, other, one)) unheard.push_back(other);
-    if (has(cut, one, other)) deaf.push_back(other);
+    if (has_pair(cut, other, one)) unheard.push_back(other);
+    if (has_pair(cut, one, other)) deaf.push_back(other);
   }
   if (unheard == deaf) return words_of_both_ways(one, deaf, hosts);
   const auto side = [&](const std::vector<host_id>& others, const char* all, const char* some) {
@@ -61,15 +61,15 @@ std::string words_of_sides(const fault& f, const host_counts& hosts) {
     if (!joined || host != bridge) sides[(f.group >> host) & 1U].push_back(host);
   }
   const std::string both = names_of(sides[1], hosts) + " | " + names_of(sides[0], hosts);
-  return joined ? both + ", joined by " + name_of(bridge, hosts) : both;
+  return joined ? both + ", joined by " + name_of_host(bridge, hosts) : both;
 }
 
 std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
   std::vector<std::string> links;
   for (const auto& [from, to] : cut) {
-    const bool both = has(cut, to, from);
+    const bool both = has_pair(cut, to, from);
     if (both && to < from) continue;
-    links.push_back(name_of(from, hosts) + (both ? "-" : "->") + name_of(to, hosts));
+    links.push_back(name_of_host(from, hosts) + (both ? "-" : "->") + name_of_host(to, hosts));
   }
   if (links.size() > links_named) return absl::StrCat(links.size(), " links cut");
   std::string words;
@@ -83,7 +83,7 @@ std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
 std::string names_of(const std::vector<host_id>& who, const host_counts& hosts) {
   std::string names;
   for (const host_id host : who)
-    absl::StrAppend(&names, names.empty() ? "" : ", ", name_of(host, hosts));
+    absl::StrAppend(&names, names.empty() ? "" : ", ", name_of_host(host, hosts));
   return names;
 }
 

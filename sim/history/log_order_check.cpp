@@ -18,7 +18,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr std::size_t kept = 5;
+constexpr std::size_t findings_max = 5;
 /// Hashing all machines costs more than the replay does: the states behind every so many entries.
 constexpr std::uint64_t entries_between_states = 64;
 /// A leader has applied what it has committed, and says so once more at most for what else was on
@@ -62,7 +62,7 @@ class log_order_check {
         found_.begin(), found_.end(), [](const history_violation& a, const history_violation& b) {
           return a.call.value_or(~std::size_t{0}) < b.call.value_or(~std::size_t{0});
         });
-    if (found_.size() > kept) found_.resize(kept);
+    if (found_.size() > findings_max) found_.resize(findings_max);
     return std::move(found_);
   }
   call_places take_places() {

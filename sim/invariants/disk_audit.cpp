@@ -8,14 +8,14 @@
 namespace atomix::sim {
 namespace {
 
-bool holds(const raft::recovered_state& kept, const raft::entry_id& id) {
+bool holds_entry(const raft::recovered_state& kept, const raft::entry_id& id) {
   // What a snapshot stands for was committed: nothing else can be there.
   if (id.index <= kept.start.id.index) return true;
   const raft::entry* const found = kept.find(id.index);
   return found != nullptr && found->id == id;
 }
 
-bool same(const raft::entry& one, const raft::entry& other) {
+bool is_same_entry(const raft::entry& one, const raft::entry& other) {
   return one.id == other.id && one.kind == other.kind && one.time == other.time
          && one.data.view() == other.data.view();
 }
@@ -33,7 +33,7 @@ absl::StatusOr<raft::scanned_log> disk_audit::recover(const node& n) {
 
 void disk_audit::check_promises(node_id id, const raft::recovered_state& kept) {
   const std::string forgotten = given_.of(id).forgotten_by(
-      kept.state, [&](const raft::entry_id& entry) { return holds(kept, entry); });
+      kept.state, [&](const raft::entry_id& entry) { return holds_entry(kept, entry); });
   if (forgotten.empty()) return;
   findings_.add(
       "votes and acknowledgements are durable",
@@ -52,7 +52,7 @@ void disk_audit::check(const raft::entry_id& last, const raft::configuration& me
     const auto log = recover(n);
     if (!log.ok()) return;
     check_promises(id, log->recovered);
-    if (holds(log->recovered, last)) {
+    if (holds_entry(log->recovered, last)) {
       holding.insert(id);
     } else {
       absl::StrAppend(&without, without.empty() ? "" : ", ", n.name);
@@ -72,7 +72,8 @@ void disk_audit::check_contents(
       const raft::entry* const kept = found->recovered.find(index);
       // What snapshots hold is compared whenever a node goes on from one.
       const bool is_in_snapshot = index <= found->recovered.start.id.index;
-      if (is_in_snapshot || (kept != nullptr && same(*kept, log[i].entry))) holding[i].insert(id);
+      if (is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
+        holding[i].insert(id);
     }
   }
   for (std::size_t i = 0; i < log.size() && findings_.empty(); ++i)

@@ -15,7 +15,7 @@ constexpr sim_duration dial_patience = 1 * second;
 constexpr sim_duration keep_alive_idle = 10 * second;
 constexpr sim_duration keep_alive_patience = 3 * second;
 
-std::string show(net::connection_id id) {
+std::string show_connection(net::connection_id id) {
   return absl::StrCat("connection ", id.value());
 }
 
@@ -132,7 +132,7 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     side* const s = find_open(from);
     if (s == nullptr) return;
     world_.note(trace_kind::connection, s->process, from.connection, [&] {
-      return absl::StrCat(show(from.id()), " to ", remote.to_string(), " opened");
+      return absl::StrCat(show_connection(from.id()), " to ", remote.to_string(), " opened");
     });
     s->is_dialling = false;
     s->handler->opened(from.id(), remote.to_string());
@@ -222,7 +222,7 @@ void network::tell_closed(end_ref end, sim_duration wait, const absl::Status& wh
     side* const closing = find_open(end);
     if (closing == nullptr) return;
     world_.note(trace_kind::connection, closing->process, end.connection + 1, [&] {
-      return absl::StrCat(show(end.id()), " closed: ", why.ToString());
+      return absl::StrCat(show_connection(end.id()), " closed: ", why.ToString());
     });
     closing->owner = nullptr;
     net::connection_handler* const handler = closing->handler;

@@ -11,7 +11,7 @@ namespace atomix::sim {
 namespace {
 
 /// The first time counts.
-void note(std::vector<std::optional<sim_time>>& times, std::size_t lane, sim_time at) {
+void note_time(std::vector<std::optional<sim_time>>& times, std::size_t lane, sim_time at) {
   if (times.size() <= lane) times.resize(lane + 1);
   if (!times[lane]) times[lane] = at;
 }
@@ -38,10 +38,10 @@ void recorder_log::hold(slot& s, std::size_t lane, std::size_t version, sim_time
   if (s.held.size() <= lane) s.held.resize(lane + 1, nothing);
   const std::size_t before = std::exchange(s.held[lane], version);
   if (before == version) return;
-  if (before != nothing) note(s.versions[before].replaced, lane, at);
+  if (before != nothing) note_time(s.versions[before].replaced, lane, at);
   if (version == nothing) return;
   auto& now = s.versions[version];
-  note(now.saved, lane, at);
+  note_time(now.saved, lane, at);
   if (now.replaced.size() > lane) now.replaced[lane].reset();
 }
 
@@ -61,7 +61,7 @@ void recorder_log::saved(
 void recorder_log::committed(std::size_t lane, const raft::entry& e, sim_time at_time) {
   slot* const s = at(e.id.index);
   if (s == nullptr) return;
-  note(s->versions[number_of(*s, e)].committed, lane, at_time);
+  note_time(s->versions[number_of(*s, e)].committed, lane, at_time);
 }
 
 void recorder_log::fill(run_record& record) {

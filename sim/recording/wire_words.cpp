@@ -16,16 +16,18 @@
 namespace atomix::sim {
 namespace {
 
-constexpr std::size_t parts_max = 8;  // of one write; more are counted
+constexpr std::size_t listed_parts_max = 8;  // of one write; more are counted
 
 /// Joins what there is, up to a limit.
-class listed {
+class part_list {
  public:
   void add(const std::string& text) {
-    if (++count_ <= parts_max) absl::StrAppend(&text_, text_.empty() ? "" : ", ", text);
+    if (++count_ <= listed_parts_max) absl::StrAppend(&text_, text_.empty() ? "" : ", ", text);
   }
   [[nodiscard]] std::string text() const {
-    return count_ <= parts_max ? text_ : absl::StrCat(text_, " and ", count_ - parts_max, " more");
+    return count_ <= listed_parts_max
+               ? text_
+               : absl::StrCat(text_, " and ", count_ - listed_parts_max, " more");
   }
 
  private:
@@ -163,7 +165,7 @@ template <class Batch, class Words>
 std::string batch_words(const net::frame& f, Batch batch, Words words) {
   if (!batch.ParseFromArray(f.payload.view().data(), static_cast<int>(f.payload.size())))
     return "(damaged)";
-  listed all;
+  part_list all;
   if constexpr (std::is_same_v<Batch, wire::RequestBatch>) {
     for (const wire::Request& r : batch.requests())
       all.add(words(r));
@@ -222,7 +224,7 @@ std::string entry_words(const raft::entry& e, const more_words& more) {
 std::string message_words(const raft::message& m, const more_words& more) {
   const auto* const append = std::get_if<raft::append_request>(&m);
   if (append == nullptr) return raft::describe(m);
-  listed entries;
+  part_list entries;
   for (const raft::entry& e : append->entries)
     entries.add(entry_words(e, more));
   return absl::StrCat(
@@ -241,7 +243,7 @@ std::string write_words(std::string_view bytes, const more_words& more) {
   net::frame_parser parser;
   std::vector<net::frame> frames;
   const absl::Status parsed = parser.push(bytes, frames);
-  listed all;
+  part_list all;
   for (const net::frame& f : frames)
     all.add(frame_words(f, more));
   if (!parsed.ok() || frames.empty()) all.add(absl::StrCat(bytes.size(), " bytes"));

@@ -9,12 +9,12 @@ namespace atomix::sim {
 namespace {
 
 /// One of them is empty: that is a text like any other, and not none.
-constexpr const char* few[] = {"", "a", "b"};
+constexpr const char* common_values[] = {"", "a", "b"};
 
 }  // namespace
 
 std::string call_generator::draw_text(prng& chance) {
-  if (chance.chance(1, 2)) return few[chance.below(std::size(few))];
+  if (chance.chance(1, 2)) return common_values[chance.below(std::size(common_values))];
   return absl::StrCat(parts_.client, " ", ++written_);
 }
 

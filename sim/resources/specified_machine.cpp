@@ -37,7 +37,7 @@ std::string show_bytes(const std::string& bytes) {
   return absl::StrCat("\"", absl::CHexEscape(bytes), "\"");
 }
 
-std::string show(const resource_name& of, const std::vector<specified_event>& events) {
+std::string show_events(const resource_name& of, const std::vector<specified_event>& events) {
   if (events.empty()) return "nobody";
   std::string text;
   for (const specified_event& e : events) {
@@ -111,10 +111,10 @@ void specified_machine::compare(
   if (events != wanted.events) {
     object(absl::StrCat(
         "tells ",
-        show(resource_, events),
+        show_events(resource_, events),
         when,
         "; its specification: ",
-        show(resource_, wanted.events)));
+        show_events(resource_, wanted.events)));
   }
 }
 

@@ -7,7 +7,7 @@ namespace atomix::sim {
 namespace {
 
 // clang-format off
-constexpr zoo_entry entries[] = {
+constexpr zoo_entry zoo_entries[] = {
     {"M01", bug::vote_before_save, 2, "vote-before-save", "a vote is on the wire before it is on disk", "paper figure 2; akka-raft raft-56, raft-62", {}},
     {"M02", bug::votes_counted_twice, 1, "votes-counted-twice", "a vote that comes twice counts twice", "akka-raft raft-45", {}},
     {"M03", bug::late_vote_accepted, 2, "late-vote-accepted", "a vote of an earlier term counts", "akka-raft raft-46", {}},
@@ -48,14 +48,15 @@ constexpr zoo_entry entries[] = {
 }  // namespace
 
 std::span<const zoo_entry> bug_zoo() {
-  return entries;
+  return zoo_entries;
 }
 
 const zoo_entry* find_bug(std::string_view name) {
-  const auto found = std::find_if(std::begin(entries), std::end(entries), [&](const zoo_entry& e) {
-    return e.name == name || e.id == name;
-  });
-  return found == std::end(entries) ? nullptr : found;
+  const auto found =
+      std::find_if(std::begin(zoo_entries), std::end(zoo_entries), [&](const zoo_entry& e) {
+        return e.name == name || e.id == name;
+      });
+  return found == std::end(zoo_entries) ? nullptr : found;
 }
 
 }  // namespace atomix::sim

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr const char* ended = "(nothing: it ended before)";
+constexpr const char* ended_before = "(nothing: it ended before)";
 
 std::vector<trace_mark> marks_of(const scenario& what, const run_options& options) {
   return run(what, options).marks;
@@ -26,8 +26,8 @@ void compare_events(const scenario& what, run_options options, divergence& found
   const auto [a, b] = std::mismatch(one.begin(), one.end(), other.begin(), other.end(), same);
   if (a == one.end() && b == other.end()) return;
   found.event = a == one.end() ? b->event : a->event;
-  found.first = a == one.end() ? ended : a->what;
-  found.second = b == other.end() ? ended : b->what;
+  found.first = a == one.end() ? ended_before : a->what;
+  found.second = b == other.end() ? ended_before : b->what;
 }
 
 }  // namespace

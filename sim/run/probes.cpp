@@ -7,7 +7,7 @@ namespace atomix::sim {
 namespace {
 
 // clang-format off
-constexpr std::array<probe_entry, probes> entries{{
+constexpr std::array<probe_entry, probes> probe_entries{{
     {probe::vote_refused_for_leader, "vote-refused-for-leader", "a vote is refused because a leader was heard of lately"},
     {probe::vote_given_already, "vote-given-already", "a vote is refused because another node has it"},
     {probe::vote_refused_for_older_log, "vote-refused-for-older-log", "a vote is refused because the asking log is older"},
@@ -141,7 +141,7 @@ constexpr std::array<probe_entry, probes> entries{{
 }  // namespace
 
 std::span<const probe_entry> probe_table() {
-  return entries;
+  return probe_entries;
 }
 
 }  // namespace atomix::sim

@@ -15,7 +15,7 @@ namespace atomix::sim {
 namespace {
 
 /// What a session holds of one resource: the token, once it was told.
-struct holding {
+struct held_period {
   std::string token;
   std::size_t call = 0;  // that got it
 };
@@ -247,9 +247,9 @@ class writer {
   run_record& record_;
   const more_words& more_;
   std::map<std::string, std::size_t> lanes_;
-  std::vector<moment> moments_;                                      // by call
-  std::vector<std::uint64_t> waits_;                                 // by call: what it waits for
-  std::map<std::pair<std::size_t, std::string>, holding> holdings_;  // by session and resource
+  std::vector<moment> moments_;       // by call
+  std::vector<std::uint64_t> waits_;  // by call: what it waits for
+  std::map<std::pair<std::size_t, std::string>, held_period> holdings_;  // by session and resource
 };
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace {
 /// More calls are in the history only.
 constexpr std::size_t calls_shown = 30'000;
 /// For all objects together: seconds, in the worst case. No clock decides here.
-constexpr std::size_t configurations_max = 200'000;
+constexpr std::size_t report_configurations_max = 200'000;
 
 // Small runs last for parts of a second.
 std::string seconds_of(sim_duration time) {
@@ -65,7 +65,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   record_calls(traces.book, all.places, record, traces.words);
   mark_calls(all.history_violations, record);
   checker::search_limits limits;
-  limits.configurations = configurations_max;
+  limits.configurations = report_configurations_max;
   const checked_calls checked = check_calls(record, limits);
   record.statistics["history"] = checked.to_string();
   leave_out_calls(record);

@@ -22,7 +22,7 @@ std::vector<std::uint64_t> usual_values() {
 }
 
 /// From `least` on in steps of `factor`, evenly.
-std::uint64_t one_of(prng& chance, std::uint64_t least, std::uint64_t factor, unsigned steps) {
+std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor, unsigned steps) {
   for (std::uint64_t step = chance.below(steps); step > 0; --step)
     least *= factor;
   return least;
@@ -53,28 +53,28 @@ void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn
   prng other = chance;  // what else is drawn does not depend on this
   static_cast<void>(other.next());
   drawn.clients_reopen = other.below(2);
-  drawn.session_timeout_ms = one_of(chance, 2'500, 2, 3);
+  drawn.session_timeout_ms = draw_step(chance, 2'500, 2, 3);
   if (chance.chance(1, 2)) return;
   const bool near = network.base <= near_by;
   const auto turned = [&] {
     return chance.chance(1, 2);
   };
-  if (turned()) drawn.segment_bytes = one_of(chance, segment_bytes_min, 2, 3);
+  if (turned()) drawn.segment_bytes = draw_step(chance, segment_bytes_min, 2, 3);
   // One entry, up to five, up to twenty; and one append on its way, or a few.
   const std::uint64_t least = near ? 1 : some_entries;
-  if (turned()) drawn.timing.append_bytes_max = one_of(chance, least, near ? 24 : 2, 3);
-  if (turned()) drawn.timing.inflight_bytes_max = one_of(chance, least, near ? 24 : 2, 3);
-  if (turned()) drawn.timing.cache_bytes_max = one_of(chance, 1, 16, 4);
-  if (turned()) drawn.grain = one_of(chance, 100 * microsecond, 7, 3);
+  if (turned()) drawn.timing.append_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
+  if (turned()) drawn.timing.inflight_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
+  if (turned()) drawn.timing.cache_bytes_max = draw_step(chance, 1, 16, 4);
+  if (turned()) drawn.grain = draw_step(chance, 100 * microsecond, 7, 3);
   if (drawn.grain > fine_grain) {
     auto& t = drawn.timing;
     t.append_bytes_max = std::max(t.append_bytes_max, some_entries);
     t.inflight_bytes_max = std::max(t.inflight_bytes_max, some_entries);
   }
-  if (turned()) drawn.step = one_of(chance, 5 * microsecond, 5, 3);
+  if (turned()) drawn.step = draw_step(chance, 5 * microsecond, 5, 3);
   // Calls that overtake each other are repeated only after 2 s, which is no fault of theirs.
   const bool small_frames = turned() && network.reordered_ppm == 0;
-  if (small_frames) drawn.frame_bytes_max = one_of(chance, 1, 64, 3);
+  if (small_frames) drawn.frame_bytes_max = draw_step(chance, 1, 64, 3);
   if (!turned()) return;
   // So short that a slow sync costs an election, or so long that clients give up first.
   const bool hasty = near && turned();
@@ -89,10 +89,10 @@ void draw_short_appends(prng chance, const link_quality& network, cluster_option
 
 void draw_session_limits(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 2)) return;
-  if (chance.chance(1, 2)) drawn.sessions.replies_max = one_of(chance, 8, 4, 3);
-  if (chance.chance(1, 2)) drawn.sessions.events_max = one_of(chance, 4, 8, 3);
+  if (chance.chance(1, 2)) drawn.sessions.replies_max = draw_step(chance, 8, 4, 3);
+  if (chance.chance(1, 2)) drawn.sessions.events_max = draw_step(chance, 4, 8, 3);
   // Some calls at once at least, so that what is never given back runs out soon.
-  if (chance.chance(1, 2)) drawn.calls_bytes_max = one_of(chance, 1U << 10U, 8, 2);
+  if (chance.chance(1, 2)) drawn.calls_bytes_max = draw_step(chance, 1U << 10U, 8, 2);
 }
 
 }  // namespace atomix::sim

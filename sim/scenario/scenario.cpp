@@ -133,7 +133,7 @@ bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chanc
   return true;
 }
 
-std::string count(std::size_t n, std::string_view one) {
+std::string counted_noun(std::size_t n, std::string_view one) {
   return absl::StrCat(n, " ", std::string{one}, n == 1 ? "" : "s");
 }
 
@@ -141,13 +141,13 @@ std::string count(std::size_t n, std::string_view one) {
 
 std::string scenario::size_text() const {
   return absl::StrCat(
-      count(cluster.replicas, "replica"),
+      counted_noun(cluster.replicas, "replica"),
       ", ",
-      count(cluster.clients, "client"),
+      counted_noun(cluster.clients, "client"),
       ", ",
-      count(faults.faults.size(), "fault"),
+      counted_noun(faults.faults.size(), "fault"),
       ", ",
-      count(calls.size(), "call"));
+      counted_noun(calls.size(), "call"));
 }
 
 bool scenario::keeps_frames_in_order() const {

@@ -45,7 +45,7 @@ void each_number(Scenario& s, Visit visit) {
 }
 
 template <class List, class Write>
-std::string list_of(const char* name, const List& list, Write write) {
+std::string json_list(const char* name, const List& list, Write write) {
   std::string text = absl::StrCat("  \"", name, "\": [");
   const char* before = "\n    ";
   for (const auto& each : list) {
@@ -76,7 +76,7 @@ ordered_json json_of(const planned_call& c, const topic& about) {
   return j;
 }
 
-std::string one_of(const std::vector<std::string>& names) {
+std::string quoted_choices(const std::vector<std::string>& names) {
   return absl::StrCat("one of ", absl::StrJoin(names, ", "));
 }
 
@@ -90,7 +90,7 @@ fault read_fault(const json& j, std::string place) {
     return std::string{to_string(each)};
   });
   const auto found = std::find(names.begin(), names.end(), kind);
-  if (found == names.end()) fields.refuse("kind", kind, one_of(names));
+  if (found == names.end()) fields.refuse("kind", kind, quoted_choices(names));
   f.kind = kinds[static_cast<std::size_t>(found - names.begin())];
   fields.read("start_ns", f.start);
   fields.read("duration_ns", f.duration);
@@ -114,7 +114,7 @@ planned_call read_call(const json& j, std::string place, std::size_t clients, co
   std::string name = fields.text("program");
   if (const auto now = about.replaced.find(name); now != about.replaced.end()) name = now->second;
   const auto found = std::find(names.begin(), names.end(), name);
-  if (found == names.end()) fields.refuse("program", name, one_of(names));
+  if (found == names.end()) fields.refuse("program", name, quoted_choices(names));
   c.program = static_cast<std::size_t>(found - names.begin());
   fields.expect_no_others();
   return c;
@@ -139,7 +139,7 @@ void expect_sound(const scenario& s, const scenario_fields& fields) {
   }
 }
 
-repro read(const json& j, const topic& about) {
+repro read_repro(const json& j, const topic& about) {
   scenario_fields fields{j, ""};
   int written = 0;
   fields.read("format", written);
@@ -183,14 +183,14 @@ std::string to_json(const repro& r, const topic& about) {
   const auto call_line = [&](const planned_call& c) {
     return json_of(c, about);
   };
-  absl::StrAppend(&text, ",\n", list_of("faults", r.what.faults.faults, fault_line));
-  absl::StrAppend(&text, ",\n", list_of("calls", r.what.calls, call_line), "\n}\n");
+  absl::StrAppend(&text, ",\n", json_list("faults", r.what.faults.faults, fault_line));
+  absl::StrAppend(&text, ",\n", json_list("calls", r.what.calls, call_line), "\n}\n");
   return text;
 }
 
 absl::StatusOr<repro> parse_repro(std::string_view text, const topic& about) {
   try {
-    return read(parse_scenario_text(text), about);
+    return read_repro(parse_scenario_text(text), about);
   } catch (const std::exception& wrong) {
     return absl::InvalidArgumentError(absl::StrCat("not a scenario: ", wrong.what()));
   }

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr std::size_t few = 16;
+constexpr std::size_t one_by_one_max = 16;
 constexpr std::size_t few_replicas = 3;
 constexpr std::size_t few_faults = 4;
 constexpr std::size_t few_calls = 6;
@@ -22,7 +22,7 @@ void remove_chunks(const scenario& s, List list_of, std::vector<scenario>& small
   const std::size_t count = list_of(measured).size();
   if (count == 0) return;
   std::vector<std::size_t> chunks{count, (count + 1) / 2, (count + 3) / 4, (count + 7) / 8};
-  if (count <= few) chunks.push_back(1);
+  if (count <= one_by_one_max) chunks.push_back(1);
   chunks.erase(std::unique(chunks.begin(), chunks.end()), chunks.end());
   for (const std::size_t chunk : chunks) {
     for (std::size_t end = count; end > 0; end -= std::min(end, chunk))

@@ -24,8 +24,6 @@
 namespace atomix::testing {
 namespace {
 
-namespace fs = std::filesystem;
-
 /// FNV-1a: equal in all versions of a test program.
 std::uint64_t hash_of(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
@@ -41,13 +39,13 @@ std::string signature() {
   return absl::StrCat("  \"test\": ", sim::json_string(author), ",\n");
 }
 
-std::string read(const std::string& path) {
+std::string read_whole_file(const std::string& path) {
   std::ifstream file{path};
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
 /// Makes an empty file; false if there is one of that name.
-absl::StatusOr<bool> claim(const std::string& path) {
+absl::StatusOr<bool> create_if_absent(const std::string& path) {
   const int file = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
   if (file >= 0) return close(file) == 0;
   if (errno == EEXIST) return false;
@@ -71,7 +69,7 @@ class written_files {
   /// fail more than once: it replaces what an earlier run has left, not its own of this run.
   [[nodiscard]] bool may_take(
       const std::string& path, const std::string& text, const std::string& mine) const {
-    const std::string there = read(path);
+    const std::string there = read_whole_file(path);
     return there == text || (!paths_.contains(path) && absl::StrContains(there, mine));
   }
   void add(const std::string& path) { paths_.insert(path); }
@@ -95,7 +93,7 @@ std::string file_name_of(std::string program) {
 
 absl::StatusOr<std::string> write_repro_file(const repro_file& file) {
   std::error_code error;
-  fs::create_directories(file.directory, error);
+  std::filesystem::create_directories(file.directory, error);
   if (error) return sim::file_error("create the directory", file.directory, error.value());
   const std::string slash = file.directory.ends_with('/') ? "" : "/";
   const std::string stem =
@@ -110,7 +108,7 @@ absl::StatusOr<std::string> write_repro_file(const repro_file& file) {
   for (std::size_t number = 1;; ++number) {
     const std::string path =
         absl::StrCat(stem, number == 1 ? "" : absl::StrCat("_", number), ".json");
-    const auto is_new = claim(path);
+    const auto is_new = create_if_absent(path);
     if (!is_new.ok()) return is_new.status();
     if (!*is_new && !written.may_take(path, text, mine)) continue;
     written.add(path);

@@ -13,7 +13,7 @@ namespace atomix::sim {
 namespace {
 
 // Between the tries of a last read, and before a call that winds up.
-constexpr sim_duration moment = 100 * millisecond;
+constexpr sim_duration short_wait = 100 * millisecond;
 
 }  // namespace
 
@@ -62,7 +62,7 @@ void program::finished(const absl::Status& status) {
     at_rest_ = true;
     return;
   }
-  if (stopping_ || checking_) parts_.at.after(moment, parts_.process, [this] { go_on(); });
+  if (stopping_ || checking_) parts_.at.after(short_wait, parts_.process, [this] { go_on(); });
 }
 
 void program::one_ended(const absl::Status& status) {
@@ -89,7 +89,7 @@ void program::one_ended(const absl::Status& status) {
 /// hear of the end before programs do.
 void program::check_session_ends() {
   if (has_no_session()) return;
-  parts_.at.after(moment, parts_.process, [this, ended = ended_] {
+  parts_.at.after(short_wait, parts_.process, [this, ended = ended_] {
     if (ended_ != ended) return;
     parts_.found.add(
         "unknown outcomes",

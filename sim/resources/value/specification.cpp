@@ -10,7 +10,7 @@ namespace {
 
 namespace value_proto = resources::value::proto;
 using value_machine = resources::value::machine;
-using content = std::optional<std::string>;
+using held_value = std::optional<std::string>;
 
 class value_specification final : public specification_of<value_machine> {
  public:
@@ -62,8 +62,8 @@ class value_specification final : public specification_of<value_machine> {
   static void describe(described_call&, const google::protobuf::Message&) {}
 
   template <class Write>
-  static content written_by(const Write& m) {
-    return m.has_value() ? content{m.value()} : std::nullopt;
+  static held_value written_by(const Write& m) {
+    return m.has_value() ? held_value{m.value()} : std::nullopt;
   }
 
   specified_answer apply(session_id, const value_proto::Set& m) {
@@ -76,10 +76,10 @@ class value_specification final : public specification_of<value_machine> {
     return before;
   }
   specified_answer apply(session_id, const value_proto::CompareAndSet& m) {
-    const content expect = m.has_expect() ? content{m.expect()} : std::nullopt;
+    const held_value expect = m.has_expect() ? held_value{m.expect()} : std::nullopt;
     value_proto::Swapped reply;
     reply.set_swapped(value_ == expect);
-    if (reply.swapped()) write(m.has_update() ? content{m.update()} : std::nullopt, m.ttl_ms());
+    if (reply.swapped()) write(m.has_update() ? held_value{m.update()} : std::nullopt, m.ttl_ms());
     return with(reply);
   }
   specified_answer apply(session_id from, const value_proto::Listen& m) {
@@ -92,11 +92,11 @@ class value_specification final : public specification_of<value_machine> {
   void expire() override {
     if (ends_ && *ends_ <= now()) become(std::nullopt);
   }
-  void write(content to, std::uint64_t ttl_ms) {
+  void write(held_value to, std::uint64_t ttl_ms) {
     become(std::move(to));
     if (value_ && ttl_ms != 0) ends_ = later(now(), ttl_ms);
   }
-  void become(content to) {
+  void become(held_value to) {
     ends_.reset();
     if (!value_ && !to) return;
     value_proto::Changed event;
@@ -113,7 +113,7 @@ class value_specification final : public specification_of<value_machine> {
     return reply;
   }
 
-  content value_;
+  held_value value_;
   index_t version_;
   std::optional<log_time> ends_;
   listener_set listening_;
