@@ -23,9 +23,14 @@ DOCUMENTED = os.path.join(WORK, "documented")
 USER_PROJECT = os.path.join(WORK, "user_project")
 ROUNDS = 3
 STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
-# Headers of libraries that are precompiled, the longest list first. A list serves only headers that include all of it anyway.
+# Headers of libraries that are precompiled, the largest first. A list serves only headers that include all of it anyway.
 STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
-PRECOMPILED = ((*STANDARD, "google/protobuf/message_lite.h"), (*STANDARD, "condition_variable", "mutex"), STANDARD[:1])
+PRECOMPILED = (
+    (*STANDARD, "google/protobuf/message_lite.h"),
+    (*STANDARD, "condition_variable", "mutex"),
+    ("absl/strings/str_cat.h", "chrono", "functional", "map", "memory", "google/protobuf/message_lite.h"),
+    ("absl/status/statusor.h",),
+    ("functional", "ostream", "string", "vector"))
 # Operations of a machine are Protobuf messages: its author sees Protobuf. Nobody else does.
 FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
@@ -104,7 +109,7 @@ class Headers(unittest.TestCase):
     @staticmethod
     def precompile(names, folder):
         """Its path, and the files that it holds."""
-        path = os.path.join(folder, f"libraries_{len(names)}.hpp")
+        path = os.path.join(folder, f"libraries_{PRECOMPILED.index(names)}.hpp")
         with open(path, "w", encoding="utf-8") as file:
             file.writelines(f"#include <{name}>\n" for name in names)
         run(CXX, *STRICT, "-x", "c++-header", path, "-o", path + ".gch")

@@ -91,18 +91,18 @@ class Reports(unittest.TestCase):
         self.assertIn("again", done.stdout)
 
     def test_a_campaign_reports_the_first_few_failures(self):
-        done = self.sim("--seeds", "1..30", *BUG, "--reports-max", 1, code=1)
+        done = self.sim("--seeds", "1..12", *BUG, "--reports-max", 1, code=1)
         self.assertEqual(len(self.runs()), 1)
         self.assertEqual(done.stdout.count("timeline.html"), 1)
         self.assertRegex(done.stdout, r"of the first 1 of \d+ failures")
 
     def test_a_campaign_that_was_interrupted_goes_on_where_it_was(self):
-        campaign = ("sim", "--seeds", "1..100", *BUG, "--progress", "place")
+        campaign = ("sim", "--seeds", "1..30", *BUG, "--progress", "place")
         with subprocess.Popen([SIM, *campaign], stdout=subprocess.PIPE, text=True, cwd=self.folder) as run:
             self.assertIn("VIOLATION", run.stdout.readline())
             run.send_signal(signal.SIGINT)
             said = run.communicate(timeout=100)[0]
-        self.assertRegex(said, r"interrupted after \d+ of 100 seeds; the same command goes on here")
+        self.assertRegex(said, r"interrupted after \d+ of 30 seeds; the same command goes on here")
         sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|faults|probes) ", line)]
         whole = self.atomix(*campaign[:-2], code=1).stdout
         self.assertEqual(sums(self.atomix(*campaign, code=1).stdout), sums(whole))

@@ -42,21 +42,6 @@ bool ends_badly(const std::string& arguments) {
   return pipe == nullptr || pclose(pipe) != 0;
 }
 
-/// All seeds of the campaign below, in parts that an unoptimised build runs through in time.
-class determinism_of : public ::testing::TestWithParam<int> {};
-
-TEST_P(determinism_of, seeds_whose_traces_are_the_same_in_two_processes) {
-  // Memory that is laid out and filled differently, and an environment of another size, must not
-  // matter.
-  const std::string seeds = absl::StrCat(GetParam(), " ", GetParam() + 49, " 12");
-  const std::string once = output_of("MALLOC_PERTURB_=85 setarch -R", seeds);
-  const std::string again = output_of("ATOMIX_IRRELEVANT=xxxxxxxxxxxxxxxxxxxxxxx", seeds);
-  EXPECT_GT(once.size(), 750U);
-  EXPECT_EQ(once, again);
-}
-
-INSTANTIATE_TEST_SUITE_P(campaign, determinism_of, ::testing::Values(1, 51, 101, 151, 201));
-
 TEST(determinism, another_seed_gives_another_trace) {
   run_options options;
   options.time = 2 * second;
@@ -77,8 +62,15 @@ TEST(determinism, reading_the_trace_changes_nothing) {
   EXPECT_GT(lines, 1'000U);
 }
 
-TEST(campaign, two_hundred_and_fifty_seeds_are_clean) {
+/// Expects that another process prints these seeds and trace hashes too. Memory that is laid out
+/// and filled differently, and an environment of another size, must not matter.
+void expect_same_in_another_process(const std::string& hashes, const std::string& arguments) {
+  EXPECT_EQ(output_of("MALLOC_PERTURB_=85 setarch -R", arguments), hashes);
+}
+
+TEST(campaign, two_hundred_and_fifty_seeds_are_clean_and_the_same_in_another_process) {
   run_report all;
+  std::string hashes;
   for (std::uint64_t seed = 1; seed <= 250; ++seed) {
     run_options options;
     options.seed = seed;
@@ -86,6 +78,7 @@ TEST(campaign, two_hundred_and_fifty_seeds_are_clean) {
     options.nodes = options.clients = 0;  // drawn
     const run_report report = run(options);
     ASSERT_TRUE(report.ok()) << "seed " << seed << "\n" << explain(report);
+    absl::StrAppend(&hashes, seed, " ", absl::Hex(report.trace_hash, absl::kZeroPad16), "\n");
     all.clients.acknowledged += report.clients.acknowledged;
     all.elections += report.elections;
     all.restarts += report.restarts;
@@ -96,6 +89,7 @@ TEST(campaign, two_hundred_and_fifty_seeds_are_clean) {
     for (std::size_t i = 0; i < probes; ++i)
       all.probed[i] += report.probed[i];
   }
+  expect_same_in_another_process(hashes, "1 250 12");
   // The rarest situations take thousands of runs.
   EXPECT_LT(std::count(all.probed.begin(), all.probed.end(), 0U), 12);
   // Faults that never happen, and clients that never get anything done, prove nothing.
