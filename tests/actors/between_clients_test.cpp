@@ -6,7 +6,7 @@
 
 #include "tests/actors/running_cluster.hpp"
 
-namespace atomix {
+namespace atomix::between_clients_test {
 namespace {
 
 class clients : public testing::Test {
@@ -109,4 +109,4 @@ TEST_F(clients, hear_that_a_message_was_not_answered_in_time) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::between_clients_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::actors {
+namespace atomix::actors::overdue_sessions_test {
 namespace {
 
 using sessions = std::vector<session_id>;
@@ -70,4 +70,4 @@ TEST(overdue_sessions_test, are_closed_once) {
 }
 
 }  // namespace
-}  // namespace atomix::actors
+}  // namespace atomix::actors::overdue_sessions_test

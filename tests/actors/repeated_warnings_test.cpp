@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::actors {
+namespace atomix::actors::repeated_warnings_test {
 namespace {
 
 struct repeated_warnings_test : testing::Test {
@@ -84,4 +84,4 @@ TEST_F(repeated_warnings_test, warnings_with_remote_text_use_bounded_memory) {
 }
 
 }  // namespace
-}  // namespace atomix::actors
+}  // namespace atomix::actors::repeated_warnings_test

@@ -4,7 +4,7 @@
 
 #include "tests/actors/scripted_server.hpp"
 
-namespace atomix::actors {
+namespace atomix::actors::session_order_test {
 namespace {
 
 using strings = std::vector<std::string>;
@@ -125,4 +125,4 @@ TEST_F(scripted, acknowledges_events_only_once_their_callbacks_have_run) {
 }
 
 }  // namespace
-}  // namespace atomix::actors
+}  // namespace atomix::actors::session_order_test

@@ -4,7 +4,7 @@
 
 #include "tests/actors/scripted_server.hpp"
 
-namespace atomix::actors {
+namespace atomix::actors::session_test {
 namespace {
 
 using strings = std::vector<std::string>;
@@ -376,4 +376,4 @@ TEST_F(scripted, state_listeners_hear_each_state_once_and_the_present_one_first)
 }
 
 }  // namespace
-}  // namespace atomix::actors
+}  // namespace atomix::actors::session_test

@@ -16,7 +16,7 @@
 
 #include "tests/actors/running_cluster.hpp"
 
-namespace atomix {
+namespace atomix::stranger_test {
 namespace {
 
 /// A socket that says what it likes.
@@ -329,4 +329,4 @@ TEST_F(strangers, a_request_that_is_too_large_is_refused) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::stranger_test

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace atomix::actors {
+namespace atomix::actors::turn_test {
 
 struct word {
   char letter = 0;
@@ -117,10 +117,10 @@ TEST_F(alarms, ring_once_at_the_earliest_time_that_was_asked_for) {
 }
 
 }  // namespace
-}  // namespace atomix::actors
+}  // namespace atomix::actors::turn_test
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::word)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::nothing)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_over)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::set_alarm)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::ring)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_test::word)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_test::nothing)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_test::turn_over)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_test::set_alarm)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::turn_test::ring)

@@ -11,7 +11,7 @@
 #include <iostream>
 #include <limits>
 
-namespace atomix::net {
+namespace atomix::net::wire_codec_test {
 namespace {
 
 /// Numbers of all lengths: with most draws small, only few would need a long varint.
@@ -288,4 +288,4 @@ TEST(WireCodec, DISABLED_CostPerEntry) {
 }
 
 }  // namespace
-}  // namespace atomix::net
+}  // namespace atomix::net::wire_codec_test

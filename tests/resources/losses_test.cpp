@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-namespace atomix::resources {
+namespace atomix::resources::losses_test {
 namespace {
 
 class losses_test : public testing::Test {
@@ -104,4 +104,4 @@ TEST_F(losses_test, are_told_once_however_briefly_one_listens) {
 }
 
 }  // namespace
-}  // namespace atomix::resources
+}  // namespace atomix::resources::losses_test

@@ -11,7 +11,7 @@
 #include "tests/resources/log_cuts.hpp"
 #include "tests/resources/random_operation.hpp"
 
-namespace atomix::resources {
+namespace atomix::resources::machine_test {
 namespace {
 
 // The same cases each time, unless the caller of the program wants others.
@@ -80,4 +80,4 @@ TEST(undo, is_known_by_the_kind_of_command) {
 }
 
 }  // namespace
-}  // namespace atomix::resources
+}  // namespace atomix::resources::machine_test

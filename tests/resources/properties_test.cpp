@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::resources {
+namespace atomix::resources::properties_test {
 namespace {
 
 // The same cases each time, unless the caller of the program wants others.
@@ -115,4 +115,4 @@ RC_GTEST_PROP(properties, sessions_do_not_see_when_results_come_in, ()) {
 }
 
 }  // namespace
-}  // namespace atomix::resources
+}  // namespace atomix::resources::properties_test

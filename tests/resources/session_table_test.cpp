@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::resources {
+namespace atomix::resources::session_table_test {
 namespace {
 
 constexpr std::uint64_t timeout = 1'000;
@@ -386,4 +386,4 @@ TEST_F(session_table_test, the_hash_sees_every_part) {
 }
 
 }  // namespace
-}  // namespace atomix::resources
+}  // namespace atomix::resources::session_table_test

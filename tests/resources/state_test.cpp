@@ -21,7 +21,7 @@
 
 #include <google/protobuf/empty.pb.h>
 
-namespace atomix::resources {
+namespace atomix::resources::state_test {
 namespace {
 
 // The same cases each time, unless the caller of the program wants others.
@@ -240,4 +240,4 @@ TEST(state, of_a_machine_that_only_walks_is_compared_and_cannot_be_saved) {
 }
 
 }  // namespace
-}  // namespace atomix::resources
+}  // namespace atomix::resources::state_test

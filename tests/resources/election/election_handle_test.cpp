@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix {
+namespace atomix::election_handle_test {
 namespace {
 
 using epochs = std::vector<index_t>;
@@ -185,4 +185,4 @@ TEST_F(election_handle, epochs_grow_across_delete_and_create) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::election_handle_test

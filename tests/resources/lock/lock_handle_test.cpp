@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace atomix {
+namespace atomix::lock_handle_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -264,4 +264,4 @@ TEST_F(lock_handle, may_be_asked_again_from_its_own_completion) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::lock_handle_test

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace atomix {
+namespace atomix::map_cache_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -84,4 +84,4 @@ TEST_F(map_cache_of_a_client, says_that_the_map_is_of_another_type) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::map_cache_test

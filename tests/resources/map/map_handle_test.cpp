@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace atomix {
+namespace atomix::map_handle_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -237,4 +237,4 @@ TEST_F(map_handle, forgets_everything_when_deleted) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::map_handle_test

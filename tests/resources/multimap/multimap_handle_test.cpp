@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix {
+namespace atomix::multimap_handle_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -104,4 +104,4 @@ TEST_F(multimap_handle, tells_what_was_added_and_removed) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::multimap_handle_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix {
+namespace atomix::set_handle_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -86,4 +86,4 @@ TEST_F(set_handle, says_that_an_element_is_of_another_type) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::set_handle_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix {
+namespace atomix::tasks_handle_test {
 namespace {
 
 using task = assigned_task<int>;
@@ -146,4 +146,4 @@ TEST_F(tasks_handle, are_over_with_their_list) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::tasks_handle_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::checker {
+namespace atomix::checker::dialects_test {
 namespace {
 
 struct told {
@@ -141,4 +141,4 @@ TEST(Dialects, SuggestedInitialValuesAreQuoted) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::dialects_test

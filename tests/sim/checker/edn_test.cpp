@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace atomix::checker {
+namespace atomix::checker::edn_test {
 namespace {
 
 struct row {
@@ -73,4 +73,4 @@ TEST(Edn, ListsAndVectorsAreEqual) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::edn_test

@@ -9,7 +9,7 @@
 
 #include "tests/sim/checker/random_history.hpp"
 
-namespace atomix::checker {
+namespace atomix::checker::long_history_test {
 namespace {
 
 check_report decided(const history& h, const std::string& name) {
@@ -123,4 +123,4 @@ TEST(LongHistory, ManyLostWrites) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::long_history_test

@@ -21,7 +21,7 @@
 
 #include "tests/sim/checker/brute_force.hpp"
 
-namespace atomix::checker {
+namespace atomix::checker::machine_history_test {
 namespace {
 
 /// Answers and events are kept as values of histories.
@@ -241,4 +241,4 @@ TEST(machine_words, name_the_choices_of_an_operation) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::machine_history_test

@@ -9,7 +9,7 @@
 #include <sstream>
 #include <string>
 
-namespace atomix::checker {
+namespace atomix::checker::model_test {
 namespace {
 
 // "1:write:3" calls, "1=3" returns, "1!" fails. Processes that do not return are unknown.
@@ -279,4 +279,4 @@ TEST(Model, ALimitGivesNoVerdict) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::model_test

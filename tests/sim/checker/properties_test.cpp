@@ -12,7 +12,7 @@
 #include "tests/sim/checker/brute_force.hpp"
 #include "tests/sim/checker/random_history.hpp"
 
-namespace atomix::checker {
+namespace atomix::checker::properties_test {
 namespace {
 
 constexpr std::array models{
@@ -129,4 +129,4 @@ RC_GTEST_PROP(CheckerProperty, DividingByKeyChangesNothing, ()) {
 }
 
 }  // namespace
-}  // namespace atomix::checker
+}  // namespace atomix::checker::properties_test

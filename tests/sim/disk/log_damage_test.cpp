@@ -11,7 +11,7 @@
 
 #include "tests/sim/disk/small_log.hpp"
 
-namespace atomix::sim {
+namespace atomix::sim::log_damage_test {
 namespace {
 
 /// Entries of various sizes in several segments, votes between them, one batch each.
@@ -133,4 +133,4 @@ TEST(damage, spares_clusters_that_need_every_replica) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::log_damage_test

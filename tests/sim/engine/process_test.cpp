@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-namespace atomix::sim {
+namespace atomix::sim::process_test {
 namespace {
 
 using tick = caf::atom_constant<caf::atom("tick")>;
@@ -211,4 +211,4 @@ TEST(world, a_crash_may_come_between_two_steps) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::process_test

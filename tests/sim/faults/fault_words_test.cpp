@@ -7,7 +7,7 @@
 #include <initializer_list>
 #include <string>
 
-namespace atomix::sim {
+namespace atomix::sim::fault_words_test {
 namespace {
 
 constexpr host_counts five_and_two{5, 2};
@@ -61,4 +61,4 @@ TEST(fault_words, name_the_links_of_shapes_and_the_sides_of_partitions) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::fault_words_test

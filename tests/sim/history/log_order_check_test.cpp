@@ -7,7 +7,7 @@
 
 #include "tests/sim/history/judged_history.hpp"
 
-namespace atomix::sim {
+namespace atomix::sim::log_order_check_test {
 namespace {
 
 namespace counter = resources::counter;
@@ -282,4 +282,4 @@ TEST_F(judged_history, a_session_that_is_given_up_without_end_is_found) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::log_order_check_test

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace atomix::sim {
+namespace atomix::sim::log_time_test {
 namespace {
 
 constexpr node_id ada{1};
@@ -137,4 +137,4 @@ TEST_F(passing_time_test, never_runs_ahead_of_real_time) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::log_time_test

@@ -11,7 +11,7 @@
 
 #include "tests/sim/disk/small_log.hpp"
 
-namespace atomix::sim {
+namespace atomix::sim::disk_audit_test {
 namespace {
 
 constexpr node_id ada{1};
@@ -162,4 +162,4 @@ TEST_F(disk_audit_test, a_vote_that_arrives_after_it_was_forgotten) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::disk_audit_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::sim {
+namespace atomix::sim::raft_properties_test {
 namespace {
 
 constexpr node_id ada{1};
@@ -141,4 +141,4 @@ TEST_F(raft_properties_test, a_leader_that_never_was) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::raft_properties_test

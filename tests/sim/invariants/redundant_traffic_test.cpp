@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace atomix::sim {
+namespace atomix::sim::redundant_traffic_test {
 namespace {
 
 constexpr node_id ada{1};
@@ -105,4 +105,4 @@ TEST_F(redundant_traffic_test, commands_carry_time_on_too) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::redundant_traffic_test

@@ -10,7 +10,7 @@
 
 #include <string>
 
-namespace atomix::sim {
+namespace atomix::sim::operation_words_test {
 namespace {
 
 namespace r = atomix::resources;
@@ -56,4 +56,4 @@ TEST(operation_words, of_what_nobody_knows_say_only_that) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::operation_words_test

@@ -18,7 +18,7 @@
 #include "tests/resources/log_cuts.hpp"
 #include "tests/resources/random_operation.hpp"
 
-namespace atomix::sim {
+namespace atomix::sim::specification_test {
 namespace {
 
 // The same cases each time, unless the caller of the program wants others.
@@ -174,4 +174,4 @@ TEST(a_wrong_machine, that_is_made_to_take_something_back_is_found) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::specification_test

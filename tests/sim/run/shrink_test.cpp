@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <optional>
 
-namespace atomix::sim {
+namespace atomix::sim::shrink_test {
 namespace {
 
 scenario draw(std::uint64_t seed, sim_duration time, std::set<fault_kind> kinds) {
@@ -244,4 +244,4 @@ TEST(until, ends_a_run_after_so_many_events) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::shrink_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::sim {
+namespace atomix::sim::scenario_file_test {
 namespace {
 
 // As releases wrote it before there were more knobs.
@@ -150,4 +150,4 @@ TEST(scenario_file, holds_whatever_is_drawn_or_made_smaller) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::scenario_file_test

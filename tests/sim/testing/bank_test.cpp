@@ -4,7 +4,7 @@
 
 #include "tests/sim/testing/bank_program.hpp"
 
-namespace bank {
+namespace bank::bank_test {
 namespace {
 
 simulated::options short_runs() {
@@ -73,4 +73,4 @@ TEST(bank, can_be_used_by_programs_that_go_on_and_on) {
 }
 
 }  // namespace
-}  // namespace bank
+}  // namespace bank::bank_test

@@ -10,7 +10,7 @@
 
 #include "tests/sim/testing/bank_program.hpp"
 
-namespace bank {
+namespace bank::property_test {
 namespace {
 
 simulated::options short_runs() {
@@ -59,4 +59,4 @@ TEST(property, that_fails_shrinks_to_what_matters) {
 }
 
 }  // namespace
-}  // namespace bank
+}  // namespace bank::property_test
