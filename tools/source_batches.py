@@ -14,7 +14,7 @@ import re
 import sys
 from dataclasses import dataclass, field
 
-BATCH = 26  # sources; more of them save little
+BATCH = 48  # sources; with more, g++ needs over 3 GB
 PER_FILE = re.compile(r" -o \S+| -c \S+")
 COMMENT_OR_STRING = re.compile(r'//.*|"(?:[^"\\\n]|\\.)*"')
 # A name behind `.`, `->` or `std::` is not looked up in a namespace of the project.
