@@ -17,7 +17,7 @@ void introduce(gateway_self self, net::connection_id connection) {
   const auto& s = self->state;
   wire::ServerHello hello;
   hello.set_cluster(s.setup.cluster);
-  hello.set_cluster_uuid(s.known.mine.cluster);
+  hello.set_cluster_uuid(s.known.cluster);
   hello.set_id(s.self_id.value());
   hello.mutable_leadership()->set_term(s.lead.term.value());
   hello.mutable_leadership()->set_leader(s.lead.leader.value());
@@ -98,7 +98,7 @@ void answer_removal(gateway_self self, const member_removed& r) {
 // Clients that stay for years outlive the servers that they were started with.
 void on_roster(gateway_self self, roster now) {
   auto& s = self->state;
-  const bool is_news = now.members != s.known.members || now.mine.cluster != s.known.mine.cluster;
+  const bool is_news = now.members != s.known.members || now.cluster != s.known.cluster;
   s.self_id = now.mine.id;
   s.known = std::move(now);
   for (const auto& [connection, client] : s.clients)

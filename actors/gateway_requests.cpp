@@ -42,7 +42,7 @@ void greet(gateway_self self, net::connection_id connection, const net::frame& f
             shown(hello.cluster()),
             "': check the client's servers and cluster name")));
   }
-  const std::string& cluster = s.known.mine.cluster;
+  const std::string& cluster = s.known.cluster;
   if (!hello.cluster_uuid().empty() && !cluster.empty() && hello.cluster_uuid() != cluster) {
     return refuse_client(
         self,

@@ -124,6 +124,7 @@ struct roster {
   std::vector<known_member> members;
   index_t settled;                 ///< the configuration that names them, if it is certain
   std::set<std::string> features;  ///< that the cluster uses for certain
+  std::string cluster;             ///< its UUID, once no other can take its place: for clients
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.

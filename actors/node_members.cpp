@@ -25,7 +25,8 @@ void tell(node_self self) {
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
   const bool is_founded = !s.core->configured_by().index.is_none();
   if (is_founded && !s.has_log) return;
-  roster now{s.members->introduction(*s.core), s.members->members(*s.core), {}, {}};
+  roster now{s.members->introduction(*s.core), s.members->members(*s.core), {}, {}, {}};
+  if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();
   if (is_settled) now.settled = s.core->configured_by().index;
   now.features = is_settled ? s.core->members().features : s.told_roster.features;

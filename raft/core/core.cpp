@@ -276,6 +276,12 @@ bool core::is_settled() const {
   return state_->is_settled();
 }
 
+bool core::is_cluster_tentative() const {
+  const auto& all = state_->configurations;
+  const bool is_committed = all.back().first <= std::max(state_->commit, index_t{1});
+  return !is_committed && all.size() > 1 && all[all.size() - 2].second.cluster.empty();
+}
+
 bool core::may_reconfigure() const {
   return state_->may_reconfigure();
 }

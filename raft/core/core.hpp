@@ -75,6 +75,8 @@ class core {
   [[nodiscard]] bool is_member() const;
   /// It is committed, and not joint: nothing is under way.
   [[nodiscard]] bool is_settled() const;
+  /// It gives a cluster of format 1 its UUID, and is not committed yet.
+  [[nodiscard]] bool is_cluster_tentative() const;
   /// This node leads, and another configuration may be asked for now.
   [[nodiscard]] bool may_reconfigure() const;
   /// The members that this leader hears are enough to change to `target`.

@@ -308,10 +308,11 @@ TEST(regression, a_bus_of_a_paused_client_opens_after_its_session) {
   expect_clean(scenario_a_bus_opens_late);
 }
 
-void expect_clean_seed(std::uint64_t seed, std::uint64_t sessions_max) {
+void expect_clean_seed(
+    std::uint64_t seed, std::uint64_t sessions_max, sim_duration time = 30 * second) {
   const auto& all = all_fault_kinds();
   const run_report report =
-      run(draw_scenario({seed, 30 * second, 0, 0, {all.begin(), all.end()}, false}), {});
+      run(draw_scenario({seed, time, 0, 0, {all.begin(), all.end()}, false}), {});
   for (const violation& v : report.violations)
     ADD_FAILURE() << show_time(v.at) << " " << v.where << ": " << v.property << ": " << v.sentence;
   EXPECT_LT(report.clients.sessions, sessions_max);
@@ -353,6 +354,12 @@ TEST(regression, a_replica_is_in_the_term_of_its_snapshot) {
 // each other, and nobody asked them to acknowledge that: their sessions ended, again and again.
 TEST(regression, clients_that_come_back_together_keep_their_sessions) {
   expect_clean_seed(22825, 100);
+}
+
+// A leader gave a cluster of format 1 its UUID and told a client, but could not commit it. The next
+// leader chose another one, and all servers refused that client as one of another cluster.
+TEST(regression, clients_hear_of_the_uuid_of_a_cluster_only_when_it_is_committed) {
+  expect_clean_seed(316150, 100, 5 * second);
 }
 
 }  // namespace
