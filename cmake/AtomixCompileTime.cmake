@@ -19,6 +19,10 @@ if(NOT ATOMIX_SANITIZER)
   set(ATOMIX_RELEASE_FLAGS_test -Og -g0)
   set(ATOMIX_RELEASE_FLAGS_actors_test -Og -g0)
 endif()
+# Line numbers take 8 % of the time to compile, and change no instruction. Stack traces keep the names of functions.
+if(PROJECT_IS_TOP_LEVEL AND ATOMIX_UNITY AND NOT ATOMIX_SANITIZER)
+  add_compile_options($<$<CONFIG:Release>:-g0>)
+endif()
 # g++ collects its garbage from 128 MB on, and spends a tenth of its time on that. It may use a third of what each
 # job has (Ninja runs up to two more jobs than there are cores), and at most 2 GB, before it begins.
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND ATOMIX_UNITY)
