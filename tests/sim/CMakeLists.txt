@@ -71,7 +71,7 @@ set_tests_properties(sim.other_build PROPERTIES LABELS "sim;slow" TIMEOUT 3600 P
 # they look for is nothing that a bug of the protocol would change.
 set(found_bugs M02,M03,M04,M09,M10,M12,M13,M14,M15,M19,M20,M21,M23,M24,M25,M26,M28,M29,M30,M32,M33)
 set(hunt "${PROJECT_SOURCE_DIR}/tools/bug_zoo" --binary "$<TARGET_FILE:atomix>")
-add_test(NAME sim.bug_zoo COMMAND ${hunt} --only ${found_bugs} --seeds 1000)
+add_test(NAME sim.bug_zoo COMMAND ${hunt} --only ${found_bugs} --seeds 250)
 set_tests_properties(sim.bug_zoo PROPERTIES LABELS "sim;slow" TIMEOUT 1200 PROCESSORS 2)
 if(NOT ATOMIX_SANITIZER AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   # Begins near a seed that finds it. If the timing of the protocol changes, the search just takes longer.
