@@ -14,9 +14,9 @@ namespace atomix::raft {
 namespace {
 
 constexpr absl::string_view first_words = "atomix data directory, format ";
-constexpr const char* file_name = "identity";
+constexpr const char* identity_file_name = "identity";
 
-std::string text_of(const identity& id) {
+std::string identity_text(const identity& id) {
   std::string text = absl::StrCat(
       first_words,
       id.format,
@@ -46,7 +46,7 @@ Number number_in(const std::vector<absl::string_view>& lines, absl::string_view 
   return absl::SimpleAtoi(value_of(lines, word), &value) ? value : 0;
 }
 
-absl::StatusOr<identity> parse(const std::string& text, const std::string& path) {
+absl::StatusOr<identity> parse_identity(const std::string& text, const std::string& path) {
   const std::vector<absl::string_view> lines = absl::StrSplit(text, '\n');
   identity id;
   id.cluster = value_of(lines, "cluster ");
@@ -57,7 +57,7 @@ absl::StatusOr<identity> parse(const std::string& text, const std::string& path)
   id.segments = id.format == 1 ? 1 : number_in<std::uint64_t>(lines, "segments ");
   id.first = id.format < format_with_cuts ? 1 : number_in<std::uint64_t>(lines, "first ");
   const bool known = id.format >= 1 && id.format <= newest_format;
-  if (known && text_of(id) == text) return id;
+  if (known && identity_text(id) == text) return id;
   if (!known && absl::StartsWith(text, first_words) && matches_checksum(text)) {
     return absl::FailedPreconditionError(absl::StrCat(
         path,
@@ -77,18 +77,18 @@ absl::StatusOr<identity> parse(const std::string& text, const std::string& path)
 
 absl::StatusOr<std::optional<identity>> read_identity(
     file_system& files, const std::string& directory) {
-  const std::string path = absl::StrCat(directory, "/", file_name);
+  const std::string path = absl::StrCat(directory, "/", identity_file_name);
   auto text = read_text(files, path);
   if (!text.ok()) return text.status();
   if (!text->has_value()) return std::optional<identity>{};
-  auto id = parse(**text, path);
+  auto id = parse_identity(**text, path);
   if (!id.ok()) return id.status();
   return std::optional<identity>{*std::move(id)};
 }
 
 absl::Status write_identity(
     file_system& files, const std::string& directory, const identity& id, bool durable) {
-  return write_text(files, directory, file_name, text_of(id), durable);
+  return write_text(files, directory, identity_file_name, identity_text(id), durable);
 }
 
 }  // namespace atomix::raft

@@ -14,28 +14,29 @@
 namespace atomix::raft {
 namespace {
 
-constexpr const char* file_name = "members";
+constexpr const char* members_file_name = "members";
 constexpr absl::string_view first_line = "atomix members, format 1";
 constexpr absl::string_view member_line = "member ";
 
 std::string path_in(const std::string& directory) {
-  return absl::StrCat(directory, "/", file_name);
+  return absl::StrCat(directory, "/", members_file_name);
 }
 
-std::string text_of(const std::vector<std::string>& names) {
+std::string members_text(const std::vector<std::string>& names) {
   std::string body = absl::StrCat(first_line, "\n");
   for (const std::string& name : names)
     absl::StrAppend(&body, member_line, name, "\n");
   return with_checksum(body);
 }
 
-absl::StatusOr<std::vector<std::string>> parse(const std::string& text, const std::string& path) {
+absl::StatusOr<std::vector<std::string>> parse_names(
+    const std::string& text, const std::string& path) {
   std::vector<std::string> names;
   const std::vector<absl::string_view> lines = absl::StrSplit(text, '\n');
   for (absl::string_view line : lines) {
     if (absl::ConsumePrefix(&line, member_line)) names.emplace_back(line);
   }
-  if (text_of(names) == text) return names;
+  if (members_text(names) == text) return names;
   if (matches_checksum(text)) {
     return absl::FailedPreconditionError(absl::StrCat(
         path,
@@ -77,7 +78,7 @@ absl::StatusOr<std::optional<std::vector<std::string>>> read_members(
   auto text = read_text(files, path);
   if (!text.ok()) return text.status();
   if (!text->has_value()) return std::optional<std::vector<std::string>>{};
-  auto names = parse(**text, path);
+  auto names = parse_names(**text, path);
   if (!names.ok()) return names.status();
   return std::optional<std::vector<std::string>>{*std::move(names)};
 }
@@ -90,7 +91,8 @@ absl::Status keep_members(
   std::sort(names.begin(), names.end());
   auto before = read_members(files, directory);
   if (!before.ok()) return before.status();
-  if (!before->has_value()) return write_text(files, directory, file_name, text_of(names), durable);
+  if (!before->has_value())
+    return write_text(files, directory, members_file_name, members_text(names), durable);
   return **before == names ? absl::OkStatus() : started_with_others(directory, **before, names);
 }
 

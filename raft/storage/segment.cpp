@@ -14,23 +14,23 @@
 namespace atomix::raft {
 namespace {
 
-constexpr std::string_view magic = "ATOMIXWL";
-constexpr std::string_view suffix = ".log";
-constexpr std::size_t digits = 16;
-constexpr std::size_t uuid_bytes = 36;
-constexpr std::uint64_t chunk_bytes = 1U << 20U;
+constexpr std::string_view segment_magic = "ATOMIXWL";
+constexpr std::string_view segment_suffix = ".log";
+constexpr std::size_t sequence_digits = 16;
+constexpr std::size_t header_uuid_bytes = 36;
+constexpr std::uint64_t zero_chunk_bytes = 1U << 20U;
 
-constexpr std::size_t at_version = 8;
+constexpr std::size_t at_format = 8;
 constexpr std::size_t at_sequence = 16;
 constexpr std::size_t at_uuid = 24;
 constexpr std::size_t at_first_batch = 64;
 constexpr std::size_t at_first_index = 72;
-constexpr std::size_t at_term = 80;
+constexpr std::size_t at_current_term = 80;
 constexpr std::size_t at_vote = 88;
-constexpr std::size_t at_crc = 124;
+constexpr std::size_t at_header_crc = 124;
 
-std::string_view zeros() {
-  static const std::string chunk(chunk_bytes, '\0');
+std::string_view zero_chunk() {
+  static const std::string chunk(zero_chunk_bytes, '\0');
   return chunk;
 }
 
@@ -41,40 +41,44 @@ std::string segment_name(std::uint64_t sequence) {
 }
 
 std::optional<std::uint64_t> sequence_of(std::string_view name) {
-  if (name.size() != digits + suffix.size() || name.substr(digits) != suffix) return std::nullopt;
+  if (name.size() != sequence_digits + segment_suffix.size()
+      || name.substr(sequence_digits) != segment_suffix)
+    return std::nullopt;
   std::uint64_t sequence = 0;
-  const auto parsed = std::from_chars(name.data(), name.data() + digits, sequence);
-  if (parsed.ec != std::errc{} || parsed.ptr != name.data() + digits) return std::nullopt;
+  const auto parsed = std::from_chars(name.data(), name.data() + sequence_digits, sequence);
+  if (parsed.ec != std::errc{} || parsed.ptr != name.data() + sequence_digits) return std::nullopt;
   return sequence;
 }
 
 void encode_segment_header(std::string& out, const segment_header& header) {
-  ATOMIX_CHECK(header.uuid.size() == uuid_bytes, "a data directory's UUID has 36 characters");
+  ATOMIX_CHECK(
+      header.uuid.size() == header_uuid_bytes, "a data directory's UUID has 36 characters");
   const std::size_t start = out.size();
   out.resize(start + segment_header_bytes, '\0');
   char* at = out.data() + start;
-  std::copy(magic.begin(), magic.end(), at);
-  put(at + at_version, header.version);
+  std::copy(segment_magic.begin(), segment_magic.end(), at);
+  put(at + at_format, header.version);
   put(at + at_sequence, header.sequence);
   std::copy(header.uuid.begin(), header.uuid.end(), at + at_uuid);
   put(at + at_first_batch, header.first_batch);
   put(at + at_first_index, header.first_index.value());
-  put(at + at_term, header.state.term.value());
+  put(at + at_current_term, header.state.term.value());
   put(at + at_vote, header.state.vote.value());
-  put(at + at_crc, crc32c({at, at_crc}));
+  put(at + at_header_crc, crc32c({at, at_header_crc}));
 }
 
 std::optional<segment_header> decode_segment_header(std::string_view bytes) {
-  if (bytes.size() < segment_header_bytes || !bytes.starts_with(magic)) return std::nullopt;
+  if (bytes.size() < segment_header_bytes || !bytes.starts_with(segment_magic)) return std::nullopt;
   const char* at = bytes.data();
-  if (get<std::uint32_t>(at + at_crc) != crc32c(bytes.substr(0, at_crc))) return std::nullopt;
+  if (get<std::uint32_t>(at + at_header_crc) != crc32c(bytes.substr(0, at_header_crc)))
+    return std::nullopt;
   segment_header header;
-  header.version = get<std::uint32_t>(at + at_version);
+  header.version = get<std::uint32_t>(at + at_format);
   header.sequence = get<std::uint64_t>(at + at_sequence);
-  header.uuid = std::string(bytes.substr(at_uuid, uuid_bytes));
+  header.uuid = std::string(bytes.substr(at_uuid, header_uuid_bytes));
   header.first_batch = get<std::uint64_t>(at + at_first_batch);
   header.first_index = index_t{get<std::uint64_t>(at + at_first_index)};
-  header.state.term = term_t{get<std::uint64_t>(at + at_term)};
+  header.state.term = term_t{get<std::uint64_t>(at + at_current_term)};
   header.state.vote = node_id{get<std::uint64_t>(at + at_vote)};
   return header;
 }
@@ -83,8 +87,8 @@ absl::Status segment_file::fill(std::uint64_t end, bool durable) {
   std::uint64_t written = filled;
   if (written >= end) return absl::OkStatus();
   while (written < end) {
-    const std::uint64_t size = std::min(chunk_bytes, end - written);
-    auto status = filler->write(written, zeros().substr(0, static_cast<std::size_t>(size)));
+    const std::uint64_t size = std::min(zero_chunk_bytes, end - written);
+    auto status = filler->write(written, zero_chunk().substr(0, static_cast<std::size_t>(size)));
     if (!status.ok()) return status;
     written += size;
   }

@@ -15,9 +15,9 @@
 namespace atomix::raft {
 namespace {
 
-constexpr std::string_view magic = "ATOMIXSN";
-constexpr std::string_view suffix = ".snapshot";
-constexpr std::size_t digits = 16;
+constexpr std::string_view snapshot_magic = "ATOMIXSN";
+constexpr std::string_view snapshot_suffix = ".snapshot";
+constexpr std::size_t index_digits = 16;
 constexpr std::uint32_t version_known = 1;
 constexpr std::size_t file_header_bytes = 16;
 constexpr std::size_t block_header_bytes = 16;
@@ -26,7 +26,7 @@ constexpr std::size_t block_data_bytes = 1U << 20U;
 constexpr std::uint64_t sync_distance = block_data_bytes;
 
 constexpr std::size_t at_version = 8;
-constexpr std::size_t at_size = 4;
+constexpr std::size_t at_block_size = 4;
 constexpr std::size_t at_codec = 8;
 constexpr std::size_t at_last = 9;
 
@@ -35,7 +35,7 @@ constexpr std::size_t start_numbers = 4;
 
 std::string file_header() {
   std::string header(file_header_bytes, '\0');
-  std::copy(magic.begin(), magic.end(), header.begin());
+  std::copy(snapshot_magic.begin(), snapshot_magic.end(), header.begin());
   put(header.data() + at_version, version_known);
   return header;
 }
@@ -76,8 +76,9 @@ std::string snapshot_name(index_t index) {
 std::vector<index_t> snapshots_among(const std::vector<std::string>& names) {
   std::vector<index_t> found;
   for (const std::string_view name : names) {
-    if (name.size() < digits + suffix.size() || !name.ends_with(suffix)) continue;
-    const char* const end = name.data() + name.size() - suffix.size();
+    if (name.size() < index_digits + snapshot_suffix.size() || !name.ends_with(snapshot_suffix))
+      continue;
+    const char* const end = name.data() + name.size() - snapshot_suffix.size();
     std::uint64_t index = 0;
     const auto parsed = std::from_chars(name.data(), end, index);
     if (parsed.ec == std::errc{} && parsed.ptr == end) found.emplace_back(index);
@@ -128,10 +129,11 @@ absl::Status snapshot_writer::append(std::string_view piece) {
 }
 
 absl::Status snapshot_writer::write_block(bool is_last) {
-  put(block_.data() + at_size, static_cast<std::uint32_t>(block_.size() - block_header_bytes));
+  put(block_.data() + at_block_size,
+      static_cast<std::uint32_t>(block_.size() - block_header_bytes));
   block_[at_codec] = 0;  // as it is
   block_[at_last] = is_last ? 1 : 0;
-  crc_ = crc32c(std::string_view(block_).substr(at_size), crc_);
+  crc_ = crc32c(std::string_view(block_).substr(at_block_size), crc_);
   put(block_.data(), crc_);
   if (auto s = target_->write(position_, block_); !s.ok()) return s;
   position_ += block_.size();
@@ -171,7 +173,7 @@ absl::Status snapshot_reader::damaged_here(const char* what) const {
 absl::Status snapshot_reader::read_start() {
   const auto header = source_->read(0, file_header_bytes);
   if (!header.ok()) return header.status();
-  if (header->size() < file_header_bytes || !header->starts_with(magic))
+  if (header->size() < file_header_bytes || !header->starts_with(snapshot_magic))
     return damaged_here("it does not begin as snapshots do");
   const auto version = get<std::uint32_t>(header->data() + at_version);
   if (version != version_known) {
@@ -203,12 +205,12 @@ absl::Status snapshot_reader::read_block() {
   const auto header = source_->read(position_, block_header_bytes);
   if (!header.ok()) return header.status();
   if (header->size() < block_header_bytes) return damaged_here("it ends too early");
-  const auto size = get<std::uint32_t>(header->data() + at_size);
+  const auto size = get<std::uint32_t>(header->data() + at_block_size);
   if (size > block_data_bytes) return damaged_here("a block is too large");
   auto data = source_->read(position_ + block_header_bytes, size);
   if (!data.ok()) return data.status();
   if (data->size() < size) return damaged_here("it ends too early");
-  crc_ = crc32c(*data, crc32c(std::string_view(*header).substr(at_size), crc_));
+  crc_ = crc32c(*data, crc32c(std::string_view(*header).substr(at_block_size), crc_));
   if (crc_ != get<std::uint32_t>(header->data()))
     return damaged_here("a block does not match its checksum");
   if ((*header)[at_codec] != 0) {

@@ -7,8 +7,8 @@
 
 namespace atomix {
 
-namespace group_proto = resources::group::proto;
-using group_machine = resources::group::machine;
+namespace presence_proto = resources::group::proto;
+using presence_machine = resources::group::machine;
 using resources::decode_as;
 using resources::parse_reply;
 
@@ -48,15 +48,15 @@ void group::presence::left() {
 }
 
 void group::presence::hear(index_t at, std::string_view event) {
-  if (const auto done = decode_as<group_machine::events, group_proto::Handled>(event)) {
+  if (const auto done = decode_as<presence_machine::events, presence_proto::Handled>(event)) {
     const auto waits = sent_.extract(index_t{done->message()});
     if (!waits.empty()) waits.mapped()(*done);
     return;
   }
   const bool is_mine = is_member_ || joins_again_;
-  const auto message = decode_as<group_machine::events, group_proto::Message>(event);
+  const auto message = decode_as<presence_machine::events, presence_proto::Message>(event);
   if (message && is_mine && message->member() == membership_.member()) return handle(*message);
-  const auto gone = decode_as<group_machine::events, group_proto::Removed>(event);
+  const auto gone = decode_as<presence_machine::events, presence_proto::Removed>(event);
   if (!gone || !is_mine || gone->member() != membership_.member()) return;
   // Of an earlier membership by the same id: the answer to the next join was here first.
   if (at < index_t{membership_.joined_before()}) return;
@@ -75,12 +75,12 @@ void group::presence::handle(const proto_message& m) {
     const absl::StatusOr<std::string> said =
         handler ? handler({m.topic(), m.content(), message})
                 : absl::UnimplementedError("The member takes no messages.");
-    group_proto::Reply op;
+    presence_proto::Reply op;
     op.set_message(m.message());
     op.set_member(m.member());
     op.set_failed(!said.ok());
     op.set_content(said.ok() ? *said : std::string(said.status().message()));
-    self->answer(message, resources::encode_op<group_machine::commands>(op));
+    self->answer(message, resources::encode_op<presence_machine::commands>(op));
   });
 }
 
@@ -123,10 +123,10 @@ void group::presence::join_again() {
   if (by == nullptr || std::exchange(asks_again_, true)) return;
   by->command(
       resource,
-      resources::encode_op<group_machine::commands>(membership_),
+      resources::encode_op<presence_machine::commands>(membership_),
       [self = shared_from_this()](const absl::StatusOr<outcome>& reply) {
         self->asks_again_ = false;
-        self->joined_again(parse_reply<group_proto::Joined>(reply));
+        self->joined_again(parse_reply<presence_proto::Joined>(reply));
       });
 }
 
@@ -143,12 +143,12 @@ void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
 
 // `leave` was called meanwhile, and could not know of this membership.
 void group::presence::withdraw() const {
-  group_proto::Leave op;
+  presence_proto::Leave op;
   op.set_handle(number);
   if (const auto by = session.lock()) {
     by->command(
         resource,
-        resources::encode_op<group_machine::commands>(op),
+        resources::encode_op<presence_machine::commands>(op),
         [](const absl::StatusOr<outcome>&) {});
   }
 }

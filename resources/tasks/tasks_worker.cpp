@@ -13,8 +13,8 @@
 
 namespace atomix {
 
-namespace tasks_proto = resources::tasks::proto;
-using tasks_machine = resources::tasks::machine;
+namespace worker_proto = resources::tasks::proto;
+using worker_machine = resources::tasks::machine;
 using resources::decode_as;
 using resources::encode_op;
 
@@ -28,14 +28,14 @@ struct task_worker::state : std::enable_shared_from_this<state> {
   bool stops = false;         // once nothing is under way
 
   void hear(std::uint64_t worker, std::string_view event) {
-    const auto e = decode_as<tasks_machine::events, tasks_proto::Assigned>(event);
+    const auto e = decode_as<worker_machine::events, worker_proto::Assigned>(event);
     if (!e || e->listener() != worker) return;  // of another worker, or the end of a task
     {
       const std::lock_guard lock{mutex};
       if (stops) return;  // the end of the worker gives it back
       ++under_way;
     }
-    tasks_proto::Finish end;
+    worker_proto::Finish end;
     end.set_task(e->task());
     end.set_listener(worker);
     work({index_t{e->task()}, e->tries(), e->content()})
@@ -43,7 +43,7 @@ struct task_worker::state : std::enable_shared_from_this<state> {
           self->finished(end, how);
         });
   }
-  void finished(tasks_proto::Finish end, const absl::Status& how) {
+  void finished(worker_proto::Finish end, const absl::Status& how) {
     end.set_failed(!how.ok());
     if (!how.ok()) end.set_reason(std::string(how.message()));
     subscription ended;  // after the task
@@ -54,7 +54,7 @@ struct task_worker::state : std::enable_shared_from_this<state> {
     resources::command_patiently(
         session,
         tasks,
-        encode_op<tasks_machine::commands>(end),
+        encode_op<worker_machine::commands>(end),
         [](const absl::StatusOr<outcome>&) {});
   }
 };
@@ -66,11 +66,11 @@ task_worker::task_worker(
   state_->tasks = tasks;
   state_->work = std::move(work);
   const std::weak_ptr<state> weak = state_;
-  subscription events = resources::register_for<tasks_machine, tasks_proto::Dismissed>(
+  subscription events = resources::register_for<worker_machine, worker_proto::Dismissed>(
       session,
       tasks,
-      tasks_proto::Work{},
-      tasks_proto::StopWork{},
+      worker_proto::Work{},
+      worker_proto::StopWork{},
       [weak](std::uint64_t worker, std::string_view event) {
         if (const auto self = weak.lock()) self->hear(worker, event);
       });

@@ -19,63 +19,63 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::uint64_t any = ~std::uint64_t{0};
-constexpr std::uint64_t million = 1'000'000;
-constexpr sim_duration longest = 2'592'000 * second;  // 30 days
-constexpr std::uint64_t machines_max = 9;             // of each kind
+constexpr std::uint64_t no_limit = ~std::uint64_t{0};
+constexpr std::uint64_t ppm_max = 1'000'000;
+constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
+constexpr std::uint64_t machines_max = 9;                  // of each kind
 constexpr presence needed = presence::needed;
-constexpr presence optional = presence::optional;
+constexpr presence may_be_absent = presence::optional;
 
 // Somewhat wider than what is drawn, as files may be written by hand; as wide as runs stay free of
 // violations that are none.
-constexpr number_field fields[] = {
+constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
-    {"seed", 0, any, needed},
-    {"time_ns", 0, longest, needed},
+    {"seed", 0, no_limit, needed},
+    {"time_ns", 0, duration_max, needed},
     {"replicas", 1, machines_max, needed},
     {"clients", 1, machines_max, needed},
     {"election_ticks", 5, 200, needed},
     {"heartbeat_ticks", 1, 100, needed},
-    {"append_bytes_max", 0, any, needed},
-    {"inflight_bytes_max", 0, any, needed},
-    {"cache_bytes_max", 0, any, needed},
+    {"append_bytes_max", 0, no_limit, needed},
+    {"inflight_bytes_max", 0, no_limit, needed},
+    {"cache_bytes_max", 0, no_limit, needed},
     // Sessions must expire within the calm end.
     {"session_timeout_ms", 2'000, 20'000, needed},
-    {"segment_bytes", segment_bytes_min, 1U << 30U, optional},
-    {"replies_max", 1, any, optional},
-    {"events_max", 4, any, optional},
-    {"calls_bytes_max", 1U << 10U, any, optional},
-    {"frame_bytes_max", 0, any, optional},
-    {"earlier_term", 0, (std::uint64_t{1} << 62U) - 1, optional},
-    {"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1, optional},
-    {"untold", 0, (1U << machines_max) - 1, optional},
-    {"format_1", 0, 1, optional},
-    {"blank", 0, 1, optional},
-    {"older_programs", 0, (1U << machines_max) - 1, optional},
-    {"starts_until_cut", 0, any, optional},
-    {"grain_ns", 1, 5 * millisecond, optional},
-    {"step_ns", 0, 200 * microsecond, optional},
-    {"clients_reopen", 0, 1, optional},
-    {"snapshot_bytes", 0, std::uint64_t{1} << 62U, optional},
+    {"segment_bytes", segment_bytes_min, 1U << 30U, may_be_absent},
+    {"replies_max", 1, no_limit, may_be_absent},
+    {"events_max", 4, no_limit, may_be_absent},
+    {"calls_bytes_max", 1U << 10U, no_limit, may_be_absent},
+    {"frame_bytes_max", 0, no_limit, may_be_absent},
+    {"earlier_term", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
+    {"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
+    {"untold", 0, (1U << machines_max) - 1, may_be_absent},
+    {"format_1", 0, 1, may_be_absent},
+    {"blank", 0, 1, may_be_absent},
+    {"older_programs", 0, (1U << machines_max) - 1, may_be_absent},
+    {"starts_until_cut", 0, no_limit, may_be_absent},
+    {"grain_ns", 1, 5 * millisecond, may_be_absent},
+    {"step_ns", 0, 200 * microsecond, may_be_absent},
+    {"clients_reopen", 0, 1, may_be_absent},
+    {"snapshot_bytes", 0, std::uint64_t{1} << 62U, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_deadlines`).
-    {"drift_ppm", 0, million / 20, needed},
+    {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},
     {"delay_tail_ns", 0, 10 * millisecond, needed},
-    {"lost_ppm", 0, million, needed},
-    {"repeated_ppm", 0, million, needed},
-    {"reordered_ppm", 0, million, needed},
-    {"corrupt_ppm", 0, million, needed},
-    {"core", 0, any, optional},
+    {"lost_ppm", 0, ppm_max, needed},
+    {"repeated_ppm", 0, ppm_max, needed},
+    {"reordered_ppm", 0, ppm_max, needed},
+    {"corrupt_ppm", 0, ppm_max, needed},
+    {"core", 0, no_limit, may_be_absent},
     // Of a fault. Whom it hits is counted modulo how many there are.
-    {"start_ns", 0, longest, needed},
-    {"duration_ns", 0, longest, needed},
+    {"start_ns", 0, duration_max, needed},
+    {"duration_ns", 0, duration_max, needed},
     {"target", 0, machines_max*(machines_max + 1) - 1, needed},
     {"group", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, needed},
     {"detail", 0, 63, needed},
     // Of a call.
-    {"at_ns", 0, longest, needed},
+    {"at_ns", 0, duration_max, needed},
     {"client", 0, machines_max - 1, needed},
-    {"word", 0, any, needed},
+    {"word", 0, no_limit, needed},
 };
 
 std::string range_of(const number_field& field) {
@@ -135,9 +135,11 @@ class form {
 }  // namespace
 
 const number_field* find_number_field(std::string_view name) {
-  const auto* const found = std::find_if(
-      std::begin(fields), std::end(fields), [name](const auto& f) { return f.name == name; });
-  return found == std::end(fields) ? nullptr : found;
+  const auto* const found =
+      std::find_if(std::begin(number_fields), std::end(number_fields), [name](const auto& f) {
+        return f.name == name;
+      });
+  return found == std::end(number_fields) ? nullptr : found;
 }
 
 scenario_fields::scenario_fields(const json& object, std::string place)
