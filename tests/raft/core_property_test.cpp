@@ -15,7 +15,7 @@
 
 #include "tests/raft/lab.hpp"
 
-namespace atomix::raft {
+namespace atomix::raft::core_property_test {
 namespace {
 
 options small_options(std::uint64_t voters) {
@@ -263,4 +263,4 @@ TEST(core_property, deterministic) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::core_property_test

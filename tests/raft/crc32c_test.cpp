@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace atomix {
+namespace atomix::crc32c_test {
 namespace {
 
 TEST(crc32c, of_the_nine_digits_is_what_everybody_has) {
@@ -25,4 +25,4 @@ TEST(crc32c, of_a_whole_is_that_of_its_parts_wherever_it_is_cut) {
 }
 
 }  // namespace
-}  // namespace atomix
+}  // namespace atomix::crc32c_test

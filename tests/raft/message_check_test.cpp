@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace atomix::raft {
+namespace atomix::raft::message_check_test {
 namespace {
 
 entry in_term(std::uint64_t term, std::uint64_t time = 0) {
@@ -99,4 +99,4 @@ TEST(message_check, refuses_what_a_leader_knows_better) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::message_check_test

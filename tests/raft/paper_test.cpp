@@ -13,7 +13,7 @@
 #include "tests/raft/lab.hpp"
 #include "tests/raft/one_core.hpp"
 
-namespace atomix::raft {
+namespace atomix::raft::paper_test {
 namespace {
 
 /// A lab of three with node 1 leading and everything settled.
@@ -312,4 +312,4 @@ TEST(leaders, never_overwrite_their_own_log) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::paper_test

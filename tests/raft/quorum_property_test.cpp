@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::raft {
+namespace atomix::raft::quorum_property_test {
 namespace {
 
 std::set<node_id> some_nodes() {
@@ -162,4 +162,4 @@ TEST(configuration, refuses_what_is_not_one) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::quorum_property_test

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::raft {
+namespace atomix::raft::script_test {
 namespace {
 
 std::vector<std::string> script_names() {
@@ -47,4 +47,4 @@ INSTANTIATE_TEST_SUITE_P(raft, scripts, testing::ValuesIn(script_names()), [](co
 });
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::script_test

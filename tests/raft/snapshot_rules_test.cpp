@@ -10,7 +10,7 @@
 
 #include "tests/raft/one_core.hpp"
 
-namespace atomix::raft {
+namespace atomix::raft::snapshot_rules_test {
 namespace {
 
 /// Its log begins behind a snapshot of ten entries.
@@ -145,4 +145,4 @@ TEST(snapshots, logs_meet_behind_them_or_not_at_all) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::snapshot_rules_test

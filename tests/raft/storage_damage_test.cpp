@@ -5,7 +5,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_damage_test {
 namespace {
 
 constexpr const char* first_segment = "0000000000000001.log";
@@ -281,4 +281,4 @@ TEST(stale_data, of_another_directory_is_not_taken_for_records) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_damage_test

@@ -5,7 +5,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_fault_test {
 namespace {
 
 TEST(owner, of_another_cluster_or_member_is_refused) {
@@ -182,4 +182,4 @@ TEST(failing_disk, on_preparing_the_current_segment_is_final) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_fault_test

@@ -4,7 +4,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_log_test {
 namespace {
 
 struct recovery_case {
@@ -181,4 +181,4 @@ TEST(log, verify_says_what_is_there) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_log_test

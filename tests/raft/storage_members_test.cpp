@@ -8,7 +8,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_members_test {
 namespace {
 
 using names = std::vector<std::string>;
@@ -153,4 +153,4 @@ TEST(members, without_a_list_in_the_options_are_not_compared) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_members_test

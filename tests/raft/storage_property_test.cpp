@@ -6,7 +6,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_property_test {
 namespace {
 
 /// Draws the next batch: sometimes a state, sometimes entries, sometimes replacing old ones.
@@ -120,4 +120,4 @@ RC_GTEST_PROP(log, reads_what_it_holds, (std::uint64_t seed)) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_property_test

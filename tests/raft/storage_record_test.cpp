@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-namespace atomix::raft {
+namespace atomix::raft::storage_record_test {
 namespace {
 
 constexpr std::string_view uuid = "0f8fad5b-d9cb-469f-a165-70867728950e";
@@ -107,4 +107,4 @@ TEST(segment_name, is_a_number_of_sixteen_digits) {
 }
 
 }  // namespace
-}  // namespace atomix::raft
+}  // namespace atomix::raft::storage_record_test

@@ -15,7 +15,7 @@
 
 #include "tests/raft/storage_lab.hpp"
 
-namespace atomix::raft::lab {
+namespace atomix::raft::lab::storage_snapshot_test {
 namespace {
 
 log_start start_at(std::uint64_t index, std::uint64_t term = 1) {
@@ -335,4 +335,4 @@ TEST(snapshots_and_cuts, on_a_disk_that_fails_at_any_call_lose_nothing) {
 }
 
 }  // namespace
-}  // namespace atomix::raft::lab
+}  // namespace atomix::raft::lab::storage_snapshot_test

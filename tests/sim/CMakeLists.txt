@@ -20,6 +20,7 @@ atomix_test(
           resources/exclusive_holders_test.cpp
           resources/operation_words_test.cpp
           resources/specification_test.cpp
+          run/record_test.cpp
           run/regressions_test.cpp
           run/shrink_test.cpp
           scenario/knobs_test.cpp
@@ -38,11 +39,6 @@ atomix_test(
   LABELS sim)
 target_compile_definitions(sim_run_test PRIVATE ATOMIX_ONE_SEED="$<TARGET_FILE:sim_one_seed>")
 add_dependencies(sim_run_test sim_one_seed)
-atomix_test(
-  sim_record_test
-  SOURCES run/record_test.cpp
-  DEPENDS atomix_sim
-  LABELS sim)
 add_subdirectory(checker)
 add_subdirectory(report)
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::sim {
+namespace atomix::sim::network_test {
 namespace {
 
 /// Writes down what it hears.
@@ -348,4 +348,4 @@ TEST_F(refusals, of_who_was_heard_in_parts_are_no_wonder) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::network_test

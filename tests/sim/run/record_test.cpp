@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <string>
 
-namespace atomix::sim {
+namespace atomix::sim::record_test {
 namespace {
 
 run_report recorded(std::uint64_t seed, sim_duration time) {
@@ -130,4 +130,4 @@ TEST(record, of_what_there_is_most_of_the_newest_is_kept) {
 }
 
 }  // namespace
-}  // namespace atomix::sim
+}  // namespace atomix::sim::record_test
