@@ -70,7 +70,7 @@ int run_program(int argc, char** argv) {
 }  // namespace atomix::tools
 
 // What is thrown here (no memory, say) has nobody to catch it: the runtime ends the process and
-// says why. NOLINTNEXTLINE(bugprone-exception-escape)
+// says why.
 int main(int argc, char** argv) {
   // Writing to a pipe or connection that is gone is an error to handle, not the end.
   std::signal(SIGPIPE, SIG_IGN);

@@ -55,7 +55,6 @@ int run_simulator(int argc, char** argv) {
 
 // What is thrown here (no memory, say) has nobody to catch it: the runtime ends the process and
 // says why.
-// NOLINTNEXTLINE(bugprone-exception-escape)
 int main(int argc, char** argv) {
   return run_simulator(argc, argv);
 }
