@@ -3,7 +3,7 @@
 set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 
 # Public headers and what they include. None of them shows CAF, and only those for authors of machines
-# show Protobuf; the CTest `examples.installed` compiles each alone.
+# show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/client.hpp
     actors/member_status.hpp

@@ -1,9 +1,10 @@
-# The project as users build with it: `installed` as a package, with the examples; `subproject` as a part of theirs.
+# The project as users build with it: `installed` as a package, with the examples; `subproject` as a part of theirs;
+# `headers`, each alone.
 set(atomix_link_flags "")
 if(ATOMIX_SANITIZER)
   set(atomix_link_flags "-fsanitize=${ATOMIX_SANITIZER}")
 endif()
-foreach(way installed subproject)
+foreach(way installed subproject headers)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
   set_tests_properties(
     examples.${way}
@@ -11,3 +12,4 @@ foreach(way installed subproject)
                ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 endforeach()
 set_tests_properties(examples.installed PROPERTIES RUN_SERIAL ON)
+set_tests_properties(examples.headers PROPERTIES TIMEOUT 1800)  # tools/test runs it at the lowest priority

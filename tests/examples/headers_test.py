@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Installs the project into a folder, and compiles each public header alone. The environment is that of installed_test.py."""
+
+import concurrent.futures
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+BUILD, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX", "WORK"))
+PREFIX = os.path.join(WORK, "headers_prefix")
+STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
+# Headers of libraries that are precompiled, the largest first. A list serves only headers that include all of it anyway.
+STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
+PRECOMPILED = (
+    (*STANDARD, "google/protobuf/message_lite.h"),
+    (*STANDARD, "condition_variable", "mutex"),
+    ("absl/strings/str_cat.h", "chrono", "functional", "map", "memory", "google/protobuf/message_lite.h"),
+    ("absl/status/statusor.h",),
+    ("functional", "ostream", "string", "vector"))
+# Operations of a machine are Protobuf messages: its author sees Protobuf. Nobody else does.
+FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
+                "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
+                "testing", "testing_rapidcheck")
+
+
+def run(*command):
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise AssertionError(f"{' '.join(command)}\n{done.stdout[-3000:]}\n{done.stderr[-3000:]}")
+    return done.stdout
+
+
+def setUpModule():
+    shutil.rmtree(PREFIX, ignore_errors=True)
+    run("cmake", "--install", BUILD, "--prefix", PREFIX, "--component", "dev")
+
+
+class Headers(unittest.TestCase):
+    def test_each_compiles_alone_and_shows_no_library_of_ours(self):
+        include = os.path.join(PREFIX, "include")
+        headers = sorted(
+            os.path.relpath(os.path.join(folder, name), include)
+            for folder, _, names in os.walk(os.path.join(include, "atomix")) for name in names)
+        self.assertIn("atomix/lock.hpp", headers)
+        # <atomix/lock.hpp> is one line: with it, what it includes is compiled alone.
+        doors = [header for header in headers if header.count("/") == 1]
+        headers = sorted(set(headers) - {self.behind(os.path.join(include, door)) for door in doors})
+        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+            folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
+            ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
+            for header, reached in zip(headers, pool.map(lambda header: self.reached_from(header, ready), headers)):
+                hidden = ["/caf/", "/asio"]
+                if os.path.basename(header)[:-4] not in FOR_MACHINES:
+                    hidden.append("google/protobuf")
+                for library in hidden:
+                    self.assertNotIn(library, reached, header)
+
+    @staticmethod
+    def behind(door):
+        with open(door, encoding="utf-8") as file:
+            return "atomix/" + re.search(r'#include "(.*)"', file.read())[1]
+
+    @staticmethod
+    def precompile(names, folder):
+        """Its path, and the files that it holds."""
+        path = os.path.join(folder, f"libraries_{PRECOMPILED.index(names)}.hpp")
+        with open(path, "w", encoding="utf-8") as file:
+            file.writelines(f"#include <{name}>\n" for name in names)
+        run(CXX, *STRICT, "-x", "c++-header", path, "-o", path + ".gch")
+        return path, set(run(CXX, *STRICT, "-M", path).split()[1:]) - {path}
+
+    @staticmethod
+    def reached_from(header, precompiled):
+        """Compiles it. The names of all files that the compiler reads for this header."""
+        include = os.path.join(PREFIX, "include")
+        with tempfile.TemporaryDirectory(dir=WORK) as folder:
+            source = os.path.join(folder, "alone.cpp")
+            with open(source, "w", encoding="utf-8") as file:
+                file.write(f"#include <{header}>\nint main() {{}}\n")
+            compiler = (CXX, *STRICT, "-I", include, "-I", os.path.join(include, "atomix"))
+            reached = run(*compiler, "-M", source)
+            first = next((["-include", path] for path, files in precompiled if files <= set(reached.split())), [])
+            run(*compiler, *first, "-fsyntax-only", source)
+            return reached
+
+
+if __name__ == "__main__":
+    unittest.main()
