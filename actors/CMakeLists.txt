@@ -40,6 +40,7 @@ atomix_library(
          greeting.cpp
          greeting_check.cpp
          log_replay.cpp
+         mailbox_elements.cpp
          member_question.cpp
          membership.cpp
          node_members.cpp

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/timer.hpp"
 #include "actors/world.hpp"
 

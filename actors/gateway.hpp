@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/peers.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/turn.hpp"

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/world.hpp"
 
 #include "raft/storage/log.hpp"

@@ -10,6 +10,7 @@
 
 #include "actors/alarm.hpp"
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/request_timer.hpp"
 #include "actors/turn.hpp"

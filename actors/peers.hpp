@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/world.hpp"
 

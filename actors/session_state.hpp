@@ -12,6 +12,7 @@
 #include "actors/alarm.hpp"
 #include "actors/direct_port.hpp"
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/session.hpp"
 #include "actors/session_mailbox.hpp"
 

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 #include "actors/snapshot_transfer.hpp"
 #include "actors/world.hpp"
 

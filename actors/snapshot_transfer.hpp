@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/interfaces.hpp"
+#include "actors/mailbox_elements.hpp"
 
 #include "raft/storage/file_system.hpp"
 
