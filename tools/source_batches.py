@@ -14,7 +14,7 @@ import re
 import sys
 from dataclasses import dataclass, field
 
-BATCH = 48  # sources; g++ takes up to 2.3 GB for such a batch
+BATCH = 48  # sources; g++ takes up to 2.8 GB for such a batch
 PER_FILE = re.compile(r" -o \S+| -c \S+")
 COMMENT_OR_STRING = re.compile(r'//.*|"(?:[^"\\\n]|\\.)*"')
 # A name behind `.`, `->` or `std::` is not looked up in a namespace of the project.
