@@ -5,9 +5,10 @@ import concurrent.futures
 import os
 import re
 import shutil
-import subprocess
 import tempfile
 import unittest
+
+from commands import run
 
 BUILD, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX", "WORK"))
 PREFIX = os.path.join(WORK, "headers_prefix")
@@ -24,13 +25,6 @@ PRECOMPILED = (
 FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
                 "testing", "testing_rapidcheck")
-
-
-def run(*command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise AssertionError(f"{' '.join(command)}\n{done.stdout[-3000:]}\n{done.stderr[-3000:]}")
-    return done.stdout
 
 
 def setUpModule():

@@ -16,6 +16,8 @@ import sys
 import tempfile
 import unittest
 
+from commands import run
+
 BUILD, SOURCE, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "SOURCE", "CXX", "WORK"))
 PREFIX = os.path.join(WORK, "prefix")
 EXAMPLES = os.path.join(WORK, "examples")
@@ -26,13 +28,6 @@ ROUNDS = 3
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
 from cluster import Process, call, free_ports, until  # noqa: E402
-
-
-def run(*command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise AssertionError(f"{' '.join(command)}\n{done.stdout[-3000:]}\n{done.stderr[-3000:]}")
-    return done.stdout
 
 
 def build_with_package(sources, build, *targets):

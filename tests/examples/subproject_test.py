@@ -10,9 +10,10 @@ import os
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 import unittest
+
+from commands import run
 
 BUILD, SOURCE, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "SOURCE", "CXX", "WORK"))
 FLAGS = os.environ.get("ATOMIX_LINK", "")
@@ -23,13 +24,6 @@ OURS = "_deps/atomix-build/"
 
 sys.path.insert(0, os.path.join(SOURCE, "tools"))
 from check_style import project_files  # noqa: E402
-
-
-def run(*command: str, folder: str | None = None) -> str:
-    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise AssertionError(f"{' '.join(command)}\n{done.stdout[-3000:]}\n{done.stderr[-3000:]}")
-    return done.stdout
 
 
 def check_out() -> str:
