@@ -60,6 +60,7 @@ std::map<std::string, std::string> membership::newcomers() const {
 
 std::set<std::string> membership::expected() const {
   std::set<std::string> names;
+  if (!own_.may_found) return names;
   for (const known_member& m : own_.listed)
     names.insert(m.name);
   return names;

@@ -39,6 +39,7 @@ struct membership_setup {
   std::string new_cluster;                      ///< UUID for it
   std::vector<known_member> listed;  ///< as the operator said; with numbers in a log of format 1
   bool joins = false;
+  bool may_found = true;  ///< a new cluster
   std::string replaces;
 };
 

@@ -125,6 +125,7 @@ struct roster {
   index_t settled;                 ///< the configuration that names them, if it is certain
   std::set<std::string> features;  ///< that the cluster uses for certain
   std::string cluster;             ///< its UUID, once no other can take its place: for clients
+  std::string trouble = {};        ///< why this member is none or has no leader, if that is known
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.

@@ -30,7 +30,7 @@ void tell(node_self self) {
   const bool is_settled = s.core->is_settled();
   if (is_settled) now.settled = s.core->configured_by().index;
   now.features = is_settled ? s.core->members().features : s.told_roster.features;
-  s.parts.view->missing = s.members->what_is_missing(*s.core);
+  s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
   s.parts.view->heard = s.members->heard();
   if (now == s.told_roster) return;
   const bool is_known = !s.core->members().cluster.empty();

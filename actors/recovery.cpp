@@ -111,18 +111,19 @@ class forced_recovery {
   }
 
   [[nodiscard]] raft::entry founding_entry() const {
+    raft::entry e = last();
+    e.id.index = actors::first_index_above(std::max(e.id.index.value(), options_.above));
     raft::configuration c = actors::cluster_of_one(
         members_,
         actors::fresh_uuid(outside_.seed),
         actors::id_of(owner_.made_in == 1 ? owner_.node : owner_.uuid),
-        {owner_.uuid, owner_.node, summary().address});
+        {owner_.uuid, owner_.node, summary().address},
+        e.id.index);
     c.features.insert({actors::feature_format_2, actors::feature_snapshots});
     if (members_.cluster.empty()) {  // format 1 names no types
       for (const std::string& type : machines_.type_names())
         c.features.insert(actors::feature_of_type(type));
     }
-    raft::entry e = last();
-    e.id.index = actors::first_index_above(std::max(e.id.index.value(), options_.above));
     e.kind = raft::entry_kind::configuration;
     e.data = shared_bytes{raft::encode(c)};
     return e;

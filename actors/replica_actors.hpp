@@ -55,6 +55,7 @@ struct replica_setup {
   std::vector<net::address> join;  ///< of members of a cluster that this one is to join
   std::string replaces;            ///< whose place it takes there; empty: none but its own
   std::string address;             ///< where others reach it; empty: as `members` say
+  bool no_new_cluster = false;     ///< see `replica_options`
   net::address listen;             ///< where peers and clients connect
   std::string directory;           ///< data directory
   std::string uuid;                ///< for a new one; empty: drawn

@@ -63,6 +63,7 @@ absl::Status read_addresses(const replica_options& options, replica_setup& setup
   }
   setup.address = options.address;
   setup.replaces = options.replace;
+  setup.no_new_cluster = options.no_new_cluster;
   if (!options.replace.empty() && options.join.empty()) {
     return absl::InvalidArgumentError(
         "a member can replace another only in a cluster that it joins");

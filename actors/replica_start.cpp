@@ -110,6 +110,7 @@ membership_setup members_to_begin_with(
     m.listed.push_back({number, listed.name, listed.address.to_string()});
   }
   m.joins = !setup.join.empty();
+  m.may_found = !setup.no_new_cluster;
   m.replaces = setup.replaces;
   return m;
 }

@@ -20,7 +20,11 @@ namespace {
 /// What held in the old cluster, and its only member.
 raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
   old.members = cluster_of_one(
-      std::move(old.members), as.cluster_uuid, id_of(as.uuid), {as.uuid, as.name, as.address});
+      std::move(old.members),
+      as.cluster_uuid,
+      id_of(as.uuid),
+      {as.uuid, as.name, as.address},
+      as.begins_behind);
   old.id.index = old.configured = as.begins_behind;
   return old;
 }
@@ -50,11 +54,14 @@ raft::configuration cluster_of_one(
     raft::configuration old,
     const std::string& uuid,
     node_id id,
-    const raft::member_facts& member) {
+    const raft::member_facts& member,
+    index_t begins_behind) {
   old.voters = {id};
   old.outgoing.clear();
   old.learners.clear();
+  old.successors.clear();
   old.cluster = uuid;
+  old.restored_at = begins_behind;
   old.members = {{id, member}};
   return old;
 }

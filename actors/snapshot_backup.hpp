@@ -27,7 +27,11 @@ struct snapshot_summary {
 
 /// The configuration of a new cluster, with the features and limits of the old one.
 [[nodiscard]] raft::configuration cluster_of_one(
-    raft::configuration old, const std::string& uuid, node_id id, const raft::member_facts& member);
+    raft::configuration old,
+    const std::string& uuid,
+    node_id id,
+    const raft::member_facts& member,
+    index_t begins_behind);
 /// Where the log of such a cluster begins: at the microseconds since 1970, at least. No cluster has
 /// written so many entries, and each new one begins higher than the one before it.
 [[nodiscard]] index_t first_index_above(std::uint64_t highest_known);

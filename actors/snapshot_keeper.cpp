@@ -177,6 +177,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       },
       [=](const roster& known) {
         auto& s = self->state;
+        s.parts.self = known.mine.id;
         s.members.clear();
         for (const known_member& m : known.members)
           if (!m.id.is_none() && m.id != s.parts.self) s.members.push_back(m.id);

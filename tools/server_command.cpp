@@ -45,7 +45,7 @@ void print_config(const CLI::App& command, const server_arguments& a) {
     const std::string value =
         option->count() > 0 ? option->results().back() : option->get_default_str();
     const bool bare = value == "true" || value == "false";
-    const std::string fallback = bare_name(*option) == "no-sync" ? "false" : "\"\"";
+    const std::string fallback = option->get_expected_max() == 0 ? "false" : "\"\"";
     const std::string text =
         value.empty() ? fallback : (bare ? value : absl::StrCat("\"", value, "\""));
     std::cout << bare_name(*option) << " = " << text << "  # " << origin_of(command, *option, a)

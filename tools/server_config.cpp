@@ -95,6 +95,11 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   command
       .add_option("--replace", a.options.replace, "With --join: take the place of a dead member")
       ->type_name("NAME");
+  command.add_flag(
+      "--no-new-cluster",
+      a.options.no_new_cluster,
+      "With an empty data directory, wait for the other members; never found a cluster.\n"
+      "Set it once the cluster exists");
   command
       .add_option(
           "--address", a.options.address, "Where others reach this member, if not in --cluster")

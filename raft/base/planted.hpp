@@ -48,6 +48,17 @@ enum class bug : std::uint8_t {
   stale_configuration,
   log_cut_too_early,
   old_snapshot_installed,
+  lost_entries_unnoticed,
+  no_election_backoff,
+  damaged_snapshot_resent,
+  link_follows_name,
+  founds_although_forbidden,
+  copy_dials_original,
+  unreachable_newcomer_admitted,
+  restore_keeps_sessions,
+  client_keeps_old_term,
+  unfinished_restore_starts,
+  status_ignores_lag,
 };
 
 #ifdef ATOMIX_SIMULATION

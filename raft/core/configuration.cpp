@@ -10,6 +10,25 @@ namespace {
 
 constexpr char who_counts = 1;
 constexpr char all_facts = 2;
+constexpr const char* restored_at_name = "restored at";
+
+std::string name_of_successor(node_id learner) {
+  return "successor " + std::to_string(learner.value());
+}
+
+std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
+  auto numbers = c.limits;
+  if (!c.restored_at.is_none()) numbers[restored_at_name] = c.restored_at.value();
+  for (const auto& [learner, voter] : c.successors)
+    numbers[name_of_successor(learner)] = voter.value();
+  return numbers;
+}
+
+/// Removes the number from the limits. 0 if there is none.
+std::uint64_t take_number(configuration& c, const std::string& name) {
+  const auto found = c.limits.extract(name);
+  return found.empty() ? 0 : found.mapped();
+}
 
 void put(std::string& out, std::uint64_t value) {
   while (value >= 0x80) {
@@ -41,8 +60,9 @@ void put_facts(std::string& out, const configuration& c) {
   put(out, c.features.size());
   for (const std::string& feature : c.features)
     put(out, feature);
-  put(out, c.limits.size());
-  for (const auto& [name, value] : c.limits) {
+  const auto numbers = named_numbers_of(c);
+  put(out, numbers.size());
+  for (const auto& [name, value] : numbers) {
     put(out, name);
     put(out, value);
   }
@@ -123,6 +143,11 @@ class reader {
     }
     c.features = texts();
     c.limits = named_numbers();
+    c.restored_at = index_t{take_number(c, restored_at_name)};
+    for (const node_id learner : c.learners) {
+      const node_id voter{take_number(c, name_of_successor(learner))};
+      if (!voter.is_none()) c.successors[learner] = voter;
+    }
   }
 
  private:

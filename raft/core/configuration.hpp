@@ -10,6 +10,9 @@
 ///     limits        = count *(text value)            ; ascending by name
 ///     text, uuid, name, address = count *OCTET
 ///     count, node, value = varint                    ; 7 bits a byte, low bits first
+///
+/// Two more fields are stored among the limits, so that older programs carry them along:
+/// "restored at", and "successor N" for the learner with the decimal number N.
 #pragma once
 
 #include "raft/core/entry.hpp"

@@ -107,10 +107,17 @@ core::state::state(const raft::options& o, recovered_state recovered)
 }
 
 bool core::state::votes() const {
-  return is_voter(active(), options.self);
+  return !has_forgotten && is_voter(active(), options.self);
 }
 
 void core::state::on(const received& in) {
+  if (proves_loss(in.body)) {
+    sometimes(probe::acknowledged_entries_missing);
+    has_forgotten = true;
+    become_follower(hard.term, node_id{});
+  }
+  if (has_forgotten) return;
+  if (const auto* vote = std::get_if<vote_reply>(&in.body)) note_vote(*vote);
   std::visit(
       [&]<class M>(const M& m) {
         // Terms are compared here and nowhere else; vote requests have a rule of their own, as a
@@ -236,6 +243,7 @@ status core::view() const {
   v.state = s.hard;
   v.leader = s.leading() != nullptr ? s.options.self : s.known_leader();
   v.commit = s.commit;
+  v.has_forgotten = s.has_forgotten;
   v.last = s.log.last();
   v.now = s.log.last_time();
   if (const leader* l = s.leading()) {

@@ -18,7 +18,8 @@ struct options {
   configuration initial;   ///< the configuration before any in the log; without voters: not known
   std::uint64_t seed = 0;  ///< the only source of chance in the core
   std::uint64_t tick_ms = 10;  ///< how long a `tick` is
-  /// The shortest timeout. Without a leader it is drawn from [base, 2 * base) (thesis 3.4).
+  /// The shortest timeout. Without a leader it is drawn from [base, 2 * base) (thesis 3.4), and
+  /// doubles up to three times while votes arrive too late.
   unsigned election_ticks = 40;
   unsigned heartbeat_ticks = 8;                ///< pause between heartbeats
   std::size_t append_bytes_max = 1U << 20U;    ///< data in one append; at least one entry goes
@@ -45,6 +46,9 @@ struct status {
   entry_id last;
   log_time now;  ///< leader: what the next entry is stamped with; others: time of the last entry
   node_id successor;  ///< to which this leader hands over; none: it does not
+  /// It has less than it acknowledged, so it may have forgotten votes, too. It takes no part in
+  /// anything until it is `renumbered`.
+  bool has_forgotten = false;
 };
 
 class core {

@@ -20,6 +20,7 @@ std::uint64_t ticks_before(std::uint64_t acting) {
 void core::state::on(const tick& in) {
   ATOMIX_CHECK(in.count > 0 && in.count - 1 <= quiet_ticks(), "no tick with an effect is skipped");
   now_ms = std::max(in.now_ms, now_ms.value_or(0));
+  count_stable_ticks(in.count);
   auto* l = leading();
   if (l == nullptr) {
     election_elapsed += in.count;

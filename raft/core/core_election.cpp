@@ -35,7 +35,7 @@ void core::state::receive(node_id from, const vote_request& m) {
     // If he wins we hear of it at once, and a pre-vote then harms nobody; if the votes are split,
     // and those missing are of nodes that are down, nobody will, and a full timeout would be lost.
     sometimes(probe::votes_split);
-    retry_soon();
+    retry_soon(backoff.factor);
   }
   // A pre-vote for a term that is not ours yet promises nothing, so it may go to several nodes.
   const bool free = hard.vote.is_none() && known_leader().is_none() && leading() == nullptr;
@@ -75,6 +75,27 @@ void core::state::receive(node_id from, const vote_reply& m) {
   }
 }
 
+/// A vote for an election that was given up, and that elected no leader: slow disks or links need
+/// more time. Without it, each election would end the one before it.
+void core::state::note_vote(const vote_reply& m) {
+  if (!m.granted || m.kind != ballot::vote || planted(bug::no_election_backoff)) return;
+  const bool is_candidate = std::holds_alternative<candidate>(role);
+  const bool in_time = is_candidate && m.term == hard.term;
+  const bool has_leader = !known_leader().is_none() || log.last().term >= m.term;
+  if (in_time || has_leader || m.term > hard.term || m.term <= backoff.doubled_for) return;
+  sometimes(probe::election_timeout_doubled);
+  backoff = {std::min(2 * backoff.factor, election_backoff::factor_max), m.term, 0};
+  if (is_candidate) reset_election_timer();
+}
+
+void core::state::count_stable_ticks(std::uint64_t ticks) {
+  if (backoff.factor == 1) return;
+  const bool has_leader = leading() != nullptr || !known_leader().is_none();
+  backoff.stable_ticks = has_leader ? backoff.stable_ticks + ticks : 0;
+  if (backoff.stable_ticks / election_backoff::stable_timeouts >= options.election_ticks)
+    backoff.factor = 1;
+}
+
 void core::state::count_ballot(std::map<node_id, bool>& ballots, node_id from, bool granted) {
   if (planted(bug::votes_counted_twice) && ballots.contains(from)) {
     for (const node_id other : active().voters)
@@ -92,7 +113,7 @@ void core::state::count_ballot(std::map<node_id, bool>& ballots, node_id from, b
     const bool pre_vote = std::holds_alternative<pre_candidate>(role);
     sometimes(pre_vote ? probe::pre_vote_lost : probe::election_lost);
     become_follower(hard.term, node_id{});
-    retry_soon();
+    retry_soon(pre_vote ? 1 : backoff.factor);
   }
 }
 
@@ -175,8 +196,9 @@ void core::state::become_leader() {
 void core::state::reset_election_timer() {
   election_elapsed = 0;
   const bool follows = !known_leader().is_none();
-  election_timeout = options.election_ticks
-                     + (follows ? ticks_until_turn() : random.below(options.election_ticks));
+  const std::uint64_t base = options.election_ticks;
+  election_timeout =
+      follows ? base + ticks_until_turn() : (base + random.below(base)) * backoff.factor;
 }
 
 /// Followers ask for votes in the order of their numbers, so that they rarely collide.
@@ -189,11 +211,11 @@ std::uint64_t core::state::ticks_until_turn() const {
 }
 
 /// A ballot is lost, or a pre-vote is under way: nobody leads, so do not wait a full timeout.
-void core::state::retry_soon() {
+void core::state::retry_soon(unsigned factor) {
   election_elapsed = 0;
   const std::uint64_t low = std::max(options.election_ticks / 4, 1U);
   const std::uint64_t high = std::max(options.election_ticks / 2, 2U);
-  election_timeout = static_cast<unsigned>(random.between(low, high));
+  election_timeout = random.between(low, high) * factor;
 }
 
 /// The connection to the leader broke: nothing holds our vote back any more.

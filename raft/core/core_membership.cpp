@@ -34,6 +34,13 @@ void core::state::on(const raft::found& in) {
   append({{first, index_t{1}}, entry_kind::configuration, log_time{}, in.configuration});
 }
 
+void core::state::on(const renumbered& in) {
+  ATOMIX_CHECK(has_forgotten, "only a node that has forgotten its promises gets a new number");
+  options.self = in.self;
+  has_forgotten = false;
+  become_follower(hard.term, node_id{});
+}
+
 void core::state::on(const raft::reconfigure& in) {
   ATOMIX_CHECK(
       in.target.outgoing.empty() || planted(bug::changes_overlap),
@@ -163,6 +170,10 @@ void core::state::promote_learners() {
     if (!ready) continue;
     next.learners.erase(id);
     next.voters.insert(id);
+    if (const auto replaced = next.successors.extract(id)) {
+      sometimes(probe::learner_replaces_voter);
+      next.voters.erase(replaced.mapped());
+    }
   }
   if (next.learners.size() == active().learners.size()) return;
   sometimes(probe::learner_becomes_voter);

@@ -69,7 +69,16 @@ void core::state::receive(node_id from, const log_begins& m) {
   }
 }
 
-/// The leader names no index that we have not told it is in our log; returns whether it is news.
+/// A heartbeat names no index that this node has not acknowledged in the heartbeat's term. Both the
+/// entry and the term were durable by then, so no delay explains that one of them is missing.
+bool core::state::proves_loss(const message& m) const {
+  const auto* beat = std::get_if<heartbeat>(&m);
+  if (beat == nullptr || beat->commit.is_none() || beat->term < hard.term) return false;
+  if (planted(bug::lost_entries_unnoticed)) return false;
+  return beat->term > hard.term || beat->commit > log.last().index;
+}
+
+/// Returns whether it is news.
 bool core::state::hear_commit(index_t told) {
   const index_t known = std::min(told, log.last().index);
   if (known <= commit) return false;

@@ -57,11 +57,14 @@ struct configuration {
   std::set<node_id> voters;
   std::set<node_id> outgoing;
   std::set<node_id> learners;
+  /// Learners that replace a voter when they have caught up, and that voter. Needs `cluster`.
+  std::map<node_id, node_id> successors;
   // What the cluster has agreed on besides. The protocol carries it and does not read it.
   std::string cluster;  ///< UUID of the cluster; empty: none of this is known, as in format 1
   std::map<node_id, member_facts> members;      ///< of all above
   std::set<std::string> features;               ///< that are on: all members have them
   std::map<std::string, std::uint64_t> limits;  ///< that change what entries mean
+  index_t restored_at;  ///< where the log began after a restore or recovery; none: there was none
   friend bool operator==(const configuration&, const configuration&) = default;
 };
 

@@ -73,6 +73,15 @@ struct leader {
 
 using role = std::variant<follower, pre_candidate, candidate, leader>;
 
+/// How much longer than usual an election may take. A vote waits for two syncs in a row.
+struct election_backoff {
+  static constexpr unsigned factor_max = 8;
+  static constexpr unsigned stable_timeouts = 25;  // under a leader, until the factor is 1 again
+  unsigned factor = 1;
+  term_t doubled_for;  // the last election that has doubled it
+  std::uint64_t stable_ticks = 0;
+};
+
 /// What invariants compare across a step.
 struct mark {
   hard_state hard;
@@ -116,7 +125,9 @@ struct core::state {
   void become_leader();
   void reset_election_timer();
   [[nodiscard]] std::uint64_t ticks_until_turn() const;
-  void retry_soon();
+  void retry_soon(unsigned factor = 1);
+  void note_vote(const vote_reply& m);
+  void count_stable_ticks(std::uint64_t ticks);
   void leader_lost();
   void check_quorum();
   [[nodiscard]] bool hears_quorum() const;
@@ -129,6 +140,7 @@ struct core::state {
   void receive(node_id from, const heartbeat& m);
   void receive(node_id from, const heartbeat_reply& m);
   void receive(node_id from, const log_begins& m);
+  [[nodiscard]] bool proves_loss(const message& m) const;
   bool hear_commit(index_t told);
   void hear_time(log_time told);
   void append(entry e);
@@ -145,6 +157,7 @@ struct core::state {
   // core_membership.cpp
   void on(const raft::found& in);
   void on(const raft::reconfigure& in);
+  void on(const renumbered& in);
   void use_configuration(index_t at, configuration c);
   void keep_members();
   void add_members(index_t next);
@@ -199,6 +212,8 @@ struct core::state {
   prng random;
   std::uint64_t election_elapsed = 0;  // ticks since we heard of a leader, voted or campaigned
   std::uint64_t election_timeout = 0;
+  election_backoff backoff;
+  bool has_forgotten = false;           // see `status`
   std::optional<std::uint64_t> now_ms;  // the host's clock at its last tick
   bool change_is_due = false;           // a change of members may be able to go on
   effects out;                          // of the step under way

@@ -70,11 +70,17 @@ struct found {
 };
 
 /// Asks for another configuration, by joint consensus if other voters count (thesis 4.3). Learners
-/// become voters by themselves once they have caught up. Nothing happens unless
-/// `core::may_reconfigure` and the members that are heard can carry the change.
+/// become voters by themselves once they have caught up, successors in place of a voter. Nothing
+/// happens unless `core::may_reconfigure` and the members that are heard can carry the change.
 /// Requires: `target.outgoing` is empty.
 struct reconfigure {
   configuration target;
+};
+
+/// The node goes on with its log under another number, which no configuration names.
+/// Requires: `status::has_forgotten`, and the host starts with that number from now on.
+struct renumbered {
+  node_id self;
 };
 
 /// The transport lost its connection to `peer`: a reason to ask for votes at once if it led.
@@ -109,6 +115,7 @@ using input = std::variant<
     transfer,
     found,
     reconfigure,
+    renumbered,
     snapshot_kept>;
 // clang-format on
 
