@@ -9,8 +9,12 @@ atomix_library(
           gateway_keep_alives.cpp
           gateway_requests.cpp
           log_writer.cpp
+          membership.cpp
+          membership_newcomers.cpp
           node.cpp
+          node_members.cpp
           overdue_sessions.cpp
+          peer_lists.cpp
           peers.cpp
           replica_state.cpp
           session_answers.cpp
@@ -41,12 +45,10 @@ atomix_library(
          greeting_check.cpp
          log_replay.cpp
          mailbox_elements.cpp
+         member_notes.cpp
          member_question.cpp
-         membership.cpp
-         node_members.cpp
          peer_identity.cpp
          peer_links.cpp
-         peer_lists.cpp
          reactor.cpp
          recovery.cpp
          repeated_warnings.cpp

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier.hpp"
 
+#include "actors/exceptions.hpp"
 #include "actors/greeting.hpp"
 #include "actors/resource.hpp"
 
@@ -300,6 +301,7 @@ resource_slot& open_slot(
       resource,
       resource_parts{number, applier_actor{self}, s.others.gateway, s.outside.observer != nullptr},
       std::move(host));
+  report_exceptions(slot.actor, s.outside.on_exception);
   return slot;
 }
 
@@ -331,6 +333,7 @@ applier_actor::behavior_type applier(
         self->state.leads = now.leader == self->state.self_id;
         self->state.queries.clear();  // all clients ask again
       },
+      [=](const number_renewed& now) { self->state.self_id = now.self; },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
       [=](const encode_state& order) {
         if (!self->state.capture) self->state.state_wanted = order.at_least;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Applies committed entries: sessions first (exactly once), then each resource its share, in
-/// parallel; results are joined in log order. One run of the log at a time: what commits meanwhile
+/// \file Applies committed entries: sessions first (exactly once), then each resource its share, as
+/// one batch; results are joined in log order. One run of the log at a time: what commits meanwhile
 /// makes up the next run, so batches grow with load.
 ///
 ///   idle --entries--> plan --tasks--> resources --results of all--> finish --> gateway, node

@@ -79,12 +79,23 @@ void disk_threads::rest(lane_thread& lane, std::chrono::steady_clock::duration w
       });
 }
 
+void disk_threads::carry_out(job& next) {
+  try {
+    next.work();
+  } catch (...) {
+    // `done` may hold handles of actors, which are released on their own thread.
+    next.done = [thrown = std::current_exception(), unused = std::move(next.done)] {
+      std::rethrow_exception(thrown);
+    };
+  }
+  asio::post(loop_, std::move(next.done));
+}
+
 void disk_threads::serve(lane_thread& lane) {
   const bool rests = &lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)];
   while (auto next = take(lane)) {
     const auto start = std::chrono::steady_clock::now();
-    next->work();
-    asio::post(loop_, std::move(next->done));
+    carry_out(*next);
     if (rests) rest(lane, std::chrono::steady_clock::now() - start);
     if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::log)]) --urgent_jobs_;
   }

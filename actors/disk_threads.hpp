@@ -22,6 +22,7 @@ class disk_threads final : public disk_worker {
   ~disk_threads() override;
   /// Finishes the jobs at hand; what waits behind them is dropped, and so is what still comes.
   void stop();
+  /// An exception of `work` is thrown again from the loop, in place of calling `done`.
   void run(disk_lane lane, std::function<void()> work, std::function<void()> done) override;
   /// Jobs of the log lane that are not done yet.
   [[nodiscard]] const std::atomic<int>& urgent_jobs() const { return urgent_jobs_; }
@@ -41,6 +42,7 @@ class disk_threads final : public disk_worker {
   /// Waits for one; none once the lane is to stop.
   static std::optional<job> take(lane_thread& lane);
   void serve(lane_thread& lane);
+  void carry_out(job& next);
   static void rest(lane_thread& lane, std::chrono::steady_clock::duration worked);
 
   asio::io_context& loop_;

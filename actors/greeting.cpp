@@ -17,6 +17,9 @@ void write_newcomer(const newcomer& n, wire::Newcomer& out) {
   out.set_joins(n.joins);
   out.set_replaces(n.replaces);
   out.set_blank(n.is_blank);
+  for (const node_id caller : n.reached_by)
+    out.add_reached_by(caller.value());
+  out.set_log_of(n.log_of);
 }
 
 newcomer read_newcomer(const wire::Newcomer& in) {
@@ -27,6 +30,9 @@ newcomer read_newcomer(const wire::Newcomer& in) {
   n.joins = in.joins();
   n.replaces = in.replaces();
   n.is_blank = in.blank();
+  for (const std::uint64_t caller : in.reached_by())
+    n.reached_by.emplace(caller);
+  n.log_of = in.log_of();
   return n;
 }
 

@@ -21,6 +21,7 @@ inline constexpr const char* feature_takes_over = "takes over leadership";
 inline constexpr const char* feature_format_2 = "format 2";
 inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";
 inline constexpr const char* feature_snapshots = "snapshots";
+inline constexpr const char* feature_successors = "learners replace voters";
 /// Types of resources are features, too.
 [[nodiscard]] std::string feature_of_type(const std::string& type);
 /// What the log says instead of `type` while members with older programs may be there: no program
@@ -34,6 +35,8 @@ struct newcomer {
   bool joins = false;                       ///< a cluster that exists
   std::string replaces;                     ///< whose place it takes; empty: that of its own name
   bool is_blank = true;                     ///< its log is empty
+  std::set<node_id> reached_by = {};  ///< that have dialled it; told with `feature_successors`
+  std::string log_of = {};            ///< UUID of the cluster whose entries it holds
   friend bool operator==(const newcomer&, const newcomer&) = default;
 };
 
@@ -42,7 +45,7 @@ struct greeting {
   std::string name;
   std::string uuid;         ///< of its data directory; empty: an older program
   std::string cluster;      ///< UUID; empty: a member of none, or of one with a log of format 1
-  bool is_certain = false;  ///< that entry may not be lost any more, as far as it knows
+  bool is_certain = false;  ///< `cluster` cannot be undone, as far as it knows
   std::string address;
   std::set<std::string> features;
   index_t configured;  ///< the entry with the newest configuration in its log

@@ -16,6 +16,11 @@ absl::Status refusal_of_greeting(const std::string& me, const greeting& g, const
   return absl::FailedPreconditionError(absl::StrCat("node ", shown(g.name), why, me));
 }
 
+/// Whose entries it holds, as a member or not.
+const std::string& cluster_of(const greeting& g) {
+  return g.is_new ? g.is_new->log_of : g.cluster;
+}
+
 // A log of format 1, or an empty one, and a program that knows no other.
 absl::Status check_older(const roster& known, const greeting& g, node_id to) {
   const greeting& mine = known.mine;
@@ -64,14 +69,14 @@ absl::Status check_greeting(
         absl::StrCat(
             " looks for ", shown(hello.to_name()), " here: correct that address. This is "));
   }
-  const std::string& cluster = known.mine.cluster;
+  const std::string& cluster = cluster_of(known.mine);
   const auto& members = known.members;
   const bool is_listed = std::any_of(
       members.begin(), members.end(), [&](const known_member& m) { return m.id == g.id; });
   // Its log is of format 1, and does not name the members.
   if (!g.is_new && g.cluster.empty() && !known.settled.is_none() && !is_listed)
     return refusal_of_greeting(me, g, " is no member any more of the cluster of ");
-  const bool is_same = g.cluster.empty() || cluster.empty() || g.cluster == cluster;
+  const bool is_same = cluster_of(g).empty() || cluster.empty() || cluster_of(g) == cluster;
   // A member may hold a first configuration that was never committed. A stranger cannot.
   if (is_same || (!g.is_certain && is_listed) || !known.mine.is_certain) return absl::OkStatus();
   return refusal_of_greeting(
@@ -79,10 +84,24 @@ absl::Status check_greeting(
       g,
       absl::StrCat(
           " belongs to another cluster, with other data (",
-          shown(g.cluster),
+          shown(cluster_of(g)),
           ", here ",
           cluster,
           "): check the addresses, and the data directory of "));
+}
+
+bool shows_second_cluster(
+    const roster& known,
+    const std::string& cluster_name,
+    const wire::PeerHello& hello,
+    const greeting& g) {
+  const greeting& mine = known.mine;
+  // The log of a restored or recovered cluster does not begin with 1.
+  const bool is_alone = mine.configured == index_t{1} && known.members.size() == 1 && !mine.is_new;
+  const bool means_predecessor =
+      hello.to_name() == mine.name && hello.to() != 0 && node_id{hello.to()} != mine.id;
+  return is_alone && means_predecessor && hello.cluster() == cluster_name && g.is_certain
+         && !g.cluster.empty() && g.cluster != mine.cluster;
 }
 
 bool was_removed(const roster& known, const greeting& g) {

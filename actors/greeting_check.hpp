@@ -21,6 +21,14 @@ namespace atomix::actors {
     const wire::PeerHello& hello,
     const greeting& g);
 
+/// This member has founded a cluster alone and has never changed it, and the caller's cluster has a
+/// member of this name at this address: that member has lost its disk, and was started as at first.
+[[nodiscard]] bool shows_second_cluster(
+    const roster& known,
+    const std::string& cluster_name,
+    const wire::PeerHello& hello,
+    const greeting& g);
+
 /// It knows the cluster by an older configuration, and the present one does not name it. Who knows
 /// a newer one may have come since.
 [[nodiscard]] bool was_removed(const roster& known, const greeting& g);

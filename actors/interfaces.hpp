@@ -70,6 +70,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<query_orders>,
     caf::reacts_to<asker_gone>,
     caf::reacts_to<resume_session>,
+    caf::reacts_to<number_renewed>,
     caf::reacts_to<leadership>,
     caf::reacts_to<snapshot_plan>,
     caf::reacts_to<encode_state>,
@@ -90,6 +91,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<peer_down>,
     caf::reacts_to<peer_greeted>,
     caf::reacts_to<expelled>,
+    caf::reacts_to<number_renewed>,
     caf::reacts_to<removal>,
     caf::reacts_to<hand_over>,
     caf::reacts_to<snapshot_ready>,
@@ -118,6 +120,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::applied_upto)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::peer_down)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::peer_greeted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::expelled)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::number_renewed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::removal)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::member_removed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::roster)

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/membership.hpp"
 
+#include "actors/member_lists.hpp"
+
+#include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -12,22 +15,6 @@
 
 namespace atomix::actors {
 namespace {
-
-/// The number of the member called `name`; none if there is none.
-node_id find_member(const raft::configuration& c, const std::string& name) {
-  for (const auto& [id, facts] : c.members)
-    if (facts.name == name) return id;
-  return {};
-}
-
-std::string names_of(const raft::configuration& c) {
-  std::vector<std::string> names;
-  names.reserve(c.members.size());
-  for (const auto& [id, facts] : c.members)
-    names.push_back(facts.name);
-  std::sort(names.begin(), names.end());
-  return absl::StrJoin(names, ", ");
-}
 
 std::set<std::string> common(const std::set<std::string>& a, const std::set<std::string>& b) {
   std::set<std::string> both;
@@ -41,13 +28,25 @@ std::set<std::string> used(std::set<std::string> features) {
   return features;
 }
 
-void erase_member(raft::configuration& c, node_id id) {
-  c.voters.erase(id);
-  c.learners.erase(id);
-  c.members.erase(id);
+}  // namespace
+
+void membership::greeted(greeting g) {
+  own_.former_addresses.erase(g.address);
+  greeted_[g.id] = std::move(g);
 }
 
-}  // namespace
+void membership::left(node_id peer) {
+  greeted_.erase(peer);
+  reached_by_.erase(peer);
+  waiting_since_.erase(peer);
+}
+
+void membership::renew(node_id self, std::string uuid) {
+  own_.self = self;
+  own_.uuid = std::move(uuid);
+  own_.replaces.clear();
+  reached_by_.clear();
+}
 
 // --- A new cluster
 
@@ -60,7 +59,7 @@ std::map<std::string, std::string> membership::newcomers() const {
 
 std::set<std::string> membership::expected() const {
   std::set<std::string> names;
-  if (!own_.may_found) return names;
+  if (!own_.may_found && !planted(bug::founds_although_forbidden)) return names;
   for (const known_member& m : own_.listed)
     names.insert(m.name);
   return names;
@@ -116,14 +115,18 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
     return raft::reconfigure{*std::move(complete)};
   }
   refresh(next);
+  drop_needless_successors(core, next);
   for (const std::string& name : to_remove_) {
     if (!check_removal(core, name).ok()) continue;
-    erase_member(next, find_member(next, name));
+    for (const node_id id : members_called(next, name))
+      erase_member(next, id);
     return raft::reconfigure{std::move(next)};
   }
   for (const auto& [id, g] : greeted_) {
     raft::configuration with_it = next;
-    if (!g.is_new || next.members.contains(id) || !take_in(g, with_it).ok()) continue;
+    if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
+    if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
+    if (!take_in(g, with_it).ok()) continue;
     if (core.can_carry(with_it)) return raft::reconfigure{std::move(with_it)};
   }
   if (next == core.members()) return std::nullopt;
@@ -183,57 +186,6 @@ void membership::refresh(raft::configuration& c) const {
   if (all_are_here) c.features.insert(features.begin(), features.end());
 }
 
-absl::Status membership::check_newcomer(const raft::core& core, const greeting& g) const {
-  if (!g.is_new || !core.may_reconfigure() || core.members().cluster.empty()
-      || core.members().members.contains(g.id))
-    return absl::OkStatus();
-  raft::configuration next = core.members();
-  if (absl::Status taken = take_in(g, next); !taken.ok()) return taken;
-  if (core.can_carry(next)) return absl::OkStatus();
-  return absl::UnavailableError(absl::StrCat(
-      "too few members of ", names_of(core.members()), " are running to take in ", g.name));
-}
-
-absl::Status membership::take_in(const greeting& g, raft::configuration& c) const {
-  for (const std::string& feature : c.features) {
-    if (g.features.contains(feature)) continue;
-    return absl::FailedPreconditionError(absl::StrCat(
-        g.name, " runs a program without '", feature, "', which the cluster uses: upgrade it"));
-  }
-  const bool same_name = g.is_new->replaces.empty();
-  const std::string& name = same_name ? g.name : g.is_new->replaces;
-  const node_id old = find_member(c, name);
-  if (!same_name && old.is_none()) {
-    return absl::NotFoundError(
-        absl::StrCat("there is no member '", name, "' to replace; there are ", names_of(c)));
-  }
-  if (!same_name && name != g.name && !find_member(c, g.name).is_none()) {
-    return absl::AlreadyExistsError(
-        absl::StrCat("there is a member '", g.name, "' already: choose another name"));
-  }
-  // It was taken in, and removed again before it knew.
-  if (old.is_none() && !g.is_new->joins && !g.is_new->is_blank)
-    return absl::AbortedError(absl::StrCat(g.name, " was removed from the cluster"));
-  if (old.is_none() && !g.is_new->joins) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        g.name,
-        " is no member of this cluster of ",
-        names_of(c),
-        ": start it with --join to add it"));
-  }
-  if (!old.is_none() && (old == own_.self || greeted_.contains(old))) {
-    return absl::UnavailableError(absl::StrCat(
-        name, " is still connected with another data directory: ", g.name, " has to wait"));
-  }
-  // Nothing is lost by giving the place of one that is away to another. But one more voter that
-  // lacks the log would make majorities harder to reach: it learns first.
-  const bool votes = c.voters.contains(old);
-  if (!old.is_none()) erase_member(c, old);
-  (votes ? c.voters : c.learners).insert(g.id);
-  c.members[g.id] = {g.uuid, g.name, g.address};
-  return absl::OkStatus();
-}
-
 absl::Status membership::check_removal(const raft::core& core, const std::string& name) const {
   raft::configuration next = core.members();
   if (next.cluster.empty()) {
@@ -245,12 +197,13 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
     for (const known_member& m : own_.listed)
       next.members[m.id].name = m.name;
   }
-  const node_id id = find_member(next, name);
-  if (id.is_none()) {
+  const std::set<node_id> leaving = members_called(next, name);
+  if (leaving.empty()) {
     return absl::NotFoundError(
         absl::StrCat("there is no member '", name, "'; there are ", names_of(next)));
   }
-  erase_member(next, id);
+  for (const node_id id : leaving)
+    erase_member(next, id);
   if (next.voters.empty()) {
     return absl::FailedPreconditionError(
         absl::StrCat(name, " is the last member: stop it instead"));
@@ -292,13 +245,24 @@ greeting membership::introduction(const raft::core& core) const {
   const bool is_member = core.is_member();
   if (is_member) g.cluster = c.cluster;
   g.configured = core.configured_by().index;
-  g.is_certain = g.configured <= std::max(core.view().commit, index_t{1});
+  g.is_certain = !core.is_cluster_tentative();
   if (g.configured == index_t{1}) g.founding = shared_bytes{raft::encode(c)};
   if (!is_member) {
     const bool is_blank = core.view().last.index.is_none();
-    g.is_new = newcomer{expected(), newcomers(), own_.joins, own_.replaces, is_blank};
+    g.is_new = newcomer{expected(), newcomers(), own_.joins, own_.replaces, is_blank, reached_by_};
+    if (g.is_certain) g.is_new->log_of = c.cluster;
   }
   return g;
+}
+
+/// A copy of a cluster neither dials its original nor sends clients there.
+std::string membership::usable_address(const raft::member_facts& facts) const {
+  if (!own_.former_addresses.contains(facts.address) || planted(bug::copy_dials_original))
+    return facts.address;
+  if (facts.name == own_.name) return own_.address;
+  for (const known_member& m : own_.listed)
+    if (m.name == facts.name) return m.address;
+  return {};
 }
 
 std::vector<known_member> membership::members(const raft::core& core) const {
@@ -307,8 +271,9 @@ std::vector<known_member> membership::members(const raft::core& core) const {
   std::vector<known_member> all;
   all.reserve(c.members.size());
   for (const auto& [id, facts] : c.members)
-    all.push_back({id, facts.name, facts.address, !c.learners.contains(id)});
-  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+    all.push_back({id, facts.name, usable_address(facts), !c.learners.contains(id)});
+  std::stable_sort(
+      all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return all;
 }
 
@@ -324,14 +289,26 @@ std::string membership::lacks(const raft::configuration& c) const {
   return {};
 }
 
+std::string membership::why_not_taken_in() const {
+  if (!reached_by_.empty()) return {};
+  return absl::StrCat(
+      own_.name,
+      " has an empty data directory, and no member of its cluster has connected to it at ",
+      own_.address,
+      ". Check that the members run, and that they can reach this address",
+      own_.joins ? " (--address)."
+                 : ". To found a new cluster, start it without --no-new-cluster.");
+}
+
 std::string membership::what_is_missing(const raft::core& core) const {
   const raft::configuration& c = core.members();
   std::vector<std::string> names;
   if (c.voters.empty()) {
+    if (own_.joins || !own_.may_found) return why_not_taken_in();
     const auto seen = newcomers();
     for (const std::string& name : expected())
       if (!seen.contains(name)) names.push_back(name);
-    if (names.empty() || own_.joins) return {};
+    if (names.empty()) return {};
     return absl::StrCat(
         own_.name,
         " has an empty data directory and waits for ",
@@ -341,7 +318,9 @@ std::string membership::what_is_missing(const raft::core& core) const {
   }
   for (const auto& [id, facts] : c.members) {
     for (const auto& [other, g] : greeted_)
-      if (g.is_new && g.name == facts.name && other != id) names.push_back(g.name);
+      if (g.is_new && g.name == facts.name && !c.members.contains(other) && id != own_.self
+          && !greeted_.contains(id))
+        names.push_back(g.name);
   }
   if (names.empty()) return {};
   return absl::StrCat(

@@ -23,7 +23,7 @@ namespace atomix::actors {
 struct known_member {
   node_id id;
   std::string name;
-  std::string address;
+  std::string address;  ///< empty: not known
   bool votes = true;
   friend bool operator==(const known_member&, const known_member&) = default;
 };
@@ -41,6 +41,9 @@ struct membership_setup {
   bool joins = false;
   bool may_found = true;  ///< a new cluster
   std::string replaces;
+  /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
+  std::set<std::string> former_addresses;
+  std::uint64_t election_timeout_ms = 0;
 };
 
 class membership {
@@ -48,8 +51,18 @@ class membership {
   explicit membership(membership_setup setup) : own_(std::move(setup)) {}
 
   /// `g.id` is connected, and says this of itself.
-  void greeted(greeting g) { greeted_[g.id] = std::move(g); }
-  void left(node_id peer) { greeted_.erase(peer); }
+  void greeted(greeting g);
+  /// `peer` has dialled this very member.
+  void reached_by(node_id peer) { reached_by_.insert(peer); }
+  void left(node_id peer);
+  /// This member goes on under another number, as a newcomer.
+  void renew(node_id self, std::string uuid);
+  /// Those from which no member has greeted yet.
+  [[nodiscard]] const std::set<std::string>& former_addresses() const {
+    return own_.former_addresses;
+  }
+  /// It is connected, and does not know itself to be a member.
+  [[nodiscard]] bool is_newcomer(node_id peer) const;
   /// Names of those that are connected.
   [[nodiscard]] std::set<std::string> heard() const;
   /// One that is connected and not in `c`.
@@ -60,8 +73,9 @@ class membership {
 
   /// What to do now; none: nothing, or it is not for this node to do.
   [[nodiscard]] std::optional<raft::input> next_step(const raft::core& core) const;
-  /// Why a newcomer is not taken in by this leader; ok if it will be.
-  [[nodiscard]] absl::Status check_newcomer(const raft::core& core, const greeting& g) const;
+  /// Why a newcomer is not taken in by this leader; ok if it will be. Newcomers greet once a
+  /// second. Errors: unavailable – not yet; aborted, already_exists – never, and it must stop.
+  [[nodiscard]] absl::Status check_newcomer(const raft::core& core, const greeting& g);
   /// Why the member called `name` cannot leave now.
   [[nodiscard]] absl::Status check_removal(const raft::core& core, const std::string& name) const;
 
@@ -84,10 +98,18 @@ class membership {
   [[nodiscard]] std::optional<raft::configuration> begin_format_2(raft::configuration c) const;
   [[nodiscard]] bool is_wanted_without(const std::string& name) const;
   [[nodiscard]] absl::Status take_in(const greeting& g, raft::configuration& c) const;
+  [[nodiscard]] bool can_reach(const greeting& g) const;
+  [[nodiscard]] bool is_running(const raft::core& core, node_id member) const;
+  [[nodiscard]] absl::Status check_name(const raft::core& core, const greeting& g) const;
+  void drop_needless_successors(const raft::core& core, raft::configuration& c) const;
   void refresh(raft::configuration& c) const;
+  [[nodiscard]] std::string usable_address(const raft::member_facts& facts) const;
+  [[nodiscard]] std::string why_not_taken_in() const;
 
   membership_setup own_;
   std::map<node_id, greeting> greeted_;  // that are connected
+  std::set<node_id> reached_by_;
+  std::map<node_id, log_time> waiting_since_;  // newcomers, as this leader knows them
   std::set<std::string> to_remove_;
 };
 

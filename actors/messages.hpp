@@ -71,9 +71,18 @@ struct peer_down {
 /// A peer is connected, or says something new of itself.
 struct peer_greeted {
   greeting said;
+  bool knows_us = true;  ///< it means this member, and no earlier one in its place
 };
-/// The others have removed this member from the cluster.
-struct expelled {};
+/// This member must stop: it was removed from the cluster, or is in another one's place.
+struct expelled {
+  std::string why = "this member was removed from the cluster";
+};
+
+/// From the disk worker, and on to the applier: this member goes by another UUID from now on.
+struct number_renewed {
+  node_id self;
+  std::string uuid;
+};
 /// The member called `name` is to leave the cluster. `done` hears the outcome once, on the actors'
 /// thread.
 struct removal {

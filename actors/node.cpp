@@ -82,7 +82,8 @@ void flush(node_self self) {
   if (!out.save.empty() || !out.after_save.empty()) {
     fault_point("node.save_ordered");
     if (planted(bug::ack_before_sync)) transmit(self, std::exchange(out.after_save, {}));
-    s.held.push_back({std::move(out.after_save), self->clock().now()});
+    const index_t last = out.save.entries.empty() ? index_t{} : out.save.entries.back().id.index;
+    s.held.push_back({std::move(out.after_save), self->clock().now(), last});
     self->send(s.others.log_writer, save_order{std::move(out.save)});
   }
   // Leadership goes first: the gateway must not take an answer of this term for one of the last.
@@ -149,6 +150,7 @@ void hear(node_self self, peer_messages& in) {
       s.parts.on_contradiction(in.from, sound);
     }
   }
+  if (s.core->view().has_forgotten) begin_renewal(self);
 }
 
 absl::Status start_hand_over(node_self self, node_id to) {
@@ -205,6 +207,20 @@ void note_applied(node_self self, const applied_upto& a) {
   if (!closings.commands.empty()) propose(self, closings);
 }
 
+// Before the gateway hears who leads: no client is served by a state that has these sessions.
+void close_old_sessions(node_self self) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  if (now.role != raft::role_name::leader || planted(bug::restore_keeps_sessions)) return;
+  if (s.old_sessions_closed.term != now.state.term) {
+    proposals closings{closings_of(s.parts.old_sessions, {})};
+    propose(self, closings);
+    s.old_sessions_closed = s.core->view().last;
+  } else if (now.commit >= s.old_sessions_closed.index) {
+    s.parts.old_sessions = {};
+  }
+}
+
 // How many ticks may be counted together. A node that was stopped for longer does not know how long
 // others were silent, only that they have not been heard yet: no more than this is held against
 // them.
@@ -232,6 +248,7 @@ void set_alarm(node_self self) {
 }
 
 void end_message(node_self self) {
+  if (!self->state.parts.old_sessions.empty()) close_old_sessions(self);
   follow_members(self);
   self->state.this_turn.handled<turn_ends, node_actor>(self, [=] { flush(self); });
   set_alarm(self);
@@ -250,28 +267,33 @@ void in_time(node_self self, Act act) {
 }
 
 // The others can commit without this leader's disk, but whoever leads next should have one that
-// works.
+// works. If all disks are slow, an election only adds an outage.
 void leave_slow_disk(node_self self) {
   auto& s = self->state;
+  const auto oldest = std::find_if(
+      s.held.begin(), s.held.end(), [](const pending_save& p) { return !p.last.is_none(); });
+  if (oldest == s.held.end()) return;
   const auto now = self->clock().now();
+  s.disks.look(now, oldest->since, oldest->last, s.core->peers());
   const auto patience = lasting(self, s.parts.options.election_ticks);
   // A process that was stopped itself wakes once.
   constexpr unsigned few_wakes = 3;
-  const bool is_slow = !s.held.empty() && now >= s.held.front().since + patience;
-  s.slow_wakes = is_slow ? s.slow_wakes + 1 : 0;
+  s.slow_wakes = now >= oldest->since + patience ? s.slow_wakes + 1 : 0;
   if (s.slow_wakes < few_wakes || now < s.may_hand_over || s.handing_over) return;
+  const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
+  const auto faster =
+      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.disks.faster();
+  const auto takes_over = [self](node_id to) {
+    return start_hand_over(self, to).ok();
+  };
+  if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
   s.may_hand_over = now + 4 * patience;
-  if (!start_hand_over(self, node_id{}).ok()) return;
   sometimes(probe::slow_disk_hands_over);
-  if (s.parts.log) {
-    s.parts.log(
-        severity::warning,
-        absl::StrCat(
-            "the disk has not answered for ",
-            std::chrono::duration_cast<std::chrono::milliseconds>(now - s.held.front().since)
-                .count(),
-            " ms: leadership is handed over."));
-  }
+  if (!s.parts.log) return;
+  s.parts.log(
+      severity::warning,
+      absl::StrCat(
+          "the disk has not answered for ", waited.count(), " ms: leadership is handed over."));
 }
 
 void wake(node_self self, const tick_due& ring) {
@@ -353,11 +375,10 @@ node_actor::behavior_type node(
       [=](log_loaded& in) { in_time(self, [&] { step(self, std::move(in.entries)); }); },
       [=](const log_failed& f) { fail(self, f.why); },
       [=](const peer_down& p) { in_time(self, [&] { lose(self, p); }); },
-      [=](peer_greeted& p) { in_time(self, [&] { note_greeting(self, std::move(p.said)); }); },
+      [=](peer_greeted& p) { in_time(self, [&] { note_greeting(self, std::move(p)); }); },
       [=](const removal& order) { in_time(self, [&] { remove_member(self, order); }); },
-      [=](const expelled&) {
-        fail(self, absl::FailedPreconditionError("this member was removed from the cluster"));
-      },
+      [=](const expelled& e) { fail(self, absl::FailedPreconditionError(e.why)); },
+      [=](const number_renewed& now) { in_time(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { in_time(self, [&] { pass_on(self, order); }); },
       [=](snapshot_ready& ready) { in_time(self, [&] { use_snapshot(self, ready); }); },
       [=](const view_request&) {

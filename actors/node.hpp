@@ -9,8 +9,10 @@
 #pragma once
 
 #include "actors/alarm.hpp"
+#include "actors/disk_comparison.hpp"
 #include "actors/interfaces.hpp"
 #include "actors/mailbox_elements.hpp"
+#include "actors/member_notes.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/request_timer.hpp"
 #include "actors/turn.hpp"
@@ -28,6 +30,9 @@ namespace atomix::actors {
 struct node_parts {
   raft::options options;
   membership_setup members;  ///< without a UUID for a new cluster members never change
+  member_notes notes;
+  disk_worker* disk = nullptr;           ///< for the notes
+  std::vector<session_id> old_sessions;  ///< from before a restore: a leader closes them first
   core_observer* observer = nullptr;
   log_sink log;
   slow_request_log slow;
@@ -52,6 +57,7 @@ struct configuration_state {
 struct pending_save {
   std::vector<raft::outbound> messages;
   alarm::time_point since;
+  index_t last;  ///< of its entries; none: it has none
 };
 
 struct node_state {
@@ -70,7 +76,10 @@ struct node_state {
   std::function<void(const absl::Status&)> handing_over;  // hears how it ended; null: it is not
   alarm::time_point may_hand_over;                        // for a slow disk, from then on
   unsigned slow_wakes = 0;                                // in a row, without an answer of the disk
-  bool has_log = false;                                   // on its disk, not only in memory
+  disk_comparison disks;
+  raft::entry_id old_sessions_closed;  // by the entries up to this one
+  bool is_renewing = false;            // its new number is on the way to the disk
+  bool has_log = false;                // on its disk, not only in memory
   std::optional<membership> members;
   std::vector<removal> removals;  // that were asked for
   roster told_roster;             // what its colleagues know

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node_members.hpp"
 
+#include "actors/replica_start.hpp"
+
+#include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -69,13 +72,30 @@ void answer_removals(node_self self) {
   }
 }
 
+/// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to be
+/// taken in again.
+void change_members(node_self self, const raft::input& change) {
+  auto& s = self->state;
+  const auto before = s.core->members().members;
+  step(self, change);
+  for (const auto& [id, facts] : before) {
+    if (s.core->members().members.contains(id) || !s.members->is_newcomer(id)) continue;
+    if (planted(bug::unreachable_newcomer_admitted)) continue;
+    s.members->left(id);
+    self->send(
+        s.others.peers,
+        turn_away{
+            id, absl::AbortedError(absl::StrCat(facts.name, " was removed from the cluster"))});
+  }
+}
+
 /// False if this member must not go on.
 bool may_go_on(node_self self) {
   auto& s = self->state;
   const raft::configuration& c = s.core->members();
   const bool is_member = s.core->is_member();
   if (s.is_member && !is_member && s.core->is_settled()) {
-    fail(self, absl::FailedPreconditionError("this member was removed from the cluster"));
+    fail(self, absl::FailedPreconditionError(expelled{}.why));
     return false;
   }
   s.is_member = s.is_member || is_member;
@@ -98,13 +118,52 @@ void follow_members(node_self self) {
   if (!waits && s.configured == now) return;
   s.configured = now;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
-  if (const auto next = s.members->next_step(*s.core)) step(self, *next);
+  if (const auto next = s.members->next_step(*s.core)) change_members(self, *next);
   answer_removals(self);
   tell(self);
 }
 
-void note_greeting(node_self self, greeting said) {
+void begin_renewal(node_self self) {
   auto& s = self->state;
+  if (std::exchange(s.is_renewing, true)) return;
+  if (s.parts.log) {
+    s.parts.log(
+        severity::warning,
+        absl::StrCat(
+            s.parts.members.name,
+            " lacks entries that it has acknowledged: its disk was put back to an earlier state, "
+            "or "
+            "has lost writes. It may have forgotten votes too, so it does not vote until it has "
+            "caught up as a new member of the same name."));
+  }
+  const std::string uuid = fresh_uuid(s.parts.options.seed + s.parts.options.self.value());
+  s.parts.notes.write_later(
+      *s.parts.disk, note::renewed, {uuid}, [me = node_actor{self}, uuid](const absl::Status& why) {
+        if (!why.ok()) return caf::anon_send(me, log_failed{why});
+        caf::anon_send(me, number_renewed{id_of(uuid), uuid});
+      });
+}
+
+void finish_renewal(node_self self, const number_renewed& now) {
+  auto& s = self->state;
+  s.is_renewing = s.is_member = false;
+  s.configured.reset();
+  s.parts.options.self = now.self;
+  s.parts.view->raft.self = now.self;
+  s.parts.view->names[now.self] = s.parts.members.name;
+  s.members->renew(now.self, now.uuid);
+  // Its replies from before must not count for the new member.
+  s.gathered.urgent.clear();
+  s.gathered.after_save.clear();
+  for (pending_save& save : s.held)
+    save.messages.clear();
+  self->send(s.others.applier, number_renewed{now});
+  step(self, raft::renumbered{now.self});
+}
+
+void note_greeting(node_self self, peer_greeted greeted) {
+  auto& s = self->state;
+  greeting& said = greeted.said;
   const node_id peer = said.id;
   if (leads(self)) {
     const absl::Status welcome = s.members->check_newcomer(*s.core, said);
@@ -112,7 +171,14 @@ void note_greeting(node_self self, greeting said) {
     if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
   }
   s.parts.view->names[peer] = said.name;
+  const bool is_confirmed = s.members->former_addresses().contains(said.address);
   s.members->greeted(std::move(said));
+  if (greeted.knows_us) s.members->reached_by(peer);
+  // If this fails, the address is avoided again after a restart, until the next greeting.
+  if (is_confirmed) {
+    s.parts.notes.write_later(
+        *s.parts.disk, note::former_addresses, s.members->former_addresses(), [](const auto&) {});
+  }
   s.configured.reset();
 }
 

@@ -71,6 +71,32 @@ void complain(peers_self self, peer_link& link, const absl::Status& why) {
   link.last_complaint = std::move(text);
 }
 
+void on_link_closed(peers_self self, net::connection_id dialled, const absl::Status& why) {
+  auto& s = self->state;
+  const auto i = s.by_dialled.find(dialled);
+  if (i == s.by_dialled.end()) return;
+  const std::string key = i->second;
+  s.by_dialled.erase(i);
+  auto& link = s.links.at(key);
+  const bool was_up = std::exchange(link.up, false);
+  const bool was_astray = std::exchange(link.is_astray, false);
+  link.dialled = {};
+  if (was_up && !was_astray && self->clock().now() - link.opened >= useful_time) {
+    link.pause.reset();
+    link.last_complaint.clear();
+  }
+  const absl::Status refusal = std::exchange(link.refusal, absl::OkStatus());
+  if (!why.ok()) complain(self, link, refusal.ok() ? why : refusal);
+  if (was_up) lost(self, {link.id, false});
+  if (!was_up || was_astray || !refusal.ok()) ++link.next;
+  redial_later(self, key);
+}
+
+void drop_connection(peers_self self, net::connection_id dialled, const absl::Status& why) {
+  self->state.outside.network->close(dialled);
+  on_link_closed(self, dialled, why);
+}
+
 bool is_connected_here(const peers_state& s, node_id peer) {
   return std::any_of(s.accepted.begin(), s.accepted.end(), [&](const auto& other) {
     return other.second.said.id == peer;

@@ -32,6 +32,10 @@ void lost(peers_self self, const peer_down& what);
 void complain(peers_self self, peer_link& link, const absl::Status& why);
 /// Whether that peer has dialled this member.
 [[nodiscard]] bool is_connected_here(const peers_state& s, node_id peer);
+/// Closes the connection of a link, as if it had failed for that reason; silently if it is ok.
+void drop_connection(peers_self self, net::connection_id dialled, const absl::Status& why);
+/// The connection of a link has ended: it is dialled again after a pause.
+void on_link_closed(peers_self self, net::connection_id dialled, const absl::Status& why);
 void forget_strangers(peers_self self);
 
 }  // namespace atomix::actors

@@ -3,7 +3,12 @@
 
 #include "net/wire.pb.h"
 
+#include "raft/base/planted.hpp"
+
+#include <absl/strings/str_cat.h>
+
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,89 +16,95 @@
 namespace atomix::actors {
 namespace {
 
+using link_entry = std::map<std::string, peer_link>::iterator;
+
 // What the operator said of its address comes before what the log says: it may have moved.
 std::vector<net::address> addresses_of(const peers_state& s, const known_member& m) {
   std::vector<net::address> found;
   for (const member& listed : s.setup.members)
     if (listed.name == m.name) found.push_back(listed.address);
-  const auto recorded = net::parse_address(m.address);
-  if (recorded.ok() && std::find(found.begin(), found.end(), *recorded) == found.end())
+  if (const auto recorded = net::parse_address(m.address); recorded.ok())
     found.push_back(*recorded);
   return found;
 }
 
-void list(peers_self self, const std::string& key, const peer_link& wanted) {
+bool has_address(const peer_link& link, const net::address& at) {
+  return std::find(link.addresses.begin(), link.addresses.end(), at) != link.addresses.end();
+}
+
+template <class Fits>
+link_entry find_link(peers_state& s, Fits fits) {
+  return std::find_if(
+      s.links.begin(), s.links.end(), [&](const auto& each) { return fits(each.second); });
+}
+
+link_entry add_link(peers_state& s, const std::string& name, const net::address& at) {
+  const std::uint64_t serial = ++s.links_made;
+  peer_link link{name, s.outside.seed ^ id_of(name).value() ^ serial};
+  link.addresses = {at};
+  link.is_listed = false;
+  return s.links.emplace(absl::StrCat(serial), std::move(link)).first;
+}
+
+// No list names its number, and that node is not connected.
+bool is_free(const peers_state& s, const peer_link& link) {
+  const auto names_it = [&](const std::vector<known_member>& list) {
+    return std::any_of(list.begin(), list.end(), [&](const auto& m) { return m.id == link.id; });
+  };
+  return link.id.is_none() || planted(bug::link_follows_name)
+         || !(names_it(s.known.members) || names_it(s.told) || is_connected_here(s, link.id));
+}
+
+// The link with that number, else a free one of that name, else a new one, which is dialled. A
+// member without a number is content with any link of its name. End: no address is known.
+link_entry link_to(peers_self self, const known_member& m) {
   auto& s = self->state;
-  const auto [link, fresh] = s.links.try_emplace(key, wanted);
-  if (!fresh) {
-    // What it said of itself is newer.
-    for (const net::address& at : wanted.addresses) {
-      auto& known = link->second.addresses;
-      if (std::find(known.begin(), known.end(), at) == known.end()) known.push_back(at);
-    }
-    if (!is_connected_here(s, link->second.id)) expect(self, link->second, wanted.id);
+  auto found = find_link(s, [&](const peer_link& link) {
+    return m.id.is_none() ? link.name == m.name : link.id == m.id;
+  });
+  if (found == s.links.end())
+    found = find_link(
+        s, [&](const peer_link& link) { return link.name == m.name && is_free(s, link); });
+  const std::vector<net::address> addresses = addresses_of(s, m);
+  const bool is_new = found == s.links.end();
+  if (is_new && addresses.empty()) return found;
+  if (is_new) found = add_link(s, m.name, addresses.front());
+  peer_link& link = found->second;
+  for (const net::address& at : addresses)
+    if (!has_address(link, at)) link.addresses.push_back(at);
+  if (!m.id.is_none() && std::exchange(link.id, m.id) != m.id) {
+    link.is_astray = false;
+    if (link.up) introduce(self, link);  // a node listens only to callers that mean it
   }
-  link->second.is_listed = true;
-  if (fresh) dial(self, key);
+  if (is_new) dial(self, found->first);
+  return found;
 }
 
 void list_member(peers_self self, const known_member& m) {
   auto& s = self->state;
   if (m.name == s.setup.name) return;
-  peer_link wanted{m.name, s.outside.seed ^ id_of(m.name).value()};
-  wanted.id = m.id;
-  wanted.addresses = addresses_of(s, m);
-  if (!wanted.addresses.empty()) list(self, m.name, wanted);
+  if (const auto link = link_to(self, m); link != s.links.end()) link->second.is_listed = true;
 }
 
-// By its name, so that it is not dialled twice.
-bool is_known_address(const peers_state& s, const net::address& at) {
-  return std::any_of(s.links.begin(), s.links.end(), [&](const auto& each) {
-    const auto& addresses = each.second.addresses;
-    return !each.second.name.empty()
-           && std::find(addresses.begin(), addresses.end(), at) != addresses.end();
-  });
-}
-
-}  // namespace
-
-// Another one is in that place: it listens only to who means it.
-void expect(peers_self self, peer_link& link, node_id id) {
-  if (link.id == id || link.is_sure) return;
-  link.id = id;
-  if (link.up) introduce(self, link);
-}
-
-// Whom this member is to be connected to, and nobody else.
-void list_all(peers_self self) {
+// Such a link has neither name nor number: it only carries greetings.
+void list_address(peers_self self, const net::address& at) {
   auto& s = self->state;
-  for (auto& [key, link] : s.links)
-    link.is_listed = false;
-  const auto is_told = [&s](const known_member& m) {
-    return std::any_of(
-        s.told.begin(), s.told.end(), [&](const known_member& t) { return t.name == m.name; });
-  };
-  for (const known_member& m : s.known.members)
-    if (!is_told(m)) list_member(self, m);
-  for (const known_member& m : s.told)
-    list_member(self, m);
-  for (const net::address& at : s.setup.join) {
-    if (!s.known.mine.is_new || is_known_address(s, at)) continue;
-    peer_link wanted{"", s.outside.seed ^ at.port};
-    wanted.addresses = {at};
-    list(self, at.to_string(), wanted);
+  auto link =
+      find_link(s, [&](const peer_link& l) { return l.name.empty() && has_address(l, at); });
+  if (link == s.links.end()) {
+    if (find_link(s, [&](const peer_link& l) { return has_address(l, at); }) != s.links.end())
+      return;
+    link = add_link(s, "", at);
+    dial(self, link->first);
   }
-  forget_strangers(self);
+  link->second.is_listed = true;
 }
 
-// A newcomer was told of one member only, and must find the leader. Who was away may not know the
-// leader at all, nor the leader where it is now.
-void name_members(peers_self self, net::connection_id newcomer) {
+void send_hello(peers_self self, net::connection_id caller, const std::vector<known_member>& list) {
   auto& s = self->state;
-  if (s.known.mine.cluster.empty()) return;
   wire::ServerHello hello;
   hello.set_id(s.known.mine.id.value());
-  for (const known_member& m : s.known.members) {
+  for (const known_member& m : list) {
     wire::Member& member = *hello.add_members();
     member.set_id(m.id.value());
     member.set_name(m.name);
@@ -101,7 +112,39 @@ void name_members(peers_self self, net::connection_id newcomer) {
   }
   std::string bytes;
   net::append_frame(bytes, net::frame_type::server_hello, hello.SerializeAsString());
-  s.outside.network->send(newcomer, std::move(bytes));
+  s.outside.network->send(caller, std::move(bytes));
+}
+
+}  // namespace
+
+void link_to_caller(peers_self self, const greeting& g) {
+  const auto link = link_to(self, {g.id, g.name, g.address});
+  if (link != self->state.links.end()) redial_now(self, link->first);
+}
+
+// Whom this member is to be connected to, and nobody else.
+void list_all(peers_self self) {
+  auto& s = self->state;
+  for (auto& [key, link] : s.links)
+    link.is_listed = false;
+  for (const known_member& m : s.told)
+    list_member(self, m);
+  for (const known_member& m : s.known.members)
+    list_member(self, m);
+  for (const net::address& at : s.setup.join)
+    if (s.known.mine.is_new) list_address(self, at);
+  forget_strangers(self);
+}
+
+void name_self(peers_self self, net::connection_id caller) {
+  send_hello(self, caller, {});
+}
+
+// A newcomer was told of one member only, and must find the leader. Who was away may not know the
+// leader at all, nor the leader where it is now.
+void name_members(peers_self self, net::connection_id newcomer) {
+  const auto& s = self->state;
+  if (!s.known.mine.cluster.empty()) send_hello(self, newcomer, s.known.members);
 }
 
 void on_members_named(peers_self self, net::connection_id connection, const net::frame& f) {
@@ -111,11 +154,14 @@ void on_members_named(peers_self self, net::connection_id connection, const net:
   const auto i = s.by_dialled.find(connection);
   if (i == s.by_dialled.end()) return;
   if (!hello.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
-  // Lists may be older than who is there: members that hold different ones would be introduced to
-  // one another without end.
   peer_link& link = s.links.at(i->second);
-  expect(self, link, node_id{hello.id()});
-  link.is_sure = true;
+  // The next address is tried, once the node that is there has had time to dial back.
+  const bool is_other = !link.id.is_none() && link.id != node_id{hello.id()};
+  if (is_other && link.addresses.size() > 1 && !std::exchange(link.is_astray, true)) {
+    link.redial = self->clock().now() + useful_time;
+    self->scheduled_send(peers_actor{self}, link.redial, redial_due{i->second});
+  }
+  if (hello.members().empty()) return;
   s.told.clear();
   for (const wire::Member& m : hello.members())
     s.told.push_back({node_id{m.id()}, m.name(), m.address()});

@@ -9,11 +9,15 @@
 
 namespace atomix::actors {
 
-/// That member is at the other end of the link, as far as this one knows.
-void expect(peers_self self, peer_link& link, node_id id);
+/// A link to a node that has greeted, at the address that it named.
+void link_to_caller(peers_self self, const greeting& g);
+
 /// Links to all listed members, and to nobody else.
 void list_all(peers_self self);
-/// Tells another member where the members are.
+/// Tells a caller which node it has reached.
+void name_self(peers_self self, net::connection_id caller);
+
+/// The same, and where the members are, if that is known.
 void name_members(peers_self self, net::connection_id newcomer);
 /// Another member has said where they are.
 void on_members_named(peers_self self, net::connection_id connection, const net::frame& f);

@@ -5,6 +5,7 @@
 #include "actors/peer_identity.hpp"
 #include "actors/peer_links.hpp"
 #include "actors/peer_lists.hpp"
+#include "actors/replica_start.hpp"
 #include "actors/shown_text.hpp"
 
 #include "net/wire.pb.h"
@@ -38,23 +39,7 @@ void on_caller_gone(peers_self self, net::connection_id connection) {
 void on_closed(peers_self self, const connection_closed& c) {
   auto& s = self->state;
   if (s.accepted.contains(c.connection)) return on_caller_gone(self, c.connection);
-  const auto i = s.by_dialled.find(c.connection);
-  if (i == s.by_dialled.end()) return;
-  const std::string key = i->second;
-  s.by_dialled.erase(i);
-  auto& link = s.links.at(key);
-  const bool was_up = std::exchange(link.up, false);
-  link.dialled = {};
-  link.is_sure = false;
-  if (was_up && self->clock().now() - link.opened >= useful_time) {
-    link.pause.reset();
-    link.last_complaint.clear();
-  }
-  const absl::Status refusal = std::exchange(link.refusal, absl::OkStatus());
-  complain(self, link, refusal.ok() ? c.why : refusal);
-  if (was_up) lost(self, {link.id, false});
-  if (!was_up) ++link.next;
-  redial_later(self, key);
+  on_link_closed(self, c.connection, c.why);
 }
 
 void on_opened(peers_self self, net::connection_id connection) {
@@ -62,10 +47,8 @@ void on_opened(peers_self self, net::connection_id connection) {
   const auto i = s.by_dialled.find(connection);
   if (i == s.by_dialled.end()) return;
   auto& link = s.links.at(i->second);
-  if (const absl::Status known = check_dialled(s, link); !known.ok()) {
-    s.outside.network->close(connection);
-    return on_closed(self, {connection, known});
-  }
+  if (const absl::Status known = check_dialled(s, link); !known.ok())
+    return drop_connection(self, connection, known);
   link.up = true;
   link.opened = self->clock().now();
   introduce(self, link);
@@ -83,24 +66,6 @@ void refuse_removed(peers_self self, net::connection_id connection, const greeti
   const std::string why = absl::StrCat(
       "node ", shown(g.name), " was removed from the cluster of ", self->state.setup.name);
   refuse(self, connection, absl::FailedPreconditionError(why), true);
-}
-
-// From a greeting follows where the other one is.
-void note_link(peers_self self, const greeting& g) {
-  auto& s = self->state;
-  auto link = s.links.find(g.name);
-  const auto at = net::parse_address(g.address);
-  if (link == s.links.end()) {
-    if (!at.ok()) return;
-    link = s.links.emplace(g.name, peer_link{g.name, s.outside.seed ^ g.id.value()}).first;
-    link->second.is_listed = false;
-  }
-  auto& addresses = link->second.addresses;
-  if (at.ok() && std::find(addresses.begin(), addresses.end(), *at) == addresses.end())
-    addresses.push_back(*at);
-  link->second.is_sure = false;
-  expect(self, link->second, g.id);
-  redial_now(self, g.name);
 }
 
 // A newcomer that is called by members of two clusters joins neither.
@@ -135,6 +100,41 @@ void look_for_predecessors(peers_self self, const greeting& newcomer) {
   }
 }
 
+// Two processes with copies of one data directory would vote twice. If the first one has only
+// moved, its connection ends once it is used.
+bool refuse_copy(peers_self self, net::connection_id connection, const greeting& g) {
+  auto& s = self->state;
+  const auto first = std::find_if(s.accepted.begin(), s.accepted.end(), [&](const auto& each) {
+    const greeting& said = each.second.said;
+    return said.id == g.id && !said.address.empty() && said.address != g.address;
+  });
+  if (first == s.accepted.end() || g.address.empty()) return false;
+  name_self(self, first->first);
+  const std::string why = absl::StrCat(
+      shown(g.name),
+      " is still connected from ",
+      shown(first->second.said.address),
+      ". If the server at ",
+      shown(g.address),
+      " has a copy of its data directory, stop that server");
+  refuse(self, connection, absl::UnavailableError(why));
+  return true;
+}
+
+// The note keeps it from serving clients again after each restart.
+void stop_second_cluster(peers_self self, const greeting& g) {
+  auto& s = self->state;
+  if (std::exchange(s.is_duplicate, true)) return;
+  const std::string other = shown(g.cluster);
+  s.notes.write_later(
+      *s.outside.disk,
+      note::duplicate,
+      {other},
+      [node = s.others.node, why = second_cluster_text(s.setup.name, other, s.notes)](const auto&) {
+        caf::anon_send(node, expelled{why});
+      });
+}
+
 void on_hello(peers_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
   wire::PeerHello hello;
@@ -143,18 +143,18 @@ void on_hello(peers_self self, net::connection_id connection, const net::frame& 
     return refuse(self, connection, absl::InvalidArgumentError("malformed hello"));
   greeting g = read_greeting(hello);
   if (auto ok = check_identity(s, connection, g); !ok.ok()) return refuse(self, connection, ok);
+  if (shows_second_cluster(s.known, s.setup.cluster, hello, g)) stop_second_cluster(self, g);
   if (auto ok = check_greeting(s.known, s.setup.cluster, hello, g); !ok.ok())
     return refuse(self, connection, ok);
   if (was_removed(s.known, g)) return refuse_removed(self, connection, g);
-  if (refuse_two_clusters(self, connection, g)) return;
-  s.accepted[connection] = {
-      g,
-      hello.to() == 0 || node_id{hello.to()} == s.known.mine.id,
-      counts_as_member(s, connection, g)};
+  if (refuse_two_clusters(self, connection, g) || refuse_copy(self, connection, g)) return;
+  const bool knows_us = hello.to() == 0 || node_id{hello.to()} == s.known.mine.id;
+  s.accepted[connection] = {g, knows_us, counts_as_member(s, connection, g)};
+  if (!knows_us) name_self(self, connection);
   if (g.is_new || g.configured < s.known.settled) name_members(self, connection);
   if (g.is_new) look_for_predecessors(self, g);
-  note_link(self, g);
-  self->send(s.others.node, peer_greeted{std::move(g)});
+  link_to_caller(self, g);
+  self->send(s.others.node, peer_greeted{std::move(g), knows_us});
 }
 
 void on_refusal(peers_self self, net::connection_id connection, const net::frame& f) {
@@ -164,10 +164,14 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
   const auto i = s.by_dialled.find(connection);
   if (i == s.by_dialled.end()) return;
   if (!refusal.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
-  if (refusal.removed()) return self->send(s.others.node, expelled{});
+  const std::string why = shown(refusal.message(), sentence_bytes_max);
+  const bool has_used_name =
+      refusal.code() == static_cast<unsigned>(absl::StatusCode::kAlreadyExists);
+  if (refusal.removed())
+    return self->send(s.others.node, has_used_name ? expelled{why} : expelled{});
   auto& link = s.links.at(i->second);
   link.pause.lengthen();  // it will not change its mind soon
-  link.refusal = absl::FailedPreconditionError(shown(refusal.message(), sentence_bytes_max));
+  link.refusal = absl::FailedPreconditionError(why);
 }
 
 void on_inbound(peers_self self, inbound& in) {
@@ -218,8 +222,33 @@ void introduce_to_all(peers_self self) {
     self->delayed_send(peers_actor{self}, useful_time, redial_due{});
 }
 
+// The others must see that the member with the old number is gone.
+void close_all(peers_self self) {
+  auto& s = self->state;
+  while (!s.by_dialled.empty())
+    drop_connection(self, s.by_dialled.begin()->first, absl::OkStatus());
+  while (!s.accepted.empty()) {
+    s.hang_up(s.accepted.begin()->first);
+    on_caller_gone(self, s.accepted.begin()->first);
+  }
+}
+
+void on_due(peers_self self, const redial_due& due) {
+  auto& s = self->state;
+  if (due.link.empty() && std::exchange(s.repeats, false)) return introduce_to_all(self);
+  const auto found = s.links.find(due.link);
+  // Earlier ones were overtaken by a greeting.
+  if (found == s.links.end() || self->clock().now() < found->second.redial) return;
+  const peer_link& link = found->second;
+  if (link.dialled.is_none()) return dial(self, due.link);
+  if (!link.is_astray) return;
+  drop_connection(
+      self, link.dialled, absl::UnavailableError("a server with another data directory is there"));
+}
+
 void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
+  if (now.mine.id != s.known.mine.id) close_all(self);
   const bool is_news = now.mine != s.known.mine;
   if (now.mine.configured != s.known.mine.configured) s.told.clear();
   s.known = std::move(now);
@@ -258,7 +287,7 @@ void turn_newcomer_away(peers_self self, const turn_away& t) {
   for (const auto& [connection, caller] : self->state.accepted)
     if (caller.said.id == t.peer) calls.push_back(connection);
   for (const net::connection_id connection : calls)
-    refuse(self, connection, t.why, absl::IsAborted(t.why));
+    refuse(self, connection, t.why, absl::IsAborted(t.why) || absl::IsAlreadyExists(t.why));
 }
 
 void send_frames(peers_self self, snapshot_frames& out) {
@@ -312,8 +341,13 @@ peers_state::~peers_state() {
 }
 
 peers_actor::behavior_type peers(
-    peers_self self, const world& outside, const replica_setup& setup, const closing& hang_up) {
+    peers_self self,
+    const world& outside,
+    const replica_setup& setup,
+    const closing& hang_up,
+    const member_notes& notes) {
   auto& s = self->state;
+  s.notes = notes;
   s.hang_up = hang_up;
   s.outside = outside;
   s.setup = setup;
@@ -328,15 +362,7 @@ peers_actor::behavior_type peers(
       [=](roster& now) { on_roster(self, now); },
       [=](access_guard& now) { check_callers(self, std::move(now)); },
       [=](const turn_away& t) { turn_newcomer_away(self, t); },
-      [=](const redial_due& due) {
-        if (due.link.empty() && std::exchange(self->state.repeats, false))
-          return introduce_to_all(self);
-        const auto link = self->state.links.find(due.link);
-        // Earlier ones were overtaken by a greeting.
-        const bool is_due = link != self->state.links.end() && link->second.dialled.is_none()
-                            && self->clock().now() >= link->second.redial;
-        if (is_due) dial(self, due.link);
-      },
+      [=](const redial_due& due) { on_due(self, due); },
       [=](const connection_opened& c) { on_opened(self, c.connection); },
       [=](const connection_closed& c) { on_closed(self, c); },
   };

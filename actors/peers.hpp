@@ -7,6 +7,7 @@
 
 #include "actors/interfaces.hpp"
 #include "actors/mailbox_elements.hpp"
+#include "actors/member_notes.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/world.hpp"
 
@@ -43,7 +44,8 @@ class peer_handler final : public net::connection_handler {
   peers_actor to_;
 };
 
-/// Another member, or a newcomer, and the connection that was dialled to it.
+/// Another member, or a newcomer, and the connection that was dialled to it. A link belongs to a
+/// number, not to a name: it keeps the number while a list names that, or its node is connected.
 struct peer_link {
   using time_point = caf::actor_clock::time_point;
 
@@ -51,7 +53,7 @@ struct peer_link {
 
   std::string name;                     // empty: whoever is there
   node_id id;                           // none: not known yet
-  bool is_sure = false;                 // it said so itself on this connection
+  bool is_astray = false;               // another node answers on this connection
   std::vector<net::address> addresses;  // where it may be, the likeliest first
   std::size_t next = 0;                 // of these
   bool is_listed = true;                // false: it is known by its greeting alone
@@ -80,6 +82,7 @@ struct peers_state {
   colleagues others;
   world outside;
   replica_setup setup;
+  member_notes notes;
   closing hang_up;  // on accepted connections
   std::unique_ptr<net::connection_handler> handler;
   roster known;
@@ -87,7 +90,9 @@ struct peers_state {
   std::vector<inbound> early;              // what came before the roster
   bool repeats = false;                    // will introduce itself again
   std::vector<known_member> told;          // members that others named, as long as the log does not
-  std::map<std::string, peer_link> links;  // by name; by address if that is all that is known
+  std::map<std::string, peer_link> links;  // by a serial number
+  std::uint64_t links_made = 0;
+  bool is_duplicate = false;  // it has founded a second cluster, and is about to stop
   std::map<net::connection_id, std::string> by_dialled;
   std::map<net::connection_id, peer_caller> accepted;
 
@@ -102,7 +107,8 @@ peers_actor::behavior_type peers(
     peers_actor::stateful_pointer<peers_state> self,
     const world& outside,
     const replica_setup& setup,
-    const closing& hang_up);
+    const closing& hang_up,
+    const member_notes& notes);
 
 /// Encodes why a connection is refused, as a frame.
 [[nodiscard]] std::string refusal_frame(const absl::Status& why, bool removed = false);

@@ -134,7 +134,7 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   if (!tls.ok()) return tls.status();
   p->tls = *std::move(tls);
   setup->on_failure = [over = p->over](const absl::Status& why) {
-    if (absl::IsFailedPrecondition(why)) return over.set(why);
+    if (absl::IsFailedPrecondition(why) || absl::IsUnknown(why)) return over.set(why);
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
@@ -147,6 +147,9 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     started = made.status();
     if (!made.ok()) return;
     p->actors = std::move(*made);
+    // The runtime keeps the actors for as long as it runs.
+    p->runtime->on_exception(
+        [member = p->actors.get()](const std::exception_ptr& thrown) { member->abort(thrown); });
     p->watch = std::make_shared<actors::unheard_leader>(system, outside, p->what_to_watch(*setup));
     if (only_here) warn_of_loopback(*setup, p->actors->listening_on(), outside.log);
   });

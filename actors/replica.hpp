@@ -87,8 +87,8 @@ class replica {
   /// Leaves in order: closes its own session, hands leadership over if it leads, and closes its
   /// connections; then the log. Data stay.
   void stop();
-  /// Waits until the replica has failed (its disk, most likely), was removed from the cluster, or
-  /// was stopped.
+  /// Waits until the replica has failed (its disk, lack of memory, an exception of a machine), was
+  /// removed from the cluster, or was stopped.
   /// Returns ok after `stop`, else why it failed.
   [[nodiscard]] absl::Status wait() const;
 

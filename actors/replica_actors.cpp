@@ -3,6 +3,7 @@
 
 #include "actors/applier.hpp"
 #include "actors/door.hpp"
+#include "actors/exceptions.hpp"
 #include "actors/gateway.hpp"
 #include "actors/log_writer.hpp"
 #include "actors/node.hpp"
@@ -48,8 +49,12 @@ class assembled final : public replica_actors {
   absl::Status start(caf::actor_system& system);
   [[nodiscard]] net::address listening_on() const override { return listening_on_; }
   [[nodiscard]] const replica_view& view() const override { return *view_; }
-  [[nodiscard]] node_id number() const override { return self_; }
+  [[nodiscard]] node_id number() const override { return view_->raft.self; }
   void give_up(const absl::Status& why);
+  void abort(const std::exception_ptr& thrown) override {
+    reserve_ = std::vector<char>{};
+    give_up(status_of_exception(thrown));
+  }
   void hand_over(std::function<void(const absl::Status&)> done) override {
     if (!all_.node) return done(absl::UnavailableError("this replica has stopped"));
     caf::anon_send(all_.node, actors::hand_over{node_id{}, std::move(done)});
@@ -83,6 +88,7 @@ class assembled final : public replica_actors {
     if (outside_.log) outside_.log(level, sentence);
   }
   node_parts parts_of_node();
+  void introduce_colleagues();
   absl::Status open_log(raft::opened_log& found, std::shared_ptr<raft::log>& log);
   absl::StatusOr<std::shared_ptr<loaded_state>> load_snapshot(const raft::opened_log& found);
   [[nodiscard]] snapshot_keeper_parts parts_of_keeper(const raft::opened_log& found) const;
@@ -93,16 +99,18 @@ class assembled final : public replica_actors {
   colleagues all_;
   std::unique_ptr<door> door_;
   net::address listening_on_;
-  node_id self_;
+  bool has_given_up_ = false;
+  std::vector<char> reserve_ = std::vector<char>(256U << 10U);  // memory to say that there is none
   std::uint64_t log_writer_distance_ = 0;
 };
 
 // A replica that cannot write is of no use: it says so and leaves, so that the others
 // and the clients go on without it.
 void assembled::give_up(const absl::Status& why) {
+  if (std::exchange(has_given_up_, true)) return;
   const std::string text{why.message()};
   say(severity::error,
-      absl::IsFailedPrecondition(why)
+      absl::IsFailedPrecondition(why) || absl::IsUnknown(why)
           ? absl::StrCat(text, ". It stops.")
           : absl::StrCat(
               "the log cannot be read or written: ",
@@ -199,7 +207,7 @@ absl::StatusOr<std::shared_ptr<loaded_state>> assembled::load_snapshot(
 
 snapshot_keeper_parts assembled::parts_of_keeper(const raft::opened_log& found) const {
   snapshot_keeper_parts parts;
-  parts.self = self_;
+  parts.self = view_->raft.self;
   parts.directory = setup_.directory;
   parts.durable = setup_.durability == raft::durability::disk;
   parts.log_bytes = setup_.snapshot_bytes;
@@ -208,6 +216,19 @@ snapshot_keeper_parts assembled::parts_of_keeper(const raft::opened_log& found) 
   parts.newest_bytes = found.snapshot_bytes;
   parts.older = found.older_snapshot;
   return parts;
+}
+
+void assembled::introduce_colleagues() {
+  const auto introduce = [this](const auto& actor) {
+    report_exceptions(actor, outside_.on_exception);
+    caf::anon_send(actor, all_);
+  };
+  introduce(all_.log_writer);
+  introduce(all_.peers);
+  introduce(all_.gateway);
+  introduce(all_.applier);
+  introduce(all_.snapshots);
+  introduce(all_.node);
 }
 
 absl::Status assembled::start(caf::actor_system& system) {
@@ -225,14 +246,24 @@ absl::Status assembled::start(caf::actor_system& system) {
   }
   if (const std::string differs = compare_lists(setup_, known); !differs.empty())
     say(severity::warning, absl::StrCat(differs, "."));
+  const member_notes notes{*outside_.files, setup_.directory, found.uuid};
+  auto members = members_to_begin_with(setup_, found, known, notes, outside_.log);
+  if (!members.ok()) return members.status();
   node_parts parts = parts_of_node();
-  parts.options = core_options(outside_, setup_, found, known);
-  parts.members = members_to_begin_with(setup_, found, known);
+  parts.members = *std::move(members);
+  parts.notes = notes;
+  parts.disk = outside_.disk;
+  if (*snapshot != nullptr && known.last)
+    parts.old_sessions = (*snapshot)->sessions.below(session_id{known.last->restored_at.value()});
+  parts.options = core_options(outside_, setup_, found, known, parts.members.self);
   view_->members = parts.members.listed;
   for (const known_member& m : view_->members)
     if (!m.id.is_none()) view_->names[m.id] = m.name;
   view_->names[parts.options.self] = setup_.name;
-  self_ = parts.options.self;
+  view_->raft.self = parts.options.self;
+  outside_.on_exception = [this](const std::exception_ptr& thrown) {
+    abort(thrown);
+  };
   outside_.log = gather_repeated_warnings(system, outside_.log);
   parts.slow = {setup_.slow_request, outside_.log, parts.name_of};
   snapshot_keeper_parts keeper = parts_of_keeper(found);
@@ -244,13 +275,13 @@ absl::Status assembled::start(caf::actor_system& system) {
   const auto hang_up = [this](net::connection_id connection) {
     door_->show_out(connection);
   };
-  all_.peers = system.spawn(peers, outside_, setup_, hang_up);
+  all_.peers = system.spawn(peers, outside_, setup_, hang_up, notes);
   all_.gateway = system.spawn(gateway, outside_, setup_, hang_up);
   all_.applier = system.spawn(
       applier,
       outside_,
       applier_parts{
-          self_,
+          parts.options.self,
           setup_.registry,
           setup_.sessions,
           *std::move(snapshot),
@@ -266,12 +297,7 @@ absl::Status assembled::start(caf::actor_system& system) {
     return bound.status();
   }
   listening_on_ = *bound;
-  caf::anon_send(all_.log_writer, all_);
-  caf::anon_send(all_.peers, all_);
-  caf::anon_send(all_.gateway, all_);
-  caf::anon_send(all_.applier, all_);
-  caf::anon_send(all_.snapshots, all_);
-  caf::anon_send(all_.node, all_);
+  introduce_colleagues();
   return absl::OkStatus();
 }
 

@@ -76,7 +76,8 @@ struct replica_setup {
   std::uint64_t snapshot_bytes = 64U << 20U;
   std::optional<tls_mode> tls;                ///< of the transport; none: it has no TLS
   std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
-  /// Told once why the replica cannot go on: its disk failed.
+  /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
+  /// unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;
 };
 
@@ -118,6 +119,8 @@ class replica_actors {
       const std::string& name, std::function<void(const absl::Status&)> done) = 0;
   /// `done` hears the status as above.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
+  /// Stops because of an exception, and tells `replica_setup::on_failure`.
+  virtual void abort(const std::exception_ptr& thrown) = 0;
   /// Ends the actors in order: no new work, connections closed.
   virtual void stop() = 0;
 };

@@ -14,16 +14,82 @@
 namespace atomix::actors {
 namespace {
 
+/// Empty if the log does not name this member.
+std::string recorded_address(const log_of_members& known, node_id self) {
+  if (!known.last) return {};
+  const auto facts = known.last->members.find(self);
+  return facts == known.last->members.end() ? std::string{} : facts->second.address;
+}
+
+/// Empty if the list does not name that member.
+std::string listed_address(const replica_setup& setup, const std::string& name) {
+  for (const auto& m : setup.members)
+    if (m.name == name) return m.address.to_string();
+  return {};
+}
+
 /// Where others reach this member: as it was told, or as the log remembers.
 std::string address_of(const replica_setup& setup, const log_of_members& known, node_id self) {
-  if (!setup.address.empty()) return setup.address;
-  for (const auto& m : setup.members)
-    if (m.name == setup.name) return m.address.to_string();
-  if (known.last) {
-    const auto facts = known.last->members.find(self);
-    if (facts != known.last->members.end()) return facts->second.address;
-  }
+  for (const std::string& address :
+       {setup.address, listed_address(setup, setup.name), recorded_address(known, self)})
+    if (!address.empty()) return address;
+  // A member with a new number keeps the address of its old one.
+  const raft::configuration last = known.last.value_or(raft::configuration{});
+  for (const auto& [id, facts] : last.members)
+    if (facts.name == setup.name) return facts.address;
   return setup.listen.to_string();
+}
+
+/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this machine" to a caller.
+bool is_wildcard(const std::string& address) {
+  const auto parsed = net::parse_address(address);
+  return parsed.ok() && parsed->host.find_first_not_of("0.:") == std::string::npos;
+}
+
+absl::Status check_address(const membership_setup& m, bool is_recorded, const log_sink& log) {
+  if (!is_wildcard(m.address)) return absl::OkStatus();
+  const std::string text = absl::StrCat(
+      "other machines cannot reach ",
+      m.name,
+      " at ",
+      m.address,
+      ". Give the address where they can with --address HOST:PORT; --listen may stay as it is.");
+  if (m.joins && !is_recorded) return absl::InvalidArgumentError(text);
+  if (log) log(severity::warning, text);
+  return absl::OkStatus();
+}
+
+/// A member that the list puts at another address than the log does has moved, or is a copy. The
+/// original of a copy still runs at the recorded addresses that the list does not confirm.
+absl::StatusOr<note_values> former_addresses(
+    const replica_setup& setup,
+    const log_of_members& known,
+    const membership_setup& m,
+    const member_notes& notes) {
+  const auto noted = notes.read(note::former_addresses);
+  if (!noted.ok()) return noted.status();
+  note_values former = *noted;
+  const std::string recorded = recorded_address(known, m.self);
+  if (!setup.members.empty() && !recorded.empty() && recorded != m.address) {
+    for (const auto& [id, facts] : known.last->members)
+      former.insert(facts.address);
+  }
+  for (const auto& listed : setup.members)
+    former.erase(listed.address.to_string());
+  former.erase(m.address);
+  if (former == *noted) return former;
+  if (auto s = notes.write(note::former_addresses, former); !s.ok()) return s;
+  return former;
+}
+
+absl::Status check_no_duplicate(
+    const replica_setup& setup, const log_of_members& known, const member_notes& notes) {
+  const auto other = notes.read(note::duplicate);
+  if (!other.ok()) return other.status();
+  // A recovery makes it a cluster of its own.
+  if (other->empty() || !known.last || !known.last->restored_at.is_none()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      second_cluster_text(setup.name, *other->begin(), notes) + ".");
 }
 
 }  // namespace
@@ -69,17 +135,36 @@ log_of_members configurations_in(const raft::recovered_state& recovered) {
   return found;
 }
 
-node_id number_of(const replica_setup& setup, const raft::opened_log& found) {
-  return id_of(found.made_in == 1 ? setup.name : found.uuid);
+absl::StatusOr<member_identity> identity_of(
+    const std::string& name, const std::string& uuid, unsigned made_in, const member_notes& notes) {
+  const auto renewed = notes.read(note::renewed);
+  if (!renewed.ok()) return renewed.status();
+  if (!renewed->empty()) return member_identity{id_of(*renewed->begin()), *renewed->begin()};
+  // In format 1 numbers are made of names, and an empty directory looks like the one before it.
+  return member_identity{id_of(made_in == 1 ? name : uuid), uuid};
+}
+
+std::string second_cluster_text(
+    const std::string& name, const std::string& other_cluster, const member_notes& notes) {
+  return absl::StrCat(
+      name,
+      " has founded a new cluster with an empty data directory, but it is a member of the cluster ",
+      other_cluster,
+      ". To return to that one, move its data directory away and start it with --no-new-cluster. "
+      "If the new cluster is what you want, remove ",
+      name,
+      " from the other one, and delete ",
+      notes.path_of(note::duplicate));
 }
 
 raft::options core_options(
     const world& outside,
     const replica_setup& setup,
     const raft::opened_log& found,
-    const log_of_members& known) {
+    const log_of_members& known,
+    node_id self) {
   auto options = setup.timing;
-  options.self = number_of(setup, found);
+  options.self = self;
   options.initial = {};
   if (found.made_in == 1 && known.first) options.initial.voters = known.first->voters;
   if (found.made_in == 1 && !known.first) {
@@ -90,14 +175,26 @@ raft::options core_options(
   return options;
 }
 
-membership_setup members_to_begin_with(
-    const replica_setup& setup, const raft::opened_log& found, const log_of_members& known) {
+absl::StatusOr<membership_setup> members_to_begin_with(
+    const replica_setup& setup,
+    const raft::opened_log& found,
+    const log_of_members& known,
+    const member_notes& notes,
+    const log_sink& log) {
+  if (auto s = check_no_duplicate(setup, known, notes); !s.ok()) return s;
+  const auto identity = identity_of(setup.name, found.uuid, found.made_in, notes);
+  if (!identity.ok()) return identity.status();
   membership_setup m;
-  m.self = number_of(setup, found);
+  m.self = identity->number;
   m.name = setup.name;
-  m.uuid = found.uuid;
+  m.uuid = identity->uuid;
   m.address = address_of(setup, known, m.self);
-  m.features = {feature_takes_over, feature_format_2, feature_keep_alives, feature_snapshots};
+  m.features = {
+      feature_takes_over,
+      feature_format_2,
+      feature_keep_alives,
+      feature_snapshots,
+      feature_successors};
   for (const std::string& type : setup.registry.type_names())
     m.features.insert(feature_of_type(type));
   for (const std::string& feature : setup.withheld)
@@ -112,6 +209,12 @@ membership_setup members_to_begin_with(
   m.joins = !setup.join.empty();
   m.may_found = !setup.no_new_cluster;
   m.replaces = setup.replaces;
+  m.election_timeout_ms = setup.timing.election_ticks * setup.timing.tick_ms;
+  if (auto s = check_address(m, recorded_address(known, m.self) == m.address, log); !s.ok())
+    return s;
+  auto former = former_addresses(setup, known, m, notes);
+  if (!former.ok()) return former.status();
+  m.former_addresses = *std::move(former);
   return m;
 }
 

@@ -2,6 +2,7 @@
 /// \file What a replica starts with: what it was told, and what its log says.
 #pragma once
 
+#include "actors/member_notes.hpp"
 #include "actors/membership.hpp"
 #include "actors/replica_actors.hpp"
 #include "actors/world.hpp"
@@ -29,15 +30,37 @@ struct log_of_members {
 };
 [[nodiscard]] log_of_members configurations_in(const raft::recovered_state& recovered);
 
-/// In format 1 numbers are made of names, and an empty directory looks like the one before it.
-[[nodiscard]] node_id number_of(const replica_setup& setup, const raft::opened_log& found);
+/// By what the others know a member.
+struct member_identity {
+  node_id number;
+  std::string uuid;
+};
+
+/// `uuid` and `made_in` are those of its data directory.
+[[nodiscard]] absl::StatusOr<member_identity> identity_of(
+    const std::string& name, const std::string& uuid, unsigned made_in, const member_notes& notes);
+
 [[nodiscard]] raft::options core_options(
     const world& outside,
     const replica_setup& setup,
     const raft::opened_log& found,
-    const log_of_members& known);
-[[nodiscard]] membership_setup members_to_begin_with(
-    const replica_setup& setup, const raft::opened_log& found, const log_of_members& known);
+    const log_of_members& known,
+    node_id self);
+
+/// Reads the notes, and brings them up to date.
+/// Errors: invalid_argument – a newcomer has no address that others can dial; failed_precondition –
+/// the directory holds a cluster that was founded by mistake; those of the disk.
+[[nodiscard]] absl::StatusOr<membership_setup> members_to_begin_with(
+    const replica_setup& setup,
+    const raft::opened_log& found,
+    const log_of_members& known,
+    const member_notes& notes,
+    const log_sink& log);
+
+/// Why a member with `note::duplicate` does not run, and what to do.
+[[nodiscard]] std::string second_cluster_text(
+    const std::string& name, const std::string& other_cluster, const member_notes& notes);
+
 /// The operator's list is out of date, or meant as a change: in words; empty if it is neither.
 [[nodiscard]] std::string compare_lists(const replica_setup& setup, const log_of_members& known);
 

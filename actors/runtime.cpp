@@ -37,7 +37,11 @@ struct runtime::parts {
   const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>();
   const std::shared_ptr<callback_thread> notices = std::make_shared<callback_thread>();
 
+  std::function<void(const std::exception_ptr&)> on_exception;
+
   void live();
+  template <class Loop>
+  void run_to_end(Loop run);
 };
 
 namespace {
@@ -90,6 +94,18 @@ runtime::runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentia
   p.ready.get_future().wait();
 }
 
+template <class Loop>
+void runtime::parts::run_to_end(Loop run) {
+  for (;;) {
+    try {
+      return run();
+    } catch (...) {
+      if (!on_exception) throw;
+      on_exception(std::current_exception());
+    }
+  }
+}
+
 // A thread that made an actor system keeps a reference to its logger, and the system's end waits
 // for that. So one thread, ours, makes and ends it, whichever thread starts and stops the runtime.
 void runtime::parts::live() {
@@ -97,10 +113,10 @@ void runtime::parts::live() {
   system->await_actors_before_shutdown(false);
   if (disk) scheduler->poll_while(disk->urgent_jobs());
   ready.set_value();
-  scheduler->run();
-  if (disk) disk->stop();  // no completion comes after this
-  scheduler->drain();      // lets exits that were asked for take effect
-  scheduler->stop();       // the rest ends while there is a network to take leave of
+  run_to_end([this] { scheduler->run(); });
+  if (disk) disk->stop();                      // no completion comes after this
+  run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect
+  scheduler->stop();  // the rest ends while there is a network to take leave of
   network.reset();
   kept.clear();
   system.reset();
@@ -136,6 +152,10 @@ user_queues runtime::queues() const {
   return {
       std::make_shared<callback_strand>(parts_->callbacks),
       std::make_shared<callback_strand>(parts_->notices)};
+}
+
+void runtime::on_exception(std::function<void(const std::exception_ptr&)> listener) {
+  parts_->on_exception = std::move(listener);
 }
 
 void runtime::keep(std::shared_ptr<void> thing) {

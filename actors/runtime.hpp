@@ -50,6 +50,9 @@ class runtime {
   [[nodiscard]] bool is_within() const;
   /// Makes the queues of one user of this runtime.
   [[nodiscard]] user_queues queues() const;
+  /// `listener` hears of exceptions of sockets, timers and disk work, on the actors' thread, which
+  /// goes on. Without one they end the process. Only on that thread.
+  void on_exception(std::function<void(const std::exception_ptr&)> listener);
   /// Keeps `thing`, which holds handles of actors, until the network is gone and the actors are
   /// not.
   void keep(std::shared_ptr<void> thing);

@@ -7,6 +7,7 @@
 #include "actors/session_traffic.hpp"
 #include "actors/shown_text.hpp"
 
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -100,7 +101,11 @@ void check_link(session_self self, std::uint64_t now) {
 
 // Those that are not members any more are forgotten. A server that knows none yet tells nothing.
 void learn_members(session_self_state& s, const wire::ServerHello& hello) {
-  if (!hello.cluster_uuid().empty()) s.search.cluster = hello.cluster_uuid();
+  if (!hello.cluster_uuid().empty() && hello.cluster_uuid() != s.search.cluster) {
+    // Terms of another cluster mean nothing here, as after a restore.
+    if (!s.live && !planted(bug::client_keeps_old_term)) s.search.lead = {};
+    s.search.cluster = hello.cluster_uuid();
+  }
   if (hello.members().empty()) return;
   s.search.members.clear();
   for (const auto& m : hello.members())
@@ -142,6 +147,8 @@ void abandon(session_self self, const absl::Status& why) {
   const auto leader = s.search.members.find(s.search.lead.leader);
   if (leader != s.search.members.end() && leader->second == s.link.server)
     s.search.lead.leader = {};
+  // Without a session nothing is lost by trying a leader of any term.
+  if (!s.live && !planted(bug::client_keeps_old_term)) s.search.lead.term = {};
   drop_link(self);
   const auto servers = deadlines::servers(s);
   ++s.search.failures;
@@ -162,6 +169,7 @@ void on_opened(session_self self, net::connection_id connection) {
   s.link.since_ms = now_ms(self);
   wire::ClientHello hello;
   hello.set_cluster(s.options.cluster);
+  s.link.names_cluster = s.live.has_value();
   if (s.live) hello.set_cluster_uuid(s.search.cluster);
   std::string bytes;
   net::append_frame(bytes, net::frame_type::client_hello, hello.SerializeAsString());
@@ -211,7 +219,7 @@ void on_link_ended(session_self self, const absl::Status& why) {
                            && (absl::IsUnauthenticated(why) || absl::IsPermissionDenied(why));
   record_trouble(self, s.link.server, shown(std::string(why.message()), sentence_bytes_max));
   // A server of another cluster will not change its mind. Who opens a session hears it at once.
-  if (!s.live && (absl::IsFailedPrecondition(why) || is_rejected)) {
+  if (!s.live && !s.link.names_cluster && (absl::IsFailedPrecondition(why) || is_rejected)) {
     s.search.refused_by.insert(s.link.server);
     const auto& given = s.options.servers;
     if (std::all_of(given.begin(), given.end(), [&](const auto& at) {

@@ -77,6 +77,7 @@ struct session_link {
   net::connection_id connection;
   net::address server;
   node_id server_id;
+  bool names_cluster = false;  // the hello asked for the cluster of a live session
   std::uint64_t since_ms = 0;  // of the present phase
   std::uint64_t heard_ms = 0;  // last sign of life
   std::uint64_t pinged_ms = 0;

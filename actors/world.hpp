@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <string>
 
@@ -69,6 +70,8 @@ struct world {
   std::uint64_t seed = 0;              ///< the only source of chance
   log_sink log;
   core_observer* observer = nullptr;  ///< null in production
+  /// Hears of an exception that has left an actor of a replica. Null for a client.
+  std::function<void(const std::exception_ptr&)> on_exception = nullptr;
 };
 
 }  // namespace atomix::actors

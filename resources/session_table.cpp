@@ -247,6 +247,13 @@ std::vector<session_id> session_table::take_half_full() {
   return {taken.begin(), taken.end()};
 }
 
+std::vector<session_id> session_table::below(session_id limit) const {
+  std::vector<session_id> found;
+  for (auto i = sessions_.begin(); i != sessions_.end() && i->first < limit; ++i)
+    found.push_back(i->first);
+  return found;
+}
+
 bool session_table::contains(session_id id) const {
   return find(id) != nullptr;
 }

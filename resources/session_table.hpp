@@ -134,6 +134,8 @@ class session_table {
   [[nodiscard]] std::vector<session_id> take_half_full();
 
   [[nodiscard]] bool contains(session_id id) const;
+  /// All sessions with lower ids, in order.
+  [[nodiscard]] std::vector<session_id> below(session_id limit) const;
   /// It lives, and was not let go: more of its commands may come.
   [[nodiscard]] bool is_in_use(session_id id) const;
   [[nodiscard]] std::size_t size() const;

@@ -22,7 +22,10 @@ std::uint64_t of_any_length(prng& chance, std::uint64_t bits) {
 
 std::set<std::string> newest_features() {
   return {
-      actors::feature_of_type("multimap"), actors::feature_keep_alives, actors::feature_snapshots};
+      actors::feature_of_type("multimap"),
+      actors::feature_keep_alives,
+      actors::feature_snapshots,
+      actors::feature_successors};
 }
 
 cluster_age cluster_age::draw(prng chance) {
@@ -39,7 +42,10 @@ raft::configuration cluster_age::first_configuration(
   first.cluster = "00000000-0000-4000-8000-000000000000";
   first.limits = limits.by_name();
   first.features = {
-      actors::feature_format_2, actors::feature_keep_alives, actors::feature_snapshots};
+      actors::feature_format_2,
+      actors::feature_keep_alives,
+      actors::feature_snapshots,
+      actors::feature_successors};
   for (const std::string& type : machines.type_names())
     first.features.insert(actors::feature_of_type(type));
   for (const founder& f : founders) {

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file No actor of a replica ends alone: the others would go on without it, and without a word.
+#pragma once
+
+#include <caf/actor_cast.hpp>
+#include <caf/scheduled_actor.hpp>
+
+#include <absl/status/status.h>
+
+#include <exception>
+#include <functional>
+#include <new>
+#include <string>
+
+namespace atomix::actors {
+
+using exception_listener = std::function<void(const std::exception_ptr&)>;
+
+/// Why a replica stops, with the code `unknown`.
+[[nodiscard]] inline absl::Status status_of_exception(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::bad_alloc&) {
+    return absl::UnknownError(
+        "out of memory: give this process more, or let it hold less data (see atomix status)");
+  } catch (const std::exception& e) {
+    return absl::UnknownError(std::string{"an exception was not caught: "} + e.what());
+  } catch (...) {
+    return absl::UnknownError("an exception of an unknown type was not caught");
+  }
+}
+
+/// `listener` hears of an exception that leaves `actor`, which then ends.
+/// Requires: called on the actors' thread, before the actor has run.
+template <class Handle>
+void report_exceptions(const Handle& actor, const exception_listener& listener) {
+  if (!listener) return;
+  auto* const running = caf::actor_cast<caf::abstract_actor*>(actor);
+  static_cast<caf::scheduled_actor*>(running)->set_exception_handler(
+      [listener](std::exception_ptr& thrown) -> caf::error {
+        listener(thrown);
+        return caf::sec::runtime_error;
+      });
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Members of a configuration, by name. For the sources of `membership`.
+#pragma once
+
+#include "raft/core/entry.hpp"
+
+#include <absl/strings/str_join.h>
+
+#include <set>
+#include <string>
+
+namespace atomix::actors {
+
+/// A voter and the learner that replaces it may have the same name.
+[[nodiscard]] inline std::set<node_id> members_called(
+    const raft::configuration& c, const std::string& name) {
+  std::set<node_id> found;
+  for (const auto& [id, facts] : c.members)
+    if (facts.name == name) found.insert(id);
+  return found;
+}
+
+/// "n1, n2, n3"
+[[nodiscard]] inline std::string names_of(const raft::configuration& c) {
+  std::set<std::string> names;
+  for (const auto& [id, facts] : c.members)
+    names.insert(facts.name);
+  return absl::StrJoin(names, ", ");
+}
+
+/// A learner that was to replace it stays as an ordinary learner.
+inline void erase_member(raft::configuration& c, node_id id) {
+  c.voters.erase(id);
+  c.learners.erase(id);
+  c.members.erase(id);
+  std::erase_if(
+      c.successors, [id](const auto& each) { return each.first == id || each.second == id; });
+}
+
+}  // namespace atomix::actors
