@@ -45,8 +45,8 @@ struct check_flags {
   std::vector<std::string> files;
   std::string model;
   std::string init;
-  std::string nil = "observed";
-  std::string failed_cas = "observed";
+  std::string nil;  // empty: by the origin of the file
+  std::string failed_cas;
   bool independent = false;
   std::string time_limit = "60s";
   double seconds = 60;  // the same
@@ -182,7 +182,19 @@ int tell_of_nothing(const check_flags& flags, const checker::history& h) {
   return exit_unknown;
 }
 
-int check_by(const check_flags& flags, const checker::history& h, const std::string& name) {
+std::string sentence_about(const checker::other_reading& other) {
+  if (other.answer == verdict::valid)
+    return absl::StrCat("  It is valid with ", other.options, ", as Knossos judges.\n");
+  return absl::StrCat(
+      "  It is invalid with ",
+      other.options,
+      ", which are stricter than Knossos:\n    ",
+      other.explanation,
+      "\n");
+}
+
+// Takes the history: a copy for the other reading would double the memory.
+int check_by(const check_flags& flags, checker::history h, const std::string& name) {
   std::optional<checker::value> initial;
   if (!flags.init.empty()) {
     auto parsed = checker::parse_value(flags.init);
@@ -201,13 +213,13 @@ int check_by(const check_flags& flags, const checker::history& h, const std::str
   const auto report = checker::check(h, **model, limits);
   if (!report.ok()) return refuse_check(std::string{report.status().message()});
   const double seconds = watch.seconds();
-  limits.configurations = 100'000;  // a suggestion is not worth more
-  const std::string options = report->answer == verdict::invalid
-                                  ? checker::options_that_excuse(h, **model, limits)
-                                  : std::string{};
+  // A remark may cost a little more than the verdict did, but not a long search.
+  limits.configurations = 100'000 + 4 * (report->configurations + h.operations.size());
   if (flags.output == "json") {
     auto j = show_json(h, *report, seconds);
-    if (!options.empty()) j["valid_with"] = options;
+    const auto other =
+        checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
+    if (other) j[absl::StrCat(name_of(other->answer), "_with")] = other->options;
     print_json(j);
     return code_of(report->answer);
   }
@@ -215,13 +227,15 @@ int check_by(const check_flags& flags, const checker::history& h, const std::str
   const std::string value =
       initial ? std::string{} : checker::suggest_initial_value(h, *report, name, limits);
   if (!value.empty()) std::cout << "  " << value << "\n";
-  if (!options.empty()) std::cout << "  It is valid with " << options << ", as Knossos judges.\n";
+  const auto other =
+      checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
+  if (other) std::cout << sentence_about(*other);
   return code_of(report->answer);
 }
 
 // Each operation says what it is to be checked by; those that do not are of no concern.
 int check_self_described(const check_flags& flags, const checker::history& h) {
-  const auto parts = checker::split_by_model(h);
+  auto parts = checker::split_by_model(h);
   if (parts.empty()) {
     return refuse_check(absl::StrCat(
         h.source,
@@ -229,8 +243,8 @@ int check_self_described(const check_flags& flags, const checker::history& h) {
         ":model :map"));
   }
   int code = exit_valid;
-  for (const checker::modelled_part& part : parts)
-    code = worse(code, check_by(flags, part.operations, part.model));
+  for (checker::modelled_part& part : parts)
+    code = worse(code, check_by(flags, std::move(part.operations), part.model));
   return code;
 }
 
@@ -243,18 +257,18 @@ absl::StatusOr<checker::history> read_file(const check_flags& flags, const std::
   if (!read_text(path, text)) return absl::NotFoundError(absl::StrCat("cannot read ", path));
   checker::read_options reading;
   reading.independent = flags.independent;
-  reading.nil =
-      flags.nil == "observed" ? checker::nil_result::observed : checker::nil_result::unobserved;
-  reading.failed_cas_observes = flags.failed_cas == "observed";
+  if (flags.nil == "observed") reading.nil = checker::nil_result::observed;
+  if (flags.nil == "unobserved") reading.nil = checker::nil_result::unobserved;
+  if (!flags.failed_cas.empty()) reading.failed_cas_observes = flags.failed_cas == "observed";
   return checker::read_history(text, path == "-" ? "standard input" : path, reading);
 }
 
 int check_one(const check_flags& flags, const std::string& path) {
-  const auto h = read_file(flags, path);
+  auto h = read_file(flags, path);
   if (!h.ok()) return refuse_check(std::string{h.status().message()});
   if (h->operations.empty()) return tell_of_nothing(flags, *h);
   if (flags.model.empty()) return check_self_described(flags, *h);
-  return check_by(flags, *h, flags.model);
+  return check_by(flags, *std::move(h), flags.model);
 }
 
 }  // namespace
@@ -281,19 +295,21 @@ void add_check_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "--nil",
           flags->nil,
-          "A read that returned nil: observed (it saw nil), or unobserved (it says nothing)")
+          "A read that returned nil: observed (it saw nil), or unobserved (it says nothing). "
+          "Default: unobserved in Jepsen's EDN and JSON, as in Knossos; observed in histories of "
+          "atomix, in console logs, in JSON with a line for each operation, and in Elle's "
+          "transactions")
       ->type_name("MEANING")
-      ->check(one_of({"observed", "unobserved"}))
-      ->capture_default_str();
+      ->check(one_of({"observed", "unobserved"}));
   command
       ->add_option(
           "--failed-cas",
           flags->failed_cas,
           "A compare-and-set that failed without an error: observed (it saw another value), or "
-          "unobserved. Knossos judges with both unobserved")
+          "unobserved. Default: unobserved in Jepsen's EDN and JSON, as in Knossos; otherwise "
+          "observed")
       ->type_name("MEANING")
-      ->check(one_of({"observed", "unobserved"}))
-      ->capture_default_str();
+      ->check(one_of({"observed", "unobserved"}));
   command->add_flag("--independent", flags->independent, "Values are pairs [key value]");
   command
       ->add_option(

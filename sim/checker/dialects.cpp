@@ -33,6 +33,21 @@ bool sets_a_key(const operation& op) {
   return op.f == "cas" && begins_with_a_name(asked) && pair_in(asked->back()) != nullptr;
 }
 
+// Only our programs write `:model` or `:log-index`.
+bool is_from_our_programs(const operation& op) {
+  return !op.model.empty() || op.index != 0;
+}
+
+// A transaction as Elle writes it, `[[:r x nil]]`: there nil is a value that was seen.
+bool is_from_elle(const operation& op) {
+  const auto* txn = op.f == "txn" ? op.argument.items() : nullptr;
+  if (txn == nullptr || txn->empty()) return false;
+  const auto* micro = txn->front().items();
+  if (micro == nullptr || micro->empty()) return false;
+  const value& f = micro->front();
+  return f.is_word("r") || f.is_word("w") || f == value{"r"} || f == value{"w"};
+}
+
 void drop_key(value& v) {
   if (const auto* pair = pair_in(v)) v = value{pair->back()};
 }
@@ -118,10 +133,14 @@ value told_by_failure(value content, bool with_reason) {
   return with_reason ? value::word("failed") : std::move(content);
 }
 
-history in_common_words(history h, const read_options& options) {
-  h.nil = options.nil.value_or(nil_result::observed);
-  h.failed_cas_observes = options.failed_cas_observes;
+history in_common_words(history h, history_format format, const read_options& options) {
   if (shows_keys(h)) split_keys(h);
+  const auto& all = h.operations;
+  const bool strict = format == history_format::console_log || format == history_format::flat
+                      || std::any_of(all.begin(), all.end(), is_from_our_programs);
+  const bool sees_nil = strict || std::any_of(all.begin(), all.end(), is_from_elle);
+  h.nil = options.nil.value_or(sees_nil ? nil_result::observed : nil_result::unobserved);
+  h.failed_cas_observes = options.failed_cas_observes.value_or(strict);
   return with_dequeues_for_drains(std::move(h));
 }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What histories mean, whatever format they have. The rules, for all readers:
+/// \file What histories mean. There are two readings:
 ///
-/// - a read that returned nil saw nil;
-/// - a compare-and-set that failed without a reason saw that the comparison failed;
-/// - with a reason, and whatever else failed: it did not happen, and says no more.
+/// - Strict: a read that returned nil saw nil, and a compare-and-set that failed without a reason
+///   saw another value. Whatever else failed did not happen, and says no more.
+/// - Knossos': a read that returned nil may have seen anything, and whatever failed did not happen.
 ///
-/// Knossos takes nil for "not seen" and leaves out all that failed: `read_options` can say so.
+/// Jepsen's EDN and JSON are written for Knossos, and are read by its rules. Our own files, console
+/// logs and flat histories are read strictly. `read_options` overrides each rule.
 /// What some tests write in words of their own is brought into those that the models know.
 #pragma once
 
@@ -17,8 +18,9 @@ namespace atomix::checker {
 /// The result of an operation that failed: `content` is what its event tells, `with_reason` whether
 /// that gives an error.
 [[nodiscard]] value told_by_failure(value content, bool with_reason);
-/// `h` as the models take it, with the rules that `options` set. Readers end with this.
-[[nodiscard]] history in_common_words(history h, const read_options& options);
+/// `h` as the models take it, with the rules of its origin or of `options`. Readers end with this.
+[[nodiscard]] history in_common_words(
+    history h, history_format format, const read_options& options);
 
 /// Values are pairs of a key and a value although nobody said so: a read of [k nil] returned [k v],
 /// or a compare-and-set of [k [from to]] was called.

@@ -123,7 +123,7 @@ absl::StatusOr<history> read_flat_history(
   }
   history h = flat.take();
   h.source = source;
-  return in_common_words(std::move(h), options);
+  return in_common_words(std::move(h), history_format::flat, options);
 }
 
 }  // namespace atomix::checker

@@ -267,7 +267,7 @@ absl::StatusOr<history> read_history(
             ":read, :value nil}, or lines of Jepsen's console log."));
   }
   h.source = source;
-  return in_common_words(std::move(h), options);
+  return in_common_words(std::move(h), format, options);
 }
 
 }  // namespace atomix::checker

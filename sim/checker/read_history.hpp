@@ -25,13 +25,14 @@ struct read_options {
   history_format format = history_format::detect;
   /// Values are pairs of a key and a value, of which the first tells the object.
   bool independent = false;
-  std::optional<nil_result> nil;  ///< otherwise it was observed
+  /// This and the next override the rules of the text's origin: `dialects.hpp`.
+  std::optional<nil_result> nil;
   /// A compare-and-set that failed without a reason saw another value than the one it expected.
-  bool failed_cas_observes = true;
+  std::optional<bool> failed_cas_observes = std::nullopt;
 };
 
-/// `source` names the text in messages. All formats mean the same; what that is, and which forms of
-/// their own some tests have: `dialects.hpp`. A text in UTF-16 is understood, too.
+/// `source` names the text in messages. What its events mean, and which forms of their own some
+/// tests have: `dialects.hpp`. A text in UTF-16 is understood, too.
 /// Errors: invalid_argument with source, line, cause and remedy.
 [[nodiscard]] absl::StatusOr<history> read_history(
     std::string_view text, const std::string& source, const read_options& options = {});

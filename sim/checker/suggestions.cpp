@@ -5,6 +5,7 @@
 #include "sim/checker/cat.hpp"
 #include "sim/checker/edn.hpp"
 
+#include <algorithm>
 #include <vector>
 
 namespace atomix::checker {
@@ -23,6 +24,17 @@ std::vector<value> seen_by(const operation& op) {
     if (parts != nullptr && parts->size() == 3) seen.push_back(parts->back());
   }
   return seen;
+}
+
+bool contains_nil(const value& v) {
+  const auto* items = v.items();
+  return v.is_nil()
+         || (items != nullptr && std::any_of(items->begin(), items->end(), contains_nil));
+}
+
+// Without such an operation both readings agree, and a second check is not needed.
+bool may_be_read_otherwise(const operation& op) {
+  return op.known == certainty::failed || (op.known == certainty::ok && contains_nil(op.result));
 }
 
 std::string sentence_about(const value& initial) {
@@ -58,14 +70,23 @@ std::string suggest_initial_value(
   return {};
 }
 
-std::string options_that_excuse(const history& h, model& m, const search_limits& limits) {
-  if (h.nil == nil_result::unobserved && !h.failed_cas_observes) return {};
-  history lax = h;
-  lax.nil = nil_result::unobserved;
-  lax.failed_cas_observes = false;
-  const auto again = check(lax, m, limits);
-  if (!again.ok() || again->answer != verdict::valid) return {};
-  return "--nil unobserved --failed-cas unobserved";
+std::optional<other_reading> verdict_of_other_reading(
+    history h, verdict answer, model& m, const search_limits& limits) {
+  if (answer == verdict::unknown) return std::nullopt;
+  // The strict rules only add constraints, so one direction is enough for each verdict.
+  const bool strict = answer == verdict::valid;
+  const nil_result nil = strict ? nil_result::observed : nil_result::unobserved;
+  if (h.nil == nil && h.failed_cas_observes == strict) return std::nullopt;
+  if (std::none_of(h.operations.begin(), h.operations.end(), may_be_read_otherwise))
+    return std::nullopt;
+  h.nil = nil;
+  h.failed_cas_observes = strict;
+  const auto again = check(h, m, limits);
+  if (!again.ok() || again->answer == answer || again->answer == verdict::unknown)
+    return std::nullopt;
+  const char* const rule = strict ? "observed" : "unobserved";
+  return other_reading{
+      again->answer, cat("--nil ", rule, " --failed-cas ", rule), again->explanation()};
 }
 
 }  // namespace atomix::checker

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What would make an invalid history valid: what it may not tell, or tell by other rules.
+/// \file What would change the verdict of a history: another initial value, or other rules.
 #pragma once
 
 #include "sim/checker/check.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,9 +21,16 @@ namespace atomix::checker {
     const std::string& model_name,
     const search_limits& limits);
 
-/// The options with which `h` is judged as Knossos does (`dialects.hpp`), if it is valid then;
-/// else empty. Requires: it is invalid without them.
-[[nodiscard]] std::string options_that_excuse(
-    const history& h, model& m, const search_limits& limits);
+/// The verdict of a history by the other of the two readings (`dialects.hpp`).
+struct other_reading {
+  verdict answer = verdict::unknown;
+  std::string options;      ///< of `atomix check`, which select that reading
+  std::string explanation;  ///< if it is invalid
+};
+
+/// Checks an invalid history by Knossos' rules, and a valid one by the strict rules. Nothing if
+/// that gives the same verdict, or none within `limits`. Requires: `answer` is the verdict of `h`.
+[[nodiscard]] std::optional<other_reading> verdict_of_other_reading(
+    history h, verdict answer, model& m, const search_limits& limits);
 
 }  // namespace atomix::checker

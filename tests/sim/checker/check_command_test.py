@@ -17,11 +17,16 @@ def op(process, kind, f, value):
 
 
 WRITE = op(0, "invoke", "write", 1) + op(0, "ok", "write", 1)
+# Valid for Knossos, invalid by the strict rules.
+NIL_AFTER_WRITE = WRITE + op(1, "invoke", "read", "nil") + op(1, "ok", "read", "nil")
+FAILED_CAS = WRITE + op(1, "invoke", "cas", "[1 2]") + op(1, "fail", "cas", "[1 2]")
+STRICT = ("--nil", "observed", "--failed-cas", "observed")
+KNOSSOS = ("--nil", "unobserved", "--failed-cas", "unobserved")
 
 
 def check(history, model, *flags):
     done = subprocess.run(
-        [PROGRAM, "check", "-", "--model", model, *flags],
+        [PROGRAM, "check", "-", *(("--model", model) if model else ()), *flags],
         input=history, capture_output=True, text=True, check=False, timeout=60)
     return done.returncode, done.stdout + done.stderr
 
@@ -73,16 +78,44 @@ class Check(unittest.TestCase):
         pasted = shlex.split(said[said.index("--init"):].splitlines()[0])
         self.assertEqual(check(read, "register", *pasted)[0], VALID, pasted)
 
-    def test_by_the_rules_of_knossos(self):
-        history = WRITE + op(1, "invoke", "read", "nil") + op(1, "ok", "read", "nil")
-        history += op(2, "invoke", "cas", "[1 2]") + op(2, "fail", "cas", "[1 2]")
-        code, said = check(history, "cas-register")
-        self.assertEqual(code, INVALID, said)
-        self.assertIn("It is valid with --nil unobserved --failed-cas unobserved, as Knossos judges.", said)
-        self.assertEqual(check(history, "cas-register", "--nil", "unobserved")[0], INVALID)
-        self.assertEqual(check(history, "cas-register", "--nil", "unobserved", "--failed-cas", "unobserved")[0], VALID)
-        code, said = check(history, "cas-register", "-o", "json")
-        self.assertEqual(json.loads(said)["valid_with"], "--nil unobserved --failed-cas unobserved")
+    def test_jepsens_edn_is_read_by_the_rules_of_knossos(self):
+        for history in (NIL_AFTER_WRITE, FAILED_CAS):
+            code, said = check(history, "cas-register")
+            self.assertEqual(code, VALID, said)
+            self.assertIn("It is invalid with " + " ".join(STRICT), said)
+            self.assertIn("by process 1", said)
+            report = json.loads(check(history, "cas-register", "-o", "json")[1])
+            self.assertEqual((report["verdict"], report["invalid_with"]), ("valid", " ".join(STRICT)))
+
+    def test_our_files_are_read_strictly(self):
+        for history in (NIL_AFTER_WRITE, FAILED_CAS):
+            ours = history.replace("}", ", :model :cas-register}")
+            for model in ("cas-register", None):
+                code, said = check(ours, model)
+                self.assertEqual(code, INVALID, said)
+                self.assertIn(f"It is valid with {' '.join(KNOSSOS)}, as Knossos judges.", said)
+                self.assertEqual(json.loads(check(ours, model, "-o", "json")[1])["valid_with"], " ".join(KNOSSOS))
+                self.assertEqual(check(ours, model, *KNOSSOS)[0], VALID)
+
+    def test_each_flag_sets_one_rule(self):
+        self.assertEqual(check(NIL_AFTER_WRITE, "cas-register", "--nil", "observed")[0], INVALID)
+        self.assertEqual(check(FAILED_CAS, "cas-register", "--nil", "observed")[0], VALID)
+        self.assertEqual(check(NIL_AFTER_WRITE, "cas-register", "--failed-cas", "observed")[0], VALID)
+        self.assertEqual(check(FAILED_CAS, "cas-register", "--failed-cas", "observed")[0], INVALID)
+
+    def test_no_remark_if_both_readings_agree(self):
+        mismatch = WRITE + op(1, "invoke", "cas", "[3 2]") + op(1, "fail", "cas", "[3 2]")
+        code, said = check(mismatch, "cas-register")
+        self.assertEqual((code, len(said.splitlines())), (VALID, 1), said)
+        code, said = check(mismatch + op(1, "invoke", "read", "nil") + op(1, "ok", "read", 2), "cas-register", *STRICT)
+        self.assertEqual((code, "Knossos" in said), (INVALID, False), said)
+
+    def test_the_other_reading_of_a_long_history(self):
+        pairs = "".join(op(0, "invoke", "cas", f"[{i} {i + 1}]") + op(0, "ok", "cas", f"[{i} {i + 1}]")
+                        for i in range(1, 120_000))
+        failed = op(1, "invoke", "cas", "[120000 0]") + op(1, "fail", "cas", "[120000 0]")
+        code, said = check(WRITE + pairs + failed, "cas-register")
+        self.assertEqual((code, "It is invalid with" in said), (VALID, True), said)
 
     def test_deep_nesting_is_refused_with_its_place(self):
         code, said = check("#_" * 24000 + "x", "register")

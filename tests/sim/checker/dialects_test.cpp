@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// One history means the same in every format.
+// The two readings of a history, and which files get which.
 #include "sim/checker/check.hpp"
 #include "sim/checker/read_history.hpp"
 #include "sim/checker/suggestions.hpp"
 
+#include <absl/strings/str_replace.h>
 #include <gtest/gtest.h>
 
 #include <string>
@@ -108,25 +109,78 @@ const row rows[] = {
      verdict::invalid},
 };
 
-TEST(Dialects, AllFormatsGetTheSameVerdict) {
-  read_options knossos;
-  knossos.nil = nil_result::unobserved;
-  knossos.failed_cas_observes = false;
+read_options reading(bool strict) {
+  read_options options;
+  options.nil = strict ? nil_result::observed : nil_result::unobserved;
+  options.failed_cas_observes = strict;
+  return options;
+}
+
+// With `field` in each event, as our programs write them.
+std::string as_edn_with(const std::string& field, const telling& events) {
+  return absl::StrReplaceAll(as_edn(events), {{"}", ", " + field + "}"}});
+}
+
+TEST(Dialects, WithOptionsAllFormatsGetTheSameVerdict) {
   for (const row& r : rows) {
     for (const std::string& text :
-         {as_edn(r.events), as_tuples(r.events), as_json(r.events), as_log(r.events)}) {
-      EXPECT_EQ(judge(text), r.strict) << text;
-      EXPECT_EQ(judge(text, knossos), r.as_knossos) << text;
+         {as_edn(r.events),
+          as_tuples(r.events),
+          as_json(r.events),
+          as_log(r.events),
+          as_edn_with(":model :cas-register", r.events)}) {
+      EXPECT_EQ(judge(text, reading(true)), r.strict) << text;
+      EXPECT_EQ(judge(text, reading(false)), r.as_knossos) << text;
     }
   }
 }
 
-TEST(Dialects, AVerdictSaysIfOnlyTheRulesMakeTheDifference) {
+TEST(Dialects, JepsensFilesAreReadByTheRulesOfKnossos) {
   for (const row& r : rows) {
-    if (r.strict == verdict::valid) continue;
-    const auto h = read_history(as_edn(r.events), "x");
-    const std::string options = options_that_excuse(*h, **make_model("cas-register"), {});
-    EXPECT_EQ(options.empty(), r.as_knossos == verdict::invalid) << as_edn(r.events);
+    for (const std::string& text : {as_edn(r.events), as_tuples(r.events), as_json(r.events)})
+      EXPECT_EQ(judge(text), r.as_knossos) << text;
+  }
+}
+
+TEST(Dialects, OurFilesAndConsoleLogsAreReadStrictly) {
+  for (const row& r : rows) {
+    for (const std::string& text :
+         {as_edn_with(":model :cas-register", r.events),
+          as_edn_with(":log-index 1", r.events),
+          as_log(r.events)})
+      EXPECT_EQ(judge(text), r.strict) << text;
+  }
+}
+
+TEST(Dialects, FlatHistoriesAreReadStrictly) {
+  EXPECT_EQ(
+      judge(R"({"p":0,"f":"write","a":[1],"call":0,"ret":1}
+               {"p":1,"f":"read","a":[],"r":null,"call":2,"ret":3})"),
+      verdict::invalid);
+}
+
+TEST(Dialects, InEllesTransactionsNilWasSeen) {
+  const auto nil_in = [](const std::string& txn) {
+    return read_history(as_edn({{1, "invoke", "txn", txn}, {1, "ok", "txn", txn}}), "x")->nil;
+  };
+  EXPECT_EQ(nil_in("[[:r :x nil]]"), nil_result::observed);
+  EXPECT_EQ(nil_in("[[:read :x nil]]"), nil_result::unobserved);
+}
+
+TEST(Dialects, TheOtherReadingIsNamedIfItsVerdictDiffers) {
+  for (const row& r : rows) {
+    for (const bool strict : {false, true}) {
+      const std::string text = as_edn(r.events);
+      const auto other = verdict_of_other_reading(
+          *read_history(text, "x", reading(strict)),
+          strict ? r.strict : r.as_knossos,
+          **make_model("cas-register"),
+          {});
+      ASSERT_EQ(other.has_value(), r.strict != r.as_knossos) << text;
+      if (!other) continue;
+      EXPECT_EQ(other->answer, strict ? r.as_knossos : r.strict) << text;
+      EXPECT_EQ(other->explanation.empty(), strict) << text;
+    }
   }
 }
 
