@@ -49,8 +49,9 @@ set(CPACK_DEBIAN_RUN_PACKAGE_DEPENDS adduser)
 set(CPACK_DEBIAN_RUN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_RUN_DESCRIPTION
     "fault-tolerant coordination: server and command line
-Values, counters, maps, locks and elections that survive the failure of
-servers: a cluster of members keeps them consistent with the Raft protocol.
+Locks, elections, groups, maps, queues, messages and other resources that
+survive the failure of servers: a cluster of members keeps them consistent
+with the Raft protocol.
 .
 This package contains the server with its systemd unit, the command line
 atomix, and a simulator that tests clusters under faults.")

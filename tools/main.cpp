@@ -27,7 +27,8 @@ void occupy_standard_files() {
 
 int run_program(int argc, char** argv) {
   CLI::App app{
-      "Atomix: values, counters, maps, locks and elections that survive the failure of servers.\n"
+      "Atomix: locks, elections, groups, maps, queues, messages and other resources that survive\n"
+      "the failure of servers. Each type of resource is one of the commands below.\n"
       "Exit codes: 0 ok, 1 failed, 2 usage. Commands that can answer \"no\" say it with 1, and "
       "with 3\n"
       "that the call failed. Others where the command says so."};
