@@ -1,5 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
-project(atomix VERSION 0.1.0 LANGUAGES CXX DESCRIPTION "Fault-tolerant coordination for C++")
+file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/actors/version.hpp" ATOMIX_VERSION REGEX " version = ")
+string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" ATOMIX_VERSION "${ATOMIX_VERSION}")
+project(atomix VERSION ${ATOMIX_VERSION} LANGUAGES CXX DESCRIPTION "Fault-tolerant coordination for C++")
 
 # As a part of another project (add_subdirectory, FetchContent): libraries only, and of these what is linked.
 option(ATOMIX_PROGRAMS "Build the programs atomix and atomix-sim" ${PROJECT_IS_TOP_LEVEL})

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The version of this software, as `status` shows it.
+/// \file The version of this software, as `status` shows it. CMake and the packages read it from
+/// here. It rises whenever a format or a feature is added: docs/versions.md.
 #pragma once
 
 namespace atomix {
 
-inline constexpr const char* version = "0.1.0";
+inline constexpr const char* version = "0.2.0";
 
 }  // namespace atomix

@@ -20,7 +20,8 @@ install(EXPORT atomix NAMESPACE atomix:: DESTINATION "${ATOMIX_INSTALL_PACKAGE}"
 configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/atomixConfig.cmake.in"
                               "${PROJECT_BINARY_DIR}/atomixConfig.cmake"
                               INSTALL_DESTINATION "${ATOMIX_INSTALL_PACKAGE}")
-write_basic_package_version_file("${PROJECT_BINARY_DIR}/atomixConfigVersion.cmake" COMPATIBILITY SameMinorVersion)
+# Programs that were written against an earlier version keep working: find_package(atomix 0.1) accepts every later one.
+write_basic_package_version_file("${PROJECT_BINARY_DIR}/atomixConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(
   FILES "${PROJECT_BINARY_DIR}/atomixConfig.cmake"
         "${PROJECT_BINARY_DIR}/atomixConfigVersion.cmake"

@@ -1,5 +1,6 @@
 # A project of a user's that could not be more in the way: a target `atomix`, folders named as ours, a FindCAF of its
 # own, and every warning an error. It takes atomix from an installed package, or from the git URL ATOMIX_URL.
+# It asks for the oldest version, which every later one must satisfy.
 cmake_minimum_required(VERSION 3.25)
 project(user_project LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 17)
@@ -15,7 +16,7 @@ if(ATOMIX_URL)
   include(FetchContent)
   FetchContent_Declare(atomix GIT_REPOSITORY "${ATOMIX_URL}" GIT_TAG "${ATOMIX_COMMIT}" OVERRIDE_FIND_PACKAGE)
 endif()
-find_package(atomix REQUIRED COMPONENTS client server testing)
+find_package(atomix 0.1 REQUIRED COMPONENTS client server testing)
 
 add_executable(app main.cpp)
 target_link_libraries(app PRIVATE atomix::client)

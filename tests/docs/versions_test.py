@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The version rises whenever a format or a feature is added: compares the table of docs/versions.md with the sources."""
+
+import re
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+REMEDY = "raise the version in actors/version.hpp, and add its row to docs/versions.md"
+
+
+def found(pattern, files):
+    """The matches in all files with that name, which may have wildcards."""
+    return [match for path in ROOT.glob(files) for match in re.findall(pattern, path.read_text(encoding="utf-8"), re.M)]
+
+
+ROWS = [[cell.strip() for cell in row.split("|")] for row in found(r"^\|( \d+\.\d+\.\d+ \|.*)\|$", "docs/versions.md")]
+VERSIONS, DATA_FORMATS, WIRE_FORMATS, FEATURES, TYPES = zip(*ROWS)
+(VERSION,) = found(r' version = "(.*)"', "actors/version.hpp")
+
+
+def names_in(column):
+    return re.findall(r"`([^`]+)`", " ".join(column))
+
+
+class Versions(unittest.TestCase):
+    def test_the_last_row_is_this_version(self):
+        self.assertEqual(VERSIONS[-1], VERSION, REMEDY)
+
+    def test_versions_rise(self):
+        numbers = [tuple(map(int, version.split("."))) for version in VERSIONS]
+        self.assertEqual(numbers, sorted(set(numbers)))
+
+    def test_formats(self):
+        self.assertEqual(found(r" newest_format = (\d+)", "raft/storage/*.hpp"), [DATA_FORMATS[-1]], REMEDY)
+        self.assertEqual(found(r" wire_version = (\d+)", "net/*.hpp"), [WIRE_FORMATS[-1]], REMEDY)
+
+    def test_features(self):
+        self.assertCountEqual(found(r' feature_\w+ =\s+"(.*)"', "actors/**/*.hpp"), names_in(FEATURES), REMEDY)
+
+    def test_resource_types(self):
+        self.assertCountEqual(found(r"(\w+)::machine[,>]", "resources/catalog.hpp"), names_in(TYPES), REMEDY)
+
+    def test_documents_show_this_version(self):
+        self.assertEqual(found(r"^\| status \| version ([\d.]+\d)", "README.md"), [VERSION])
+        self.assertEqual(set(found(r'"version":"([^"]*)"', "docs/*.md")), {VERSION})
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Writes the C++ blocks of README.md and docs/ as functions, which example_runner.cpp calls.
+
+Usage: write_examples.py OUTPUT
+Each function begins with the README's first block, which connects. Blocks that use the simulator are left out: they are
+excerpts of examples/bank_test.cpp, which the test examples.installed runs.
+"""
+
+import re
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[2]
+DOCUMENTED_SERVERS = '"127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"'
+INCLUDE = re.compile(r"^#include.*$", re.M)
+# A variable that a block declares outside any braces.
+DECLARATION = re.compile(r"^\w[\w:<>, ]* (\w+) =", re.M)
+
+
+class Block(NamedTuple):
+    document: str
+    line: int
+    code: str
+
+    @property
+    def name(self) -> str:
+        return f"{self.document}:{self.line}"
+
+    def at_its_place(self) -> str:
+        """The code without includes. Compilers and sanitizers name the line of the document."""
+        return f'#line {self.line} "{ROOT / self.document}"\n{INCLUDE.sub("", self.code)}'
+
+
+def blocks() -> list[Block]:
+    found = []
+    for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]:
+        text = path.read_text(encoding="utf-8")
+        for match in re.finditer(r"^```cpp\n(.*?)^```$", text, re.S | re.M):
+            found.append(Block(str(path.relative_to(ROOT)), text.count("\n", 0, match.start(1)) + 1, match[1]))
+    return found
+
+
+def without_layout(code: str) -> str:
+    return "".join(re.sub(r"//.*", "", code).split())
+
+
+def client_blocks() -> list[Block]:
+    simulated = without_layout((ROOT / "examples/bank_test.cpp").read_text(encoding="utf-8"))
+    return [block for block in blocks() if without_layout(block.code) not in simulated]
+
+
+def function_of(block: Block, connect: str) -> str:
+    results = "".join(f'  run.note("{name}", {name});\n' for name in DECLARATION.findall(block.code))
+    return (f'{{"{block.name}", [](atomix::documents::example_run& run) {{\n{connect}run.begin(*client);\n'
+            f"{{\n{block.at_its_place()}{results}}}\n}}}},\n")
+
+
+def program() -> str:
+    first, *others = client_blocks()
+    if DOCUMENTED_SERVERS not in first.code:
+        raise SystemExit(f"{first.name}: the first example must connect to {DOCUMENTED_SERVERS}")
+    connect = first.at_its_place().replace(DOCUMENTED_SERVERS, "run.servers()")
+    includes = sorted({line for block in (first, *others) for line in INCLUDE.findall(block.code)})
+    return ("\n".join(includes) + '\n#include "tests/docs/example_run.hpp"\n'
+            "using namespace std::chrono_literals;\nusing namespace atomix::documents::reader;\n"
+            "atomix::documents::example_table atomix::documents::examples() {\nreturn {\n"
+            + "".join(function_of(block, connect) for block in others) + "};\n}\n")
+
+
+if __name__ == "__main__":
+    output, source = Path(sys.argv[1]), program()
+    if not output.exists() or output.read_text(encoding="utf-8") != source:
+        output.write_text(source, encoding="utf-8")
