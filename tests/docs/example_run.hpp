@@ -11,7 +11,6 @@
 #include <atomix/value.hpp>
 
 #include <atomic>
-#include <iostream>
 #include <map>
 #include <string>
 #include <utility>
@@ -29,9 +28,7 @@ class example_run {
     if (calls_fail_) connected.close();
   }
 
-  static void note(const char* variable, const absl::Status& result) {
-    std::cout << variable << ": " << result << "\n";
-  }
+  static void note(const char* variable, const absl::Status& result);
   template <class T>
   static void note(const char* variable, const absl::StatusOr<T>& result) {
     note(variable, result.status());
