@@ -22,8 +22,10 @@ atomix_library(
           session_end.cpp
           session_link.cpp
           session_traffic.cpp
+          snapshot_backup.cpp
+          snapshot_fetcher.cpp
           snapshot_keeper.cpp
-          snapshot_transfer.cpp
+          snapshot_sender.cpp
   COMMON access_guard.cpp
          applier_access.cpp
          applier_install.cpp
@@ -63,10 +65,13 @@ atomix_library(
          session_deadlines.cpp
          session_mailbox.cpp
          shown_text.cpp
-         snapshot_backup.cpp
+         snapshot_download.cpp
+         snapshot_transfer.cpp
+         snapshot_window.cpp
          state_capture.cpp
          state_news.cpp
          status_reply.cpp
+         surviving_directory.cpp
          timer.cpp
          unheard_leader.cpp
   DEPENDS atomix_core atomix_storage atomix_net atomix_resources atomix::caf

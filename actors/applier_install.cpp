@@ -5,6 +5,8 @@
 
 #include "resources/state_hash.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include <utility>
 
 namespace atomix::actors {
@@ -48,7 +50,13 @@ void install(applier_self self) {
         if (from->bytes() > large_bytes) return_free_memory();
         done->state = load_state(*from, registry);
       },
-      [done, me = applier_actor{self}] { caf::anon_send(me, std::move(*done)); });
+      [done, log = s.outside.log, me = applier_actor{self}] {
+        if (log && done->state.ok()) {
+          const index_t last = (*done->state)->start.id.index;
+          log(severity::info, absl::StrCat("installed snapshot ", last.value(), "."));
+        }
+        caf::anon_send(me, std::move(*done));
+      });
 }
 
 }  // namespace atomix::actors

@@ -81,7 +81,8 @@ class client {
   /// Asks the server for a snapshot of everything that the log did up to entry `at_least`, and
   /// gives its bytes to `take` in order; `size` is that of the whole. `take` may end it with an
   /// error. Errors: failed_precondition – why the server has none; deadline_exceeded – no part came
-  /// within `patience`; those of `take`.
+  /// within `patience`; data_loss – it arrived damaged, and the server replaces it: begin again;
+  /// those of `take`.
   [[nodiscard]] static absl::Status save_snapshot(
       const std::string& server,
       std::uint64_t at_least,

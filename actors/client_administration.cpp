@@ -88,39 +88,4 @@ absl::Status client::remove_member(
   return actors::status_from_wire(outcome.code(), outcome.error());
 }
 
-namespace {
-
-std::uint64_t drawn_number() {
-  actors::runtime runtime{actors::disk_use::none, nullptr};
-  std::uint64_t drawn = 0;
-  runtime.call([&](caf::actor_system&, const actors::world& outside) { drawn = outside.seed; });
-  return drawn | 1U;
-}
-
-}  // namespace
-
-absl::Status client::save_snapshot(
-    const std::string& server,
-    std::uint64_t at_least,
-    std::chrono::milliseconds patience,
-    const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take,
-    const tls_options& tls) {
-  wire::Request what;
-  auto& request = *what.mutable_snapshot();
-  request.set_at_least(at_least);
-  request.set_client(drawn_number());
-  for (;;) {
-    const auto answer = ask_for(server, what, patience, tls);
-    if (!answer.ok()) return answer.status();
-    const wire::SnapshotPart& part = answer->snapshot();
-    if (!part.error().empty()) return absl::FailedPreconditionError(part.error());
-    if (part.offset() != request.offset() || part.data().empty())
-      return absl::AbortedError("the server has a newer snapshot by now: begin again");
-    if (auto s = take(part.data(), part.size()); !s.ok()) return s;
-    request.set_index(part.index());
-    request.set_offset(part.offset() + part.data().size());
-    if (request.offset() >= part.size()) return absl::OkStatus();
-  }
-}
-
 }  // namespace atomix

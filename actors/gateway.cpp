@@ -317,6 +317,7 @@ void forget(gateway_self self, net::connection_id connection) {
     std::erase_if(orders, asked_by_it);
   s.clients.erase(i);
   if (s.others.applier) self->send(s.others.applier, asker_gone{connection});
+  if (s.others.snapshots) self->send(s.others.snapshots, asker_gone{connection});
 }
 
 void settle(attachment& a, std::uint64_t sequence) {

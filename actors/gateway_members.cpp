@@ -4,6 +4,7 @@
 #include "actors/gateway_access.hpp"
 #include "actors/greeting.hpp"
 #include "actors/shown_text.hpp"
+#include "actors/snapshot_transfer.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -66,13 +67,9 @@ void send_snapshot(
   const auto& s = self->state;
   // Who has just started does not know yet: its applier will, once it has come that far.
   if (s.known.features.contains(feature_snapshots) || s.known.settled.is_none()) {
-    return self->send(
-        s.others.snapshots,
-        part_wanted{
-            {node_id{r.client()}, connection},
-            index_t{r.index()},
-            r.offset(),
-            index_t{r.at_least()}});
+    part_wanted what = wanted_by({node_id{r.client()}, connection}, r);
+    what.remote = s.clients.at(connection).remote;
+    return self->send(s.others.snapshots, std::move(what));
   }
   respond(self, connection)
       .mutable_snapshot()

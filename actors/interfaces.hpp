@@ -45,6 +45,9 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<part_read>,
     caf::reacts_to<part_stored>,
     caf::reacts_to<snapshot_fetched>,
+    caf::reacts_to<asker_gone>,
+    caf::reacts_to<snapshot_checked>,
+    caf::reacts_to<deliveries_due>,
     caf::replies_to<view_request>::with<snapshot_view>>;
 using gateway_actor = caf::typed_actor<
     caf::reacts_to<colleagues>,
@@ -160,6 +163,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::part_wanted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::client_frame)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::part_stored)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_fetched)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_checked)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::deliveries_due)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_ready)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::snapshot_plan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::encode_state)

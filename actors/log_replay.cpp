@@ -2,6 +2,7 @@
 #include "actors/log_replay.hpp"
 
 #include "actors/applier.hpp"
+#include "actors/runtime.hpp"
 
 #include <future>
 #include <utility>
@@ -18,12 +19,12 @@ caf::behavior state_receiver(const std::shared_ptr<std::promise<saved_state>>& r
 }  // namespace
 
 saved_state replay_log(
-    runtime& host,
     const resources::machine_registry& machines,
     std::shared_ptr<loaded_state> snapshot,
     std::vector<raft::entry> entries) {
   const auto result = std::make_shared<std::promise<saved_state>>();
   auto state = result->get_future();
+  runtime host{disk_use::posix, nullptr};  // for its helper threads: no file is used
   host.call([&](caf::actor_system& system, const world& outside) {
     // The applier's other colleagues stay null: messages to them are dropped.
     colleagues all;

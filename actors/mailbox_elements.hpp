@@ -24,6 +24,7 @@ extern template atomix_maker<atomix::actors::committed_entries> make_mailbox_ele
 extern template atomix_maker<atomix::actors::connection_closed> make_mailbox_element;
 extern template atomix_maker<atomix::actors::connection_opened> make_mailbox_element;
 extern template atomix_maker<atomix::actors::cut_order> make_mailbox_element;
+extern template atomix_maker<atomix::actors::deliveries_due> make_mailbox_element;
 extern template atomix_maker<atomix::actors::encode_state> make_mailbox_element;
 extern template atomix_maker<atomix::actors::expelled> make_mailbox_element;
 extern template atomix_maker<atomix::actors::hand_over> make_mailbox_element;
@@ -60,6 +61,7 @@ extern template atomix_maker<atomix::actors::resume_session> make_mailbox_elemen
 extern template atomix_maker<atomix::actors::roster> make_mailbox_element;
 extern template atomix_maker<atomix::actors::save_order> make_mailbox_element;
 extern template atomix_maker<atomix::actors::slice_due> make_mailbox_element;
+extern template atomix_maker<atomix::actors::snapshot_checked> make_mailbox_element;
 extern template atomix_maker<atomix::actors::snapshot_due> make_mailbox_element;
 extern template atomix_maker<atomix::actors::snapshot_fetched> make_mailbox_element;
 extern template atomix_maker<atomix::actors::snapshot_frames> make_mailbox_element;

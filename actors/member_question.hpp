@@ -7,12 +7,39 @@
 
 #include <absl/status/statusor.h>
 
+#include <deque>
 #include <functional>
 #include <memory>
 
 namespace atomix::actors {
 
 using member_answer = std::function<void(const absl::StatusOr<wire::Response>&)>;
+
+/// One connection for any number of questions that the server answers in order. Lives on the
+/// actors' thread; destroying it closes the connection.
+class member_connection final : private net::connection_handler {
+ public:
+  member_connection(net::transport& network, const net::address& server);
+  ~member_connection() override;
+
+  /// Tells `done` once: the answer, or why the connection ended.
+  void ask(wire::Request what, member_answer done);
+
+ private:
+  void opened(net::connection_id connection, const std::string& remote) override;
+  void received(net::connection_id connection, std::vector<net::frame> frames) override;
+  void closed(net::connection_id connection, const absl::Status& why) override;
+  void send_questions(std::string bytes);
+  void tell(const absl::StatusOr<wire::Response>& result);
+  void end(const absl::Status& why);
+
+  net::transport& network_;
+  net::connection_id connection_;
+  bool is_open_ = false;
+  absl::Status ended_;
+  wire::RequestBatch unsent_;
+  std::deque<member_answer> waiting_;
+};
 
 /// Dials, asks, tells `done` once, on the actors' thread. The result keeps the question alive;
 /// dropping it ends it. Lives on the actors' thread.

@@ -24,6 +24,7 @@ struct survivor {
   std::map<std::string, std::string> others;  ///< addresses of the other members, by name
   std::uint64_t last_term = 0;
   std::uint64_t last_index = 0;  ///< later writes are lost
+  std::string cluster_name = {};
 };
 
 struct recovery_options {
@@ -31,13 +32,15 @@ struct recovery_options {
   std::uint64_t above = 0;  ///< the new log begins above this number at least
   /// As in `replica_options`. Null: the catalog.
   std::shared_ptr<const resources::machine_registry> machines;
+  std::string address = {};  ///< where others reach the member from now on; empty: as before
 };
 
 /// Makes the member the only one of a new cluster, with everything in its log, committed or not.
 /// `confirm` is called before anything changes; an error from it cancels the recovery. Returns the
 /// index at which the new log begins: fencing tokens and session numbers continue above it.
 ///
-/// Ensures: all or nothing across a power cut.
+/// Ensures: after an error or a power cut, the directory is unchanged, recovered, or refuses to
+///          start until the recovery is repeated.
 /// Errors:  not_found – no data directory, or an empty log; failed_precondition – the member is
 ///          running, or a resource type is unknown or cannot be saved; data_loss – damage.
 [[nodiscard]] absl::StatusOr<std::uint64_t> recover(

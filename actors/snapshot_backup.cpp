@@ -4,7 +4,9 @@
 #include "actors/replica_actors.hpp"
 #include "actors/replica_state.hpp"
 
+#include "raft/base/planted.hpp"
 #include "raft/storage/log.hpp"
+#include "raft/storage/restored_directory.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/text_file.hpp"
 
@@ -29,23 +31,44 @@ raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
   return old;
 }
 
-absl::Status check_empty(raft::file_system& files, const std::string& directory) {
-  const auto names = files.list(directory);
-  if (absl::IsNotFound(names.status())) return absl::OkStatus();
-  if (!names.ok()) return names.status();
-  if (names->empty()) return absl::OkStatus();
-  return absl::AlreadyExistsError(
-      absl::StrCat(directory, " is not empty: name a directory that does not exist yet"));
-}
-
-absl::Status set_up(raft::file_system& files, const restored_member& as) {
+raft::log_options log_options_of(const restored_member& as) {
   raft::log_options options;
   options.directory = as.directory;
   options.cluster = as.cluster_name;
   options.node = as.name;
   options.fresh_uuid = as.uuid;
+  return options;
+}
+
+absl::Status copy_parts(raft::snapshot_reader& from, raft::snapshot_writer& to) {
+  for (;;) {
+    const auto part = from.next();
+    if (!part.ok()) return part.status();
+    if (!part->has_value()) return to.finish();
+    if (auto s = to.add(**part); !s.ok()) return s;
+  }
+}
+
+absl::Status write_first_snapshot(
+    raft::file_system& files, raft::snapshot_reader& from, const restored_member& as) {
+  const std::string draft = absl::StrCat(as.directory, "/restored.snapshot.new");
+  const auto to = raft::snapshot_writer::create(files, draft, beginning_of(from.start(), as), true);
+  if (auto s = to.ok() ? copy_parts(from, **to) : to.status(); !s.ok()) {
+    files.remove(draft).IgnoreError();  // the disk may be full
+    return s;
+  }
+  const std::string path = absl::StrCat(as.directory, "/", raft::snapshot_name(as.begins_behind));
+  return raft::put_in_place(files, as.directory, draft, path, true);
+}
+
+/// The planted bug: the directory can be started before it has the snapshot.
+absl::Status restore_identity_first(
+    raft::file_system& files, raft::snapshot_reader& from, const restored_member& as) {
+  if (const auto names = files.list(as.directory); names.ok() && !names->empty())
+    return absl::AlreadyExistsError(absl::StrCat(as.directory, " is not empty"));
   raft::opened_log nothing;
-  return raft::log::open(files, options, nothing).status();
+  if (auto s = raft::log::open(files, log_options_of(as), nothing).status(); !s.ok()) return s;
+  return write_first_snapshot(files, from, as);
 }
 
 }  // namespace
@@ -88,31 +111,25 @@ absl::StatusOr<snapshot_summary> inspect_snapshot(
 
 absl::Status restore_snapshot(
     raft::file_system& files, const std::string& path, const restored_member& as) {
-  if (const auto whole = raft::check_snapshot(files, path); !whole.ok()) return whole.status();
-  auto from = raft::snapshot_reader::open(files, path);
+  return restore_snapshot(files, path, files, as);
+}
+
+absl::Status restore_snapshot(
+    raft::file_system& backups,
+    const std::string& path,
+    raft::file_system& files,
+    const restored_member& as) {
+  if (const auto whole = raft::check_snapshot(backups, path); !whole.ok()) return whole.status();
+  auto from = raft::snapshot_reader::open(backups, path);
   if (!from.ok()) return from.status();
   if (as.begins_behind <= (*from)->start().id.index) {
     return absl::InvalidArgumentError(absl::StrCat(
         "the log must begin behind entry ", (*from)->start().id.index.value(), ", the last one"));
   }
-  if (auto s = check_empty(files, as.directory); !s.ok()) return s;
-  if (auto s = set_up(files, as); !s.ok()) return s;
-  const std::string draft = absl::StrCat(as.directory, "/restored.snapshot.new");
-  auto to = raft::snapshot_writer::create(files, draft, beginning_of((*from)->start(), as), true);
-  if (!to.ok()) return to.status();
-  for (;;) {
-    const auto part = (*from)->next();
-    if (!part.ok()) return part.status();
-    if (!part->has_value()) break;
-    if (auto s = (*to)->add(**part); !s.ok()) return s;
-  }
-  if (auto s = (*to)->finish(); !s.ok()) return s;
-  return raft::put_in_place(
-      files,
-      as.directory,
-      draft,
-      absl::StrCat(as.directory, "/", raft::snapshot_name(as.begins_behind)),
-      true);
+  if (planted(bug::unfinished_restore_starts)) return restore_identity_first(files, **from, as);
+  return raft::restore_directory(files, log_options_of(as), as.begins_behind, [&] {
+    return write_first_snapshot(files, **from, as);
+  });
 }
 
 }  // namespace atomix::actors

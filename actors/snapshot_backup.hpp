@@ -39,7 +39,7 @@ inline constexpr std::uint64_t first_index_max = 1ULL
                                                  << 53U;  ///< JSON readers round larger numbers
 
 struct restored_member {
-  std::string directory;     ///< absent or empty
+  std::string directory;     ///< absent, empty, or left by a restore that failed
   std::string cluster_name;  ///< that members and clients must name
   std::string name;
   std::string address;       ///< where others reach it
@@ -49,9 +49,17 @@ struct restored_member {
   index_t begins_behind;
 };
 /// Makes the data directory of the only member of a new cluster, which others may join.
+/// Uses no clock and no randomness.
+/// Ensures: what an error or a power cut leaves does not start, and the call can be repeated.
 /// Errors: those of `inspect_snapshot`; already_exists – something is in the directory;
 /// invalid_argument – `begins_behind` is not beyond the snapshot.
 [[nodiscard]] absl::Status restore_snapshot(
     raft::file_system& files, const std::string& path, const restored_member& as);
+/// The same with the backup on another file system.
+[[nodiscard]] absl::Status restore_snapshot(
+    raft::file_system& backups,
+    const std::string& path,
+    raft::file_system& files,
+    const restored_member& as);
 
 }  // namespace atomix::actors

@@ -6,6 +6,7 @@
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/strip.h>
 
 #include <algorithm>
 #include <utility>
@@ -13,8 +14,6 @@
 namespace atomix::actors {
 namespace {
 
-// How many snapshots may be taken until the log is cut although a member still fetches an old one.
-constexpr unsigned delivery_age_max = 8;
 // How often a leader asks others for a snapshot before it takes one itself: once for each reminder.
 constexpr unsigned attempts_max = 8;
 
@@ -36,13 +35,13 @@ void plan(snapshots_self self) {
 bool ask_others(snapshots_self self, const snapshot_due& due) {
   auto& s = self->state;
   if (!due.leads || s.members.empty()) return false;
-  const bool is_under_way = s.coming && (s.coming->has_moved || s.coming->is_storing);
+  const bool is_under_way = s.fetcher->is_moving();
   s.times_in_vain = is_under_way ? 0 : s.times_in_vain + 1;
   if (s.times_in_vain > attempts_max) return false;
   if (!is_under_way) ++s.asked;
   const std::uint64_t had = std::min(s.parts.newest.index.value(), due.applied.value());
   const index_t at_least{had + (due.applied.value() - had) / 2 + 1};
-  fetch_snapshot(self, s.members[s.asked % s.members.size()], at_least, false);
+  s.fetcher->fetch(s.members[s.asked % s.members.size()], at_least, snapshot_use::keep);
   return true;
 }
 
@@ -82,8 +81,7 @@ void write(snapshots_self self, saved_state& state) {
   if (!std::exchange(s.awaits_state, false)) return;
   if (!state.silent_type.empty()) {
     s.is_taking = false;
-    answer_waiting(
-        self,
+    s.sender->note_failure(
         absl::StrCat("resources of type '", state.silent_type, "' do not describe their state"));
     return complain_of_type(self, state.silent_type);
   }
@@ -94,53 +92,92 @@ void write(snapshots_self self, saved_state& state) {
           *s.outside.files, s.parts.directory, std::move(state), durable));
 }
 
+void complain_of_disk(snapshots_self self, const absl::Status& why) {
+  const std::string cause{absl::StripSuffix(why.message(), ".")};
+  self->state.sender->note_failure(absl::StrCat("a snapshot could not be written: ", cause));
+  sometimes(probe::snapshot_not_written);
+  log_snapshot_event(
+      self,
+      severity::warning,
+      absl::StrCat(
+          "a snapshot could not be written: ",
+          cause,
+          ". The log is kept; it is tried again once that has grown."));
+}
+
 void on_written(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
   if (done.is_complete.ok() && !*done.is_complete) return write_on(self, done.what);
   s.is_taking = false;
-  if (!done.is_complete.ok()) return complain(self, done.is_complete.status());
+  if (!done.is_complete.ok()) return complain_of_disk(self, done.is_complete.status());
   sometimes(probe::snapshot_taken);
+  log_snapshot_event(
+      self,
+      severity::info,
+      absl::StrCat(
+          "took snapshot ", done.what->last().index.value(), " (", done.what->bytes(), " bytes)."));
   take_in(self, done.what->last(), done.what->bytes(), nullptr);
 }
 
-/// What nobody will start from any more.
-void remove_older(raft::file_system& files, const std::string& directory, index_t than) {
+/// Removes the snapshots that no start will use: those before `older`, and a damaged one.
+void remove_unneeded(
+    raft::file_system& files, const std::string& directory, index_t older, index_t damaged) {
   const auto names = files.list(directory);
   if (!names.ok()) return;
   // One that stays is removed when this member starts.
-  for (const index_t index : raft::snapshots_among(*names))
-    if (index < than) (void)files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
+  for (const index_t index : raft::snapshots_among(*names)) {
+    if (index < older || index == damaged)
+      (void)files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
+  }
 }
 
-/// Up to where the log may go. Who fetches a snapshot needs what comes behind it.
-raft::entry_id may_go(snapshot_keeper_state& s) {
-  raft::entry_id last = s.parts.older;
-  for (auto& [to, delivery] : s.going) {
-    ++delivery.age;
-    if (delivery.last.index < last.index) last = delivery.last;
+void note_members(snapshot_keeper_state& s, const roster& known) {
+  s.parts.self = known.mine.id;
+  s.members.clear();
+  s.names.clear();
+  for (const known_member& m : known.members) {
+    if (m.id.is_none() || m.id == s.parts.self) continue;
+    s.members.push_back(m.id);
+    s.names[m.id] = m.name;
   }
-  std::erase_if(s.going, [](const auto& each) { return each.second.age >= delivery_age_max; });
-  return last;
+}
+
+void hear_of_snapshots(snapshot_keeper_state& s, const snapshot_said& in) {
+  const auto bytes = in.said.payload.view();
+  const auto size = static_cast<int>(bytes.size());
+  if (in.said.type == net::frame_type::snapshot_request) {
+    wire::SnapshotRequest request;
+    if (request.ParseFromArray(bytes.data(), size))
+      s.sender->answer(wanted_by({in.from, {}}, request));
+  } else if (wire::SnapshotPart part; part.ParseFromArray(bytes.data(), size)) {
+    s.fetcher->receive(in.from, part);
+  }
+}
+
+snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
+  const auto& p = s.parts;
+  return {p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || s.fetcher->is_receiving()};
 }
 
 }  // namespace
 
 void take_snapshot(snapshots_self self, index_t at_least) {
-  self->state.is_taking = self->state.awaits_state = true;
-  self->send(self->state.others.applier, encode_state{at_least});
+  auto& s = self->state;
+  // An entry that may never come must not hold up a snapshot that needs less.
+  const bool needs_less = s.awaits_state && at_least < s.awaited;
+  if (s.is_taking && !needs_less) return;
+  s.is_taking = s.awaits_state = true;
+  s.awaited = at_least;
+  self->send(s.others.applier, encode_state{at_least});
 }
 
-void complain(snapshots_self self, const absl::Status& why) {
-  const auto& s = self->state;
-  answer_waiting(self, std::string(why.message()));
-  sometimes(probe::snapshot_not_written);
-  if (!s.outside.log) return;
-  s.outside.log(
-      severity::warning,
-      absl::StrCat(
-          "a snapshot could not be written: ",
-          std::string(why.message()),
-          ". The log is kept; it is tried again once that has grown."));
+void log_snapshot_event(snapshots_self self, severity level, const std::string& sentence) {
+  if (self->state.outside.log) self->state.outside.log(level, sentence);
+}
+
+std::string member_name(snapshots_self self, node_id member) {
+  const auto known = self->state.names.find(member);
+  return known == self->state.names.end() ? "another member" : known->second;
 }
 
 void take_in(
@@ -149,62 +186,60 @@ void take_in(
     std::uint64_t bytes,
     std::shared_ptr<raft::snapshot_reader> state) {
   auto& s = self->state;
+  index_t damaged;
   if (last.index > s.parts.newest.index) {
-    s.parts.older = std::exchange(s.parts.newest, last);
-    s.parts.newest_bytes = bytes;
+    // A damaged snapshot cannot be the fallback of the new one.
+    if (s.sender->is_newest_damaged()) {
+      damaged = s.parts.newest.index;
+    } else {
+      s.parts.older = s.parts.newest;
+    }
+    s.parts.newest = last;
     s.bytes_covered = s.bytes_due;
     s.times_in_vain = 0;
+    s.parts.newest_bytes = bytes;
     plan(self);
+  } else if (last.index == s.parts.newest.index) {
+    s.parts.newest_bytes = bytes;
   }
   s.outside.disk->run(
       disk_lane::snapshots,
-      [files = s.outside.files, directory = s.parts.directory, than = s.parts.older.index] {
-        remove_older(*files, directory, than);
+      [files = s.outside.files, directory = s.parts.directory, older = s.parts.older, damaged] {
+        remove_unneeded(*files, directory, older.index, damaged);
       },
       [] {});
-  self->send(s.others.node, snapshot_ready{s.parts.newest, may_go(s), std::move(state)});
-  answer_waiting(self, {});
+  const raft::entry_id log_begins = s.sender->limit_cut(s.parts.older);
+  self->send(s.others.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
+  s.sender->note_snapshot(last.index);
 }
 
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& outside, const snapshot_keeper_parts& parts) {
   self->state.outside = outside;
   self->state.parts = parts;
+  self->state.fetcher.emplace(self);
+  self->state.sender.emplace(self);
   return {
       [=](colleagues& others) {
         self->state.others = std::move(others);
         plan(self);
       },
-      [=](const roster& known) {
-        auto& s = self->state;
-        s.parts.self = known.mine.id;
-        s.members.clear();
-        for (const known_member& m : known.members)
-          if (!m.id.is_none() && m.id != s.parts.self) s.members.push_back(m.id);
-      },
+      [=](const roster& known) { note_members(self->state, known); },
       [=](const snapshot_due& due) { on_due(self, due); },
       [=](const state_encoded& in) { write(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
-      [=](const snapshot_wanted& w) { fetch_snapshot(self, w.from, index_t{}, true); },
-      [=](const snapshot_said& in) { hear_of_snapshots(self, in); },
-      [=](const part_wanted& what) { send_part(self, what); },
-      [=](part_read& part) {
-        const auto& others = self->state.others;
-        const auto& [member, client] = part.asked_by;
-        if (client.is_none()) {
-          self->send(others.peers, snapshot_frames{member, std::move(part.frame)});
-        } else {
-          self->send(others.gateway, client_frame{client, std::move(part.frame)});
-        }
+      [=](const snapshot_wanted& w) {
+        self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);
       },
-      [=](const part_stored& done) { note_stored(self, done); },
-      [=](snapshot_fetched& done) { note_fetched(self, done); },
-      [=](const view_request&) {
-        const auto& s = self->state;
-        const auto& p = s.parts;
-        const bool fetches = s.coming && !s.coming->index.is_none();
-        return snapshot_view{p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || fetches};
-      },
+      [=](const snapshot_said& in) { hear_of_snapshots(self->state, in); },
+      [=](part_wanted& what) { self->state.sender->answer(std::move(what)); },
+      [=](part_read& part) { self->state.sender->note_read(part); },
+      [=](const part_stored& done) { self->state.fetcher->note_stored(done); },
+      [=](snapshot_fetched& done) { self->state.fetcher->note_fetched(done); },
+      [=](const asker_gone& gone) { self->state.sender->forget_client(gone.connection); },
+      [=](const snapshot_checked& done) { self->state.sender->note_checked(done); },
+      [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
+      [=](const view_request&) { return view_of_snapshots(self->state); },
   };
 }
 

@@ -10,7 +10,8 @@
 
 #include "actors/interfaces.hpp"
 #include "actors/mailbox_elements.hpp"
-#include "actors/snapshot_transfer.hpp"
+#include "actors/snapshot_fetcher.hpp"
+#include "actors/snapshot_sender.hpp"
 #include "actors/world.hpp"
 
 #include "raft/storage/log.hpp"
@@ -43,18 +44,18 @@ struct snapshot_keeper_state {
   colleagues others;
   world outside;
   snapshot_keeper_parts parts;
-  std::vector<node_id> members;     // the others
+  std::vector<node_id> members;  // the others
+  std::map<node_id, std::string> names;
   std::uint64_t bytes_covered = 0;  // of the log, by the newest snapshot
   std::uint64_t bytes_due = 0;      // when it was last said that one is due
   bool is_taking = false;
   bool awaits_state = false;  // for that, from the applier
+  index_t awaited;            // the entry that the applier waits for
   // When this member led.
   std::size_t asked = 0;       // members
   unsigned times_in_vain = 0;  // since one had a snapshot, or was taking one
-  std::optional<snapshot_transfer> coming;
-  std::uint64_t transfers = 0;
-  std::map<node_id, snapshot_delivery> going;
-  std::vector<part_wanted> waiting;    // for a snapshot that is being taken
+  std::optional<snapshot_fetcher> fetcher;
+  std::optional<snapshot_sender> sender;
   std::set<std::string> silent_types;  // that were complained of
 };
 
@@ -65,8 +66,10 @@ void take_in(
     raft::entry_id last,
     std::uint64_t bytes,
     std::shared_ptr<raft::snapshot_reader> state);
-void complain(snapshots_self self, const absl::Status& why);
+/// Takes one once this entry is applied, unless one is under way.
 void take_snapshot(snapshots_self self, index_t at_least);
+void log_snapshot_event(snapshots_self self, severity level, const std::string& sentence);
+[[nodiscard]] std::string member_name(snapshots_self self, node_id member);
 
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& outside, const snapshot_keeper_parts& parts);

@@ -101,6 +101,10 @@ struct part_wanted {
   index_t snapshot;  ///< none: the newest
   std::uint64_t offset = 0;
   index_t at_least;
+  std::size_t bytes_max = 0;  ///< 0: an older program asks
+  bool without_data = false;
+  index_t damaged;     ///< this snapshot arrived damaged
+  std::string remote;  ///< of a client, for the log
 };
 /// Another member asks for a part of a snapshot, or sends one.
 struct snapshot_said {
@@ -111,7 +115,18 @@ struct snapshot_said {
 struct part_read {
   snapshot_asker asked_by;
   std::string frame;
+  index_t snapshot;
+  bool has_failed = false;
+  std::uint64_t completed_bytes = 0;  ///< the size of the file, if this is its last part
 };
+/// From the disk worker: a snapshot of this member was read to its end.
+struct snapshot_checked {
+  index_t snapshot;
+  std::string reporter;  ///< that received it damaged; empty: none
+  absl::Status result;
+};
+/// Time to close files whose receivers have stopped asking.
+struct deliveries_due {};
 /// From the disk worker: a part that was sent.
 struct part_stored {
   std::uint64_t transfer = 0;
@@ -119,7 +134,6 @@ struct part_stored {
 };
 /// From the disk worker: a snapshot that was sent is whole, and in place.
 struct snapshot_fetched {
-  std::uint64_t transfer = 0;
   raft::entry_id last;
   absl::StatusOr<std::uint64_t> bytes;
   std::shared_ptr<raft::snapshot_reader> state;  ///< if it was asked for

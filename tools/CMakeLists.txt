@@ -43,6 +43,9 @@ atomix_compile_as(atomix_serving program)
 # The atomix program.
 set(atomix_commands
     access_command.cpp
+    backup.cpp
+    backup_sources.cpp
+    backup_target.cpp
     bench_command.cpp
     bus_server.cpp
     command_input.cpp
@@ -67,6 +70,7 @@ set(atomix_commands
     resource_command.cpp
     simulator.cpp
     snapshot_command.cpp
+    start_commands.cpp
     status_command.cpp
     task_runner.cpp
     top_command.cpp

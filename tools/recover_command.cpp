@@ -4,10 +4,12 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <map>
 #include <memory>
 
 #include "tools/arguments.hpp"
 #include "tools/commands.hpp"
+#include "tools/start_commands.hpp"
 
 namespace atomix::tools::recover_command {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 struct arguments : call_arguments {
   recovery_options options;
   bool accepts_loss = false;
+  bool is_copy = false;
 };
 
 // Members that are left could form a second cluster, or have a longer log.
@@ -29,13 +32,29 @@ absl::Status check_stopped(const survivor& found, const arguments& a) {
         address,
         ". If a majority is left, no recovery is needed: start ",
         found.name,
-        ", and replace dead members with --replace. Otherwise stop all members first."));
+        ", and replace dead members with --replace. Otherwise stop all members first. If this "
+        "directory is a copy, add --copy and --address."));
   }
   return absl::OkStatus();
 }
 
+// Members and clients of the original would keep calling the copy.
+void warn_of_same_address(const survivor& found, const arguments& a) {
+  std::map<std::string, std::string> members = found.others;
+  members[found.name] = found.address;
+  for (const auto& [name, address] : members) {
+    if (address != a.options.address) continue;
+    say(absl::StrCat(
+        address,
+        " is also the address of ",
+        name,
+        " in the original cluster. Use it only on a separate network."));
+  }
+}
+
 absl::Status confirm(const survivor& found, const arguments& a) {
-  if (auto s = check_stopped(found, a); !s.ok()) return s;
+  if (a.is_copy) warn_of_same_address(found, a);
+  if (auto s = a.is_copy ? absl::OkStatus() : check_stopped(found, a); !s.ok()) return s;
   say(absl::StrCat(
       "The log of ",
       found.name,
@@ -46,7 +65,7 @@ absl::Status confirm(const survivor& found, const arguments& a) {
       ". Later writes will be lost, even if they were acknowledged. Writes that were never "
       "acknowledged may take effect. All sessions end. If several members survived, recover the "
       "one with the highest term, then the highest entry."));
-  if (found.address.empty()) {
+  if (found.address.empty() && !a.is_copy) {
     say("This log is of format 1, and does not say where the other members are: make sure yourself "
         "that they are stopped.");
   }
@@ -62,10 +81,12 @@ int run(const arguments& a) {
   });
   if (!index.ok()) return fail(index.status());
   print_record(a.output, {{"directory", a.options.directory}, {"index", *index}});
+  const std::string& address = a.options.address.empty() ? member.address : a.options.address;
   say(absl::StrCat(
       member.name,
-      " is now the only member of a new cluster. Start it as before. Others join it with --join "
-      "and an empty data directory. Never start them with their old ones."));
+      " is now the only member of a new cluster. Recover ONE member only: each recovery makes a "
+      "separate cluster. Never start the others with their old data directories. ",
+      start_commands({member.name, address, a.options.directory, member.cluster_name})));
   return exit_ok;
 }
 
@@ -82,6 +103,14 @@ void add_to(CLI::App& app, int& exit_code) {
       ->required()
       ->option_text("DIR");
   verb->add_flag("--accept-data-loss", a->accepts_loss, "Recover, although writes may be lost");
+  CLI::Option* const address =
+      verb->add_option("--address", a->options.address, "Where others reach it from now on")
+          ->type_name("HOST:PORT");
+  verb->add_flag(
+          "--copy",
+          a->is_copy,
+          "The directory is a copy, and the original cluster may run: no member is asked")
+      ->needs(address);
   verb->add_option(
           "--above",
           a->options.above,

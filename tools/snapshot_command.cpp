@@ -14,76 +14,15 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <memory>
 
 #include "tools/arguments.hpp"
+#include "tools/backup.hpp"
 #include "tools/commands.hpp"
-#include "tools/members.hpp"
-#include "tools/quantities.hpp"
+#include "tools/start_commands.hpp"
 
 namespace atomix::tools::snapshot_command {
 namespace {
-
-struct save_arguments : call_arguments {
-  std::string file;
-};
-
-// Clients wait for the leader: another member has time for it.
-std::string whom_to_ask(const leading_member& leader, const call_arguments& a) {
-  for (const member_status::peer& peer : leader.status.members) {
-    const bool is_near = peer.active && !peer.learns && peer.name != leader.status.name;
-    if (is_near
-        && client::status_of(
-               peer.address, std::min(a.timeout, std::chrono::milliseconds{1000}), a.tls)
-               .ok())
-      return peer.address;
-  }
-  return leader.endpoint;
-}
-
-absl::Status receive(
-    const std::string& server, std::uint64_t at_least, const save_arguments& a, raft::file& to) {
-  if (auto s = to.truncate(0); !s.ok()) return s;
-  std::uint64_t offset = 0;
-  const auto take = [&](std::string_view part, std::uint64_t) -> absl::Status {
-    auto written = to.write(offset, part);
-    offset += part.size();
-    return written;
-  };
-  if (auto s = client::save_snapshot(server, at_least, a.timeout, take, a.tls); !s.ok()) return s;
-  return to.sync();
-}
-
-// The old file stays until the new one is whole.
-int save(const save_arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
-  if (!leader.ok()) return fail(leader.status());
-  const auto files = raft::posix_file_system();
-  const std::string draft = a.file + ".part";
-  (void)files->remove(draft);
-  auto to = files->open(draft, raft::open_mode::create);
-  if (!to.ok()) return fail(to.status());
-  absl::Status done = retry_for(
-      a.timeout, [&] { return receive(whom_to_ask(*leader, a), leader->status.commit, a, **to); });
-  actors::snapshot_summary found;
-  if (done.ok()) {
-    auto whole = actors::inspect_snapshot(*files, draft);
-    done = whole.status();
-    if (done.ok()) found = *std::move(whole);
-  }
-  if (done.ok()) done = files->rename(draft, a.file);
-  if (!done.ok()) {
-    (void)files->remove(draft);
-    return fail(done);
-  }
-  const std::string folder = std::filesystem::path(a.file).parent_path().string();
-  if (auto s = files->sync_directory(folder.empty() ? "." : folder); !s.ok()) return fail(s);
-  print_record(
-      a.output,
-      {{"file", a.file}, {"index", found.start.id.index.value()}, {"bytes", found.bytes}});
-  return exit_ok;
-}
 
 struct inspect_arguments {
   std::string file;
@@ -134,43 +73,45 @@ std::string drawn_uuid(prng& random) {
 int restore(restore_arguments& a) {
   if (const auto address = net::parse_address(a.as.address); !address.ok())
     return fail(absl::StrCat("--address: ", std::string(address.status().message())));
+  if (a.above >= actors::first_index_max)
+    return fail("--above: the log must begin below 2^53. Give a lower number.");
   const auto files = raft::posix_file_system();
-  const auto found = actors::inspect_snapshot(*files, a.file);
+  // The backup may be read-only.
+  const auto backups = raft::posix_file_system(raft::file_access::read);
+  const auto found = actors::inspect_snapshot(*backups, a.file);
   if (!found.ok()) return fail(found.status());
   prng random = random_numbers();
   a.as.uuid = drawn_uuid(random);
   a.as.cluster_uuid = drawn_uuid(random);
   a.as.begins_behind = actors::first_index_above(std::max(found->start.id.index.value(), a.above));
-  if (auto s = actors::restore_snapshot(*files, a.file, a.as); !s.ok()) return fail(s);
+  if (auto s = actors::restore_snapshot(*backups, a.file, *files, a.as); !s.ok()) return fail(s);
   print_record(
       output_format::table, {{"directory", a.as.directory}, {"index", a.as.begins_behind.value()}});
   say(absl::StrCat(
-      "This is a new cluster of one member. Start it with: atomix server --id ",
-      a.as.name,
-      " --data ",
-      a.as.directory,
-      " --cluster ",
-      a.as.name,
-      "=",
-      a.as.address,
-      ". Others join it with --join ",
-      a.as.address,
-      " and an empty data directory."));
+      "This is a new cluster of one member. Restore the backup on ONE machine only: each restore "
+      "makes a separate cluster. ",
+      start_commands({a.as.name, a.as.address, a.as.directory, a.as.cluster_name})));
   return exit_ok;
 }
 
 void add_save(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<save_arguments>();
+  const auto a = std::make_shared<backup_arguments>();
   a->timeout = std::chrono::minutes{1};
   CLI::App* const verb = noun.add_subcommand(
       "save",
       "Save everything that was acknowledged to a file, from a running cluster.\n"
       "A file of that name is replaced once the new one is complete");
-  verb->add_option("FILE", a->file, "The file to write")->required();
+  verb->add_option("FILE", a->file, "The file or pipe to write; - is standard output")->required();
+  verb->add_option("--from", a->from, "Ask only this member: its name, or HOST:PORT")
+      ->type_name("MEMBER");
+  verb->add_flag(
+      "--stale",
+      a->stale,
+      "Save what one member has, also without a majority.\nAcknowledged writes may be missing");
   add_connect(*verb, *a);
   add_duration(*verb, "--timeout", a->timeout, "Give up after this long without any progress");
   add_output(*verb, a->output);
-  verb->callback([a, &exit_code] { exit_code = check_output(save(*a)); });
+  verb->callback([a, &exit_code] { exit_code = check_output(save_backup(*a)); });
 }
 
 void add_inspect(CLI::App& noun, int& exit_code) {
@@ -188,6 +129,7 @@ void add_restore(CLI::App& noun, int& exit_code) {
   CLI::App* const verb = noun.add_subcommand(
       "restore",
       "Make the data directory of a new cluster of one member from a saved file.\n"
+      "Do it on one machine only; the others join. A restore that failed can be repeated.\n"
       "Sessions of the old cluster end, and its clients and members are refused");
   verb->add_option("FILE", a->file, "The saved file")->required();
   const auto needed =

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // From a directory to an open log: checks whose it is, sets up a new one, recovers an old one.
+#include "raft/storage/setup.hpp"
+
 #include "raft/base/check.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/members.hpp"
+#include "raft/storage/origin.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/segmented_log.hpp"
@@ -21,21 +24,6 @@ namespace {
 constexpr std::uint64_t segment_bytes_min = 4U << 10U;
 constexpr std::uint64_t segment_bytes_max = 1U << 30U;
 constexpr std::size_t uuid_bytes = 36;
-
-absl::Status check_options(const log_options& o) {
-  if (o.directory.empty()) return absl::InvalidArgumentError("The data directory has no name.");
-  if (o.segment_bytes < segment_bytes_min || o.segment_bytes > segment_bytes_max) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB]."));
-  }
-  std::vector<std::string> names = o.members;
-  names.insert(names.end(), {o.cluster, o.node});
-  for (const std::string& name : names) {
-    if (name.find('\n') == std::string::npos) continue;
-    return absl::InvalidArgumentError("A cluster's or member's name cannot contain a line break.");
-  }
-  return absl::OkStatus();
-}
 
 absl::Status check_owner(const log_options& o, const identity& id) {
   if (id.cluster != o.cluster) {
@@ -58,45 +46,6 @@ absl::Status check_owner(const log_options& o, const identity& id) {
       "twice."));
 }
 
-/// Segments without an identity are what an interrupted set-up leaves: zeros. Anything else is not
-/// ours to delete.
-absl::Status remove_unused(file_system& files, const std::string& directory, std::uint64_t last) {
-  for (std::uint64_t sequence = last; sequence >= 1; --sequence) {
-    const std::string path = absl::StrCat(directory, "/", segment_name(sequence));
-    auto opened = files.open(path, open_mode::existing);
-    if (!opened.ok()) return opened.status();
-    auto head = (*opened)->read(0, segment_header_bytes);
-    if (!head.ok()) return head.status();
-    if (head->find_first_not_of('\0') != std::string::npos) {
-      return damaged(absl::StrCat(
-          path,
-          " holds records, but the file that says whose they are, ",
-          directory,
-          "/identity, is missing."));
-    }
-    if (auto status = files.remove(path); !status.ok()) return status;
-  }
-  return absl::OkStatus();
-}
-
-/// A new directory: the first segment, then the identity, which says that all is there.
-absl::StatusOr<identity> set_up(file_system& files, const log_options& o, std::uint64_t last_file) {
-  if (o.fresh_uuid.size() != uuid_bytes) {
-    return absl::InvalidArgumentError("A new data directory needs a UUID of 36 characters.");
-  }
-  const bool durable = o.level == durability::disk;
-  if (auto s = remove_unused(files, o.directory, last_file); !s.ok()) return s;
-  auto first = create_segment(files, o.directory, 1, fill_ahead_bytes(o.segment_bytes), durable);
-  if (!first.ok()) return first.status();
-  identity id;
-  id.cluster = o.cluster;
-  id.node = o.node;
-  id.uuid = o.fresh_uuid;
-  id.format = id.made_in = o.fresh_format;
-  if (auto s = write_identity(files, o.directory, id, durable); !s.ok()) return s;
-  return id;
-}
-
 /// Whose directory it is; sets up a new one.
 absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
   auto names = files.list(o.directory);
@@ -104,7 +53,7 @@ absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
   auto known = read_identity(files, o.directory);
   if (!known.ok()) return known.status();
   if (!known->has_value()) {
-    const auto last_file = last_segment(o.directory, *names);
+    const auto last_file = check_segments_unused(files, o.directory, *names);
     if (!last_file.ok()) return last_file.status();
     auto members = read_members(files, o.directory);
     if (!members.ok()) return members.status();
@@ -113,7 +62,8 @@ absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
       return damaged(absl::StrCat(
           o.directory, "/identity is missing, although the directory has been in use."));
     }
-    return set_up(files, o, *last_file);
+    if (auto s = check_no_restore_began(files, o.directory); !s.ok()) return s;
+    return set_up_directory(files, o, *last_file);
   }
   if (auto status = check_owner(o, **known); !status.ok()) return status;
   return **std::move(known);
@@ -183,9 +133,65 @@ void describe_repairs(
 
 }  // namespace
 
+absl::Status check_log_options(const log_options& o) {
+  if (o.directory.empty()) return absl::InvalidArgumentError("The data directory has no name.");
+  if (o.segment_bytes < segment_bytes_min || o.segment_bytes > segment_bytes_max) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB]."));
+  }
+  std::vector<std::string> names = o.members;
+  names.insert(names.end(), {o.cluster, o.node});
+  for (const std::string& name : names) {
+    if (name.find('\n') == std::string::npos) continue;
+    return absl::InvalidArgumentError("A cluster's or member's name cannot contain a line break.");
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::uint64_t> check_segments_unused(
+    file_system& files, const std::string& directory, const std::vector<std::string>& names) {
+  auto last = last_segment(directory, names);
+  if (!last.ok()) return last;
+  for (std::uint64_t sequence = *last; sequence >= 1; --sequence) {
+    const std::string path = absl::StrCat(directory, "/", segment_name(sequence));
+    auto opened = files.open(path, open_mode::existing);
+    if (!opened.ok()) return opened.status();
+    auto head = (*opened)->read(0, segment_header_bytes);
+    if (!head.ok()) return head.status();
+    if (head->find_first_not_of('\0') == std::string::npos) continue;
+    return damaged(absl::StrCat(
+        path,
+        " holds records, but the file that says whose they are, ",
+        directory,
+        "/identity, is missing."));
+  }
+  return last;
+}
+
+absl::StatusOr<identity> set_up_directory(
+    file_system& files, const log_options& o, std::uint64_t last_file) {
+  if (o.fresh_uuid.size() != uuid_bytes) {
+    return absl::InvalidArgumentError("A new data directory needs a UUID of 36 characters.");
+  }
+  const bool durable = o.level == durability::disk;
+  for (std::uint64_t sequence = last_file; sequence >= 1; --sequence) {
+    if (auto s = files.remove(absl::StrCat(o.directory, "/", segment_name(sequence))); !s.ok())
+      return s;
+  }
+  auto first = create_segment(files, o.directory, 1, fill_ahead_bytes(o.segment_bytes), durable);
+  if (!first.ok()) return first.status();
+  identity id;
+  id.cluster = o.cluster;
+  id.node = o.node;
+  id.uuid = o.fresh_uuid;
+  id.format = id.made_in = o.fresh_format;
+  if (auto s = write_identity(files, o.directory, id, durable); !s.ok()) return s;
+  return id;
+}
+
 absl::StatusOr<std::unique_ptr<log>> log::open(
     file_system& files, const log_options& options, opened_log& found) {
-  if (auto s = check_options(options); !s.ok()) return s;
+  if (auto s = check_log_options(options); !s.ok()) return s;
   if (auto s = files.make_directory(options.directory); !s.ok()) return s;
   auto lock = files.lock(options.directory);
   if (!lock.ok()) return lock.status();
@@ -196,6 +202,7 @@ absl::StatusOr<std::unique_ptr<log>> log::open(
   if (!names.ok()) return names.status();
   auto contents = scan_directory(files, options.directory, owner, *names);
   if (!contents.ok()) return contents.status();
+  if (auto s = check_origin(files, options.directory, contents->snapshots); !s.ok()) return s;
 
   const bool durable = options.level == durability::disk;
   scanned_log* const scanned = &contents->log;
@@ -239,12 +246,14 @@ absl::StatusOr<std::string> verify_log(file_system& files, const std::string& di
   auto id = read_identity(files, directory);
   if (!id.ok()) return id.status();
   if (!id->has_value()) {
+    if (auto s = check_no_restore_began(files, directory); !s.ok()) return s;
     return absl::NotFoundError(absl::StrCat(
         directory, " holds no log: the file identity is missing. Name a member's data directory."));
   }
   if (const auto members = read_members(files, directory); !members.ok()) return members.status();
   const auto contents = scan_directory(files, directory, **id, *names);
   if (!contents.ok()) return contents.status();
+  if (auto s = check_origin(files, directory, contents->snapshots); !s.ok()) return s;
   const scanned_log* const scanned = &contents->log;
   if (!contents->snapshots.damaged.empty())
     return absl::DataLossError(contents->snapshots.damaged.front());

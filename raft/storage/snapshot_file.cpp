@@ -4,6 +4,7 @@
 #include "raft/base/crc32c.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/little_endian.hpp"
+#include "raft/storage/snapshot_layout.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -15,27 +16,27 @@
 namespace atomix::raft {
 namespace {
 
-constexpr std::string_view snapshot_magic = "ATOMIXSN";
+using snapshot_layout::at_block_size;
+using snapshot_layout::at_codec;
+using snapshot_layout::at_last;
+using snapshot_layout::block_data_bytes;
+using snapshot_layout::number_bytes;
+
 constexpr std::string_view snapshot_suffix = ".snapshot";
 constexpr std::size_t index_digits = 16;
 constexpr std::uint32_t version_known = 1;
-constexpr std::size_t file_header_bytes = 16;
-constexpr std::size_t block_header_bytes = 16;
-constexpr std::size_t block_data_bytes = 1U << 20U;
+constexpr std::size_t file_header_bytes = snapshot_layout::header_bytes;
+constexpr std::size_t block_header_bytes = snapshot_layout::header_bytes;
 // Synced in steps: what waits for the disk meanwhile, such as the log, does not wait for long.
 constexpr std::uint64_t sync_distance = block_data_bytes;
 
 constexpr std::size_t at_version = 8;
-constexpr std::size_t at_block_size = 4;
-constexpr std::size_t at_codec = 8;
-constexpr std::size_t at_last = 9;
 
-constexpr std::size_t number_bytes = 8;
 constexpr std::size_t start_numbers = 4;
 
 std::string file_header() {
   std::string header(file_header_bytes, '\0');
-  std::copy(snapshot_magic.begin(), snapshot_magic.end(), header.begin());
+  std::copy(snapshot_layout::magic.begin(), snapshot_layout::magic.end(), header.begin());
   put(header.data() + at_version, version_known);
   return header;
 }
@@ -173,7 +174,7 @@ absl::Status snapshot_reader::damaged_here(const char* what) const {
 absl::Status snapshot_reader::read_start() {
   const auto header = source_->read(0, file_header_bytes);
   if (!header.ok()) return header.status();
-  if (header->size() < file_header_bytes || !header->starts_with(snapshot_magic))
+  if (header->size() < file_header_bytes || !header->starts_with(snapshot_layout::magic))
     return damaged_here("it does not begin as snapshots do");
   const auto version = get<std::uint32_t>(header->data() + at_version);
   if (version != version_known) {

@@ -18,6 +18,8 @@ if(ATOMIX_SANITIZER STREQUAL thread)
   # Each message there is a race that cmake/tsan.supp leaves out, and looking that up takes a millisecond.
   set_source_files_properties(reactor_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_THREAD_SANITIZER)
 endif()
+# Restore, recovery and transfers of snapshots, on simulated disks and modelled links.
+atomix_test(snapshots_test SOURCES restore_test.cpp snapshot_window_test.cpp DEPENDS atomix_sim)
 # An actor alone, on the simulator's scheduler.
 atomix_test(
   actors_alone_test

@@ -73,6 +73,9 @@ snapshots_actor::behavior_type hearing_keeper(
       [](const part_read&) {},
       [](const part_stored&) {},
       [](const snapshot_fetched&) {},
+      [](const asker_gone&) {},
+      [](const snapshot_checked&) {},
+      [](const deliveries_due&) {},
       [](const view_request&) { return snapshot_view{}; },
   };
 }

@@ -3,7 +3,10 @@
 
 import json
 import os
+import re
+import shlex
 import shutil
+import signal
 import tempfile
 import unittest
 
@@ -49,6 +52,26 @@ class Recover(unittest.TestCase):
             self.addCleanup(joiner.end)
             until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
             self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
+
+    def test_a_copy_gets_its_own_identity_while_the_original_runs(self):
+        with Cluster(flags=("--cluster-name", "the original")) as cluster:
+            cluster.call("value", "set", "v", "both")
+            name = cluster.leader()
+            cluster.kill(name, signal.SIGKILL)
+            copy = shutil.copytree(os.path.join(cluster.directory, name), os.path.join(cluster.directory, "a copy"))
+            cluster.start(name)
+            self.assertIn("--copy", self.refusal(copy, "--accept-data-loss"))
+            self.assertEqual(call("recover", "--data", copy, "--accept-data-loss", "--copy").returncode, 2)
+            address = f"127.0.0.1:{free_ports(1)[0]}"
+            done = call("recover", "--data", copy, "--accept-data-loss", "--copy", "--address", address)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            start = re.search(r"^  atomix (server .* --no-new-cluster.*)$", done.stderr, re.M)[1]
+            self.addCleanup(Process(PROGRAM, *shlex.split(start)).end)
+            self.assertEqual(call("value", "get", "v", "--connect", address).stdout, "both\n")
+            self.assertEqual(call("value", "set", "v", "copy", "--connect", address).returncode, 0)
+            self.assertEqual(cluster.call("value", "get", "v").stdout, "both\n")
+            members = json.loads(call("member", "list", "--connect", address, "-o", "json").stdout)
+            self.assertEqual([m["address"] for m in members], [address])
 
     def test_every_format_can_be_recovered(self):
         for number in sorted(os.listdir(FORMATS)):

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// Recovery adds a snapshot far ahead of the log, which names a new cluster. The newest snapshot
+// counts, so the log begins anew behind it at the next start.
+#include "actors/surviving_directory.hpp"
+
+#include "actors/log_replay.hpp"
+#include "actors/replica_start.hpp"
+#include "actors/snapshot_backup.hpp"
+
+#include "resources/session.pb.h"
+
+#include "raft/core/configuration.hpp"
+#include "raft/storage/directory_scan.hpp"
+#include "raft/storage/origin.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <utility>
+
+namespace atomix::actors {
+
+surviving_directory::surviving_directory(
+    raft::file_system& files, std::string directory, resources::machine_registry machines)
+    : files_(&files), directory_(std::move(directory)), machines_(std::move(machines)) {}
+
+absl::StatusOr<surviving_directory> surviving_directory::open(
+    raft::file_system& files, std::string directory, resources::machine_registry machines) {
+  surviving_directory found{files, std::move(directory), std::move(machines)};
+  if (auto s = found.read(); !s.ok()) return s;
+  if (auto s = found.check_types(); !s.ok()) return s;
+  return found;
+}
+
+absl::Status surviving_directory::read() {
+  const auto owner = raft::read_identity(*files_, directory_);
+  if (!owner.ok()) return owner.status();
+  if (!owner->has_value()) {
+    if (auto s = raft::check_no_restore_began(*files_, directory_); !s.ok()) return s;
+    return absl::NotFoundError(
+        absl::StrCat(directory_, " is not a data directory: name that of a surviving member."));
+  }
+  owner_ = **owner;
+  auto held = files_->lock(directory_);
+  if (!held.ok()) return held.status();
+  lock_ = *std::move(held);
+  const auto names = files_->list(directory_);
+  if (!names.ok()) return names.status();
+  auto found = raft::scan_directory(*files_, directory_, owner_, *names);
+  if (!found.ok()) return found.status();
+  log_ = std::move(found->log.recovered);
+  members_ = configurations_in(log_).last.value_or(raft::configuration{});
+  if (!last().id.index.is_none()) return absl::OkStatus();
+  if (auto s = raft::check_origin(*files_, directory_, found->snapshots); !s.ok()) return s;
+  return absl::NotFoundError(
+      absl::StrCat("The log in ", directory_, " is empty: recover from another member."));
+}
+
+survivor surviving_directory::summary() const {
+  const raft::entry_id end = last().id;
+  survivor found{owner_.node, {}, {}, end.term.value(), end.index.value(), owner_.cluster};
+  for (const auto& [id, facts] : members_.members)
+    (facts.name == owner_.node ? found.address : found.others[facts.name]) = facts.address;
+  return found;
+}
+
+absl::Status surviving_directory::recover(const recovered_cluster& as) && {
+  if (as.begins_behind <= last().id.index) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("The new log must begin after entry ", last().id.index.value(), "."));
+  }
+  absl::StatusOr<std::shared_ptr<loaded_state>> snapshot{nullptr};
+  if (const index_t index = log_.start.id.index; !index.is_none()) {
+    const std::string path = absl::StrCat(directory_, "/", raft::snapshot_name(index));
+    snapshot = load_state(*files_, path, machines_);
+  }
+  if (!snapshot.ok()) return snapshot.status();
+  log_.entries.push_back(founding_entry(as));
+  auto state = replay_log(machines_, *std::move(snapshot), std::move(log_.entries));
+  if (!state.silent_type.empty()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "Resources of type '",
+        state.silent_type,
+        "' cannot be saved: add state() to their machine."));
+  }
+  // From here on the directory never starts as a member of the old cluster.
+  const raft::origin from{raft::origin_kind::recovery, as.begins_behind};
+  if (auto s = raft::write_origin(*files_, directory_, from); !s.ok()) return s;
+  snapshot_writing file{*files_, directory_, std::move(state), true};
+  for (;;) {
+    const auto is_complete = file.go_on();
+    if (!is_complete.ok() || *is_complete) return is_complete.status();
+  }
+}
+
+raft::entry surviving_directory::last() const {
+  if (!log_.entries.empty()) return log_.entries.back();
+  return {log_.start.id, raft::entry_kind::time, log_.start.time, {}};
+}
+
+// Without its machine, the replay would drop the commands of a type.
+absl::Status surviving_directory::check_types() const {
+  log::Entry decoded;
+  for (const raft::entry& e : log_.entries) {
+    if (e.kind != raft::entry_kind::command) continue;
+    if (!decoded.ParseFromString(std::string(e.data.view())) || !decoded.has_command()) continue;
+    const std::string& type = decoded.command().type();
+    const bool was_on = members_.cluster.empty()
+                            ? !type.ends_with(held_back(""))
+                            : members_.features.contains(feature_of_type(type));
+    if (!was_on || machines_.knows(type)) continue;
+    return absl::FailedPreconditionError(absl::StrCat(
+        "The log uses the resource type '",
+        type,
+        "', which this program does not have. Call atomix::recover in the program that has it."));
+  }
+  return absl::OkStatus();
+}
+
+raft::entry surviving_directory::founding_entry(const recovered_cluster& as) const {
+  raft::entry e = last();
+  e.id.index = as.begins_behind;
+  raft::configuration c = cluster_of_one(
+      members_,
+      as.uuid,
+      id_of(owner_.made_in == 1 ? owner_.node : owner_.uuid),
+      {owner_.uuid, owner_.node, as.address.empty() ? summary().address : as.address},
+      e.id.index);
+  c.features.insert({feature_format_2, feature_snapshots});
+  if (members_.cluster.empty()) {  // format 1 names no types
+    for (const std::string& type : machines_.type_names())
+      c.features.insert(feature_of_type(type));
+  }
+  e.kind = raft::entry_kind::configuration;
+  e.data = shared_bytes{raft::encode(c)};
+  return e;
+}
+
+absl::Status recover_directory(
+    raft::file_system& files,
+    const std::string& directory,
+    const resources::machine_registry& machines,
+    const recovered_cluster& as) {
+  auto found = surviving_directory::open(files, directory, machines);
+  if (!found.ok()) return found.status();
+  return (*std::move(found)).recover(as);
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Recovery on any file system. The result depends on the arguments alone, so the simulator
+/// can use it; `atomix::recover` adds the real disk, the clock and randomness.
+#pragma once
+
+#include "actors/recovery.hpp"
+
+#include "resources/machine_registry.hpp"
+
+#include "raft/core/entry.hpp"
+#include "raft/storage/file_system.hpp"
+#include "raft/storage/identity.hpp"
+
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include <memory>
+#include <string>
+
+namespace atomix::actors {
+
+struct recovered_cluster {
+  std::string uuid;
+  index_t begins_behind;     ///< higher than any number that the old cluster has given out
+  std::string address = {};  ///< of its only member; empty: as the log says
+};
+
+/// The data directory of a stopped member, locked and read.
+class surviving_directory {
+ public:
+  /// Changes nothing. Errors: those of `atomix::recover`.
+  [[nodiscard]] static absl::StatusOr<surviving_directory> open(
+      raft::file_system& files, std::string directory, resources::machine_registry machines);
+
+  [[nodiscard]] survivor summary() const;
+
+  /// Applies the whole log, on threads of its own, and writes the result as the first snapshot of
+  /// the new cluster. Files are used on the calling thread only.
+  ///
+  /// Ensures: after an error or a power cut, the directory is unchanged, recovered, or refuses to
+  ///          start until the recovery is repeated.
+  /// Errors:  invalid_argument – `begins_behind` is within the log; those of `atomix::recover`.
+  [[nodiscard]] absl::Status recover(const recovered_cluster& as) &&;
+
+ private:
+  surviving_directory(
+      raft::file_system& files, std::string directory, resources::machine_registry machines);
+  [[nodiscard]] absl::Status read();
+  [[nodiscard]] absl::Status check_types() const;
+  [[nodiscard]] raft::entry last() const;
+  [[nodiscard]] raft::entry founding_entry(const recovered_cluster& as) const;
+
+  raft::file_system* files_;
+  std::string directory_;
+  resources::machine_registry machines_;
+  std::unique_ptr<raft::directory_lock> lock_;
+  raft::identity owner_;
+  raft::recovered_state log_;
+  raft::configuration members_;
+};
+
+/// `open` and `recover` in one call.
+[[nodiscard]] absl::Status recover_directory(
+    raft::file_system& files,
+    const std::string& directory,
+    const resources::machine_registry& machines,
+    const recovered_cluster& as);
+
+}  // namespace atomix::actors
