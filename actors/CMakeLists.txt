@@ -5,6 +5,7 @@ atomix_library(
           applier_capture.cpp
           applier_queries.cpp
           apply_plan.cpp
+          cluster_health.cpp
           gateway.cpp
           gateway_keep_alives.cpp
           gateway_requests.cpp
@@ -34,6 +35,7 @@ atomix_library(
          callback_thread.cpp
          client.cpp
          client_administration.cpp
+         cluster_health_text.cpp
          command_view.cpp
          direct_port.cpp
          disk_threads.cpp
@@ -47,6 +49,7 @@ atomix_library(
          greeting_check.cpp
          log_replay.cpp
          mailbox_elements.cpp
+         member_answers.cpp
          member_notes.cpp
          member_question.cpp
          peer_identity.cpp

@@ -85,6 +85,7 @@ struct member_status {
     std::uint64_t match = 0;  ///< last log index durable there, as the leader knows
     bool active = false;      ///< heard from within an election timeout
     bool learns = false;      ///< catches up, and has no vote yet
+    std::uint64_t id = 0;     ///< 0: not known yet. A member and its replacement may share a name
   };
   std::string cluster, name, role, leader, version;
   std::uint64_t term = 0, commit = 0, applied = 0, last = 0;
@@ -97,6 +98,11 @@ struct member_status {
   member_activity activity = {};
   std::vector<resource_holder> holders = {};  ///< if asked for; as far as the member has applied
   local_figures local = {};
+  std::uint64_t id = 0;
+  std::uint64_t leader_id = 0;    ///< 0: it knows no leader
+  std::string cluster_uuid = {};  ///< empty: it is in no cluster yet, or runs an older program
+  std::string trouble = {};       ///< why it is no member or has no leader, if it knows
+  bool members_change = false;    ///< it leads, and a change of members is not committed yet
 };
 
 }  // namespace atomix

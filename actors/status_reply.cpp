@@ -37,7 +37,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.sessions = r.sessions();
   s.resources = r.resources();
   for (const auto& m : r.members())
-    s.members.push_back({m.name(), m.address(), m.match(), m.active(), m.learns()});
+    s.members.push_back({m.name(), m.address(), m.match(), m.active(), m.learns(), m.id()});
   s.log_bytes = r.log_bytes();
   s.snapshot = r.snapshot();
   s.snapshot_bytes = r.snapshot_bytes();
@@ -53,6 +53,11 @@ member_status read_status(const wire::StatusReply& r) {
          h.count(),
          {h.members().begin(), h.members().end()}});
   }
+  s.id = r.id();
+  s.leader_id = r.leader();
+  s.cluster_uuid = r.cluster_uuid();
+  s.members_change = r.trouble() == change_under_way;
+  if (!s.members_change) s.trouble = r.trouble();
   return s;
 }
 

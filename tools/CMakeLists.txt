@@ -26,10 +26,12 @@ configure_file(admin/page.hpp.in "${PROJECT_BINARY_DIR}/generated/tools/admin/pa
 add_library(
   atomix_serving OBJECT
   admin/admin_server.cpp
+  admin/background_health.cpp
   admin/metrics.cpp
   admin/overview.cpp
   admin/readiness.cpp
   call.cpp
+  health_watch.cpp
   local_cluster.cpp
   members.cpp
   server_command.cpp

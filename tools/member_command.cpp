@@ -18,7 +18,7 @@ struct arguments : call_arguments {
 };
 
 const char* role_of(const member_status::peer& member, const member_status& leader) {
-  if (member.name == leader.name) return "leader";
+  if (actors::is_entry_of(member, leader)) return "leader";
   if (!member.active) return "unreachable";
   return member.learns ? "learner" : "follower";
 }
@@ -31,7 +31,7 @@ int list(const arguments& a) {
   for (const member_status::peer& member : leader->status.members) {
     lines.push_back(
         {{"name", member.name},
-         {"address", member.address},
+         {"address", member.address.empty() ? field::datum{} : field::datum{member.address}},
          {"role", std::string(role_of(member, leader->status))}});
   }
   print_table(a.output, {"name", "address", "role"}, lines);

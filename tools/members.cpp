@@ -29,48 +29,76 @@ void ask(
     into.emplace(endpoint, answer.get());
 }
 
-using member_id = std::pair<std::string, std::string>;  // names of the cluster and of the member
+// A list is valid for the cluster of the member that gave it.
+bool has_answered(
+    const member_status::peer& entry, const member_status& lister, const member_answers& given) {
+  return std::any_of(given.begin(), given.end(), [&](const auto& each) {
+    return each.second.ok() && actors::is_entry_of(entry, *each.second)
+           && actors::is_same_cluster(lister, *each.second);
+  });
+}
 
-// By endpoint, who is there as far as the others know.
-std::map<std::string, member_id> members_named_in(const member_answers& given) {
-  std::map<std::string, member_id> found;
+struct listed_addresses {
+  std::set<std::string> all;
+  std::set<std::string> missed;  // of members that have answered nowhere
+};
+
+listed_addresses addresses_listed_in(const member_answers& given) {
+  listed_addresses found;
   for (const auto& [endpoint, answer] : given) {
     if (!answer.ok()) continue;
-    for (const member_status::peer& peer : answer->members)
-      found.emplace(peer.address, member_id{answer->cluster, peer.name});
+    for (const member_status::peer& entry : answer->members) {
+      if (entry.address.empty()) continue;
+      found.all.insert(entry.address);
+      if (!has_answered(entry, *answer, given)) found.missed.insert(entry.address);
+    }
   }
   return found;
 }
 
-std::set<member_id> members_that_answered(const member_answers& given) {
-  std::set<member_id> found;
-  for (const auto& [endpoint, answer] : given)
-    if (answer.ok()) found.emplace(answer->cluster, answer->name);
-  return found;
+// One answer of each server, and the silence of the members that answered nowhere.
+member_answers one_of_each(const member_answers& given) {
+  const listed_addresses listed = addresses_listed_in(given);
+  member_answers kept;
+  for (const auto& each : given) {
+    const auto is_it = [&](const auto& other) {
+      return other.second.ok() && actors::is_same_server(*other.second, *each.second);
+    };
+    const bool is_repeated =
+        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_it)
+                         : listed.all.contains(each.first) && !listed.missed.contains(each.first);
+    if (!is_repeated) kept.insert(each);
+  }
+  return kept;
 }
 
 // Others may know a member by an address that does not lead to it from here, as behind port
 // mapping. It is asked there only if it has not answered elsewhere.
-std::vector<std::string> endpoints_of_the_rest(const member_answers& given) {
-  const std::set<member_id> heard = members_that_answered(given);
-  std::vector<std::string> rest;
-  for (const auto& [endpoint, member] : members_named_in(given))
-    if (!heard.contains(member)) rest.push_back(endpoint);
-  return rest;
+member_answers with_the_rest(
+    member_answers given, std::chrono::milliseconds patience, const tls_options& tls) {
+  // A member that was away names the leader, and the leader names those that have joined since.
+  constexpr int rounds = 3;
+  for (int round = 0; round < rounds; ++round) {
+    const std::set<std::string> missed = addresses_listed_in(given).missed;
+    ask({missed.begin(), missed.end()}, patience, tls, given);
+  }
+  return one_of_each(given);
 }
 
-// One answer of each member, and the silence of those that answered nowhere.
-member_answers one_of_each(member_answers given) {
-  const std::map<std::string, member_id> known = members_named_in(given);
-  const std::set<member_id> heard = members_that_answered(given);
-  std::set<member_id> listed;
-  std::erase_if(given, [&](const auto& each) {
-    const auto& [endpoint, answer] = each;
-    if (answer.ok()) return !listed.emplace(answer->cluster, answer->name).second;
-    const auto who = known.find(endpoint);
-    return who != known.end() && heard.contains(who->second);
-  });
-  return given;
+// A server of another cluster may run at the address of a member. It is not what the user named.
+member_answers of_named_clusters(const member_answers& given, const std::string& servers) {
+  const std::vector<std::string> named = split_list(servers);
+  member_answers kept;
+  for (const auto& each : given) {
+    const auto is_its_cluster = [&](const std::string& endpoint) {
+      const auto other = given.find(endpoint);
+      return other != given.end() && other->second.ok()
+             && actors::is_same_cluster(*other->second, *each.second);
+    };
+    if (!each.second.ok() || std::any_of(named.begin(), named.end(), is_its_cluster))
+      kept.insert(each);
+  }
+  return kept;
 }
 
 }  // namespace
@@ -79,19 +107,47 @@ member_answers ask_members(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
   member_answers given;
   ask(split_list(servers), patience, tls, given);
-  ask(endpoints_of_the_rest(given), patience, tls, given);
-  return one_of_each(std::move(given));
+  return with_the_rest(std::move(given), patience, tls);
+}
+
+member_answers ask_other_members(
+    const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
+  const member_status::peer* const entry = actors::entry_of(own, own);
+  const bool has_address = entry != nullptr && !entry->address.empty();
+  return with_the_rest({{has_address ? entry->address : this_server, own}}, patience, tls);
+}
+
+std::string name_at(const member_answers& given, const std::string& endpoint) {
+  for (const auto& [asked, answer] : given) {
+    if (!answer.ok()) continue;
+    for (const member_status::peer& peer : answer->members)
+      if (peer.address == endpoint) return peer.name;
+  }
+  return {};
+}
+
+std::vector<std::string> members_without_address(const member_answers& given) {
+  std::vector<std::string> names;
+  const member_status* const leader = leader_in(given);
+  if (leader == nullptr) return names;
+  for (const member_status::peer& peer : leader->members)
+    if (peer.address.empty() && !has_answered(peer, *leader, given)) names.push_back(peer.name);
+  return names;
 }
 
 const member_status* leader_in(const member_answers& given, std::string* endpoint) {
-  const member_status* found = nullptr;
-  for (const auto& [asked, answer] : given) {
-    if (!answer.ok() || answer->role != "leader") continue;
-    if (found != nullptr && answer->term <= found->term) continue;
-    found = &*answer;
-    if (endpoint != nullptr) *endpoint = asked;
-  }
-  return found;
+  const auto found = actors::latest_leader(given);
+  if (found == given.end()) return nullptr;
+  if (endpoint != nullptr) *endpoint = found->first;
+  return &*found->second;
+}
+
+field::datum lag_of(const member_status& member, const member_status* leader) {
+  if (leader == nullptr || !actors::is_same_cluster(member, *leader)) return {};
+  if (member.id == leader->id) return std::uint64_t{0};
+  const member_status::peer* const entry = actors::entry_of(member, *leader);
+  if (entry == nullptr) return {};
+  return leader->last - std::min(leader->last, entry->match);
 }
 
 field::datum lag_of(const std::string& name, const member_status* leader) {
@@ -129,7 +185,9 @@ absl::StatusOr<leading_member> find_leader(
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
   for (const std::chrono::milliseconds wait : {hurry, patience}) {
     std::string endpoint;
-    const member_answers given = ask_members(servers, wait, tls);
+    const member_answers given = of_named_clusters(ask_members(servers, wait, tls), servers);
+    if (const std::string several = actors::several_clusters_in(given); !several.empty())
+      return absl::FailedPreconditionError(several + " Name the servers of one with --connect.");
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;

@@ -2,10 +2,12 @@
 // `atomix status`: asks every member, also those that only the others know of.
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "tools/arguments.hpp"
 #include "tools/commands.hpp"
+#include "tools/health_watch.hpp"
 #include "tools/members.hpp"
 #include "tools/quantities.hpp"
 
@@ -28,87 +30,94 @@ const std::vector<std::string>& columns() {
       "version",
       "log_bytes",
       "snapshot",
-      "snapshot_bytes"};
+      "snapshot_bytes",
+      "health",
+      "survives",
+      "cluster_uuid"};
   return names;
 }
 
-record line_of(const std::string& endpoint, const member_status& s, const member_status* leader) {
-  const field::datum known_leader = s.leader.empty() ? field::datum{} : field::datum{s.leader};
+field::datum unless_empty(const std::string& text) {
+  return text.empty() ? field::datum{} : field::datum{text};
+}
+
+record line_of(const std::string& endpoint, const member_status& s, const examination& found) {
   return {
       {"endpoint", endpoint},
       {"name", s.name},
       {"role", s.role},
       {"term", s.term},
-      {"leader", known_leader},
+      {"leader", unless_empty(s.leader)},
       {"commit", s.commit},
       {"applied", s.applied},
       {"last", s.last},
-      {"lag", lag_of(s.name, leader)},
+      {"lag", lag_of(s, s.role == "leader" ? &s : leader_in(found.answers))},
       {"sessions", s.sessions},
       {"resources", s.resources},
       {"version", s.version},
       {"log_bytes", s.log_bytes},
       {"snapshot", s.snapshot},
-      {"snapshot_bytes", s.snapshot_bytes}};
+      {"snapshot_bytes", s.snapshot_bytes},
+      {"health", health_word(found.health, endpoint)},
+      {"survives", found.health.survives},
+      {"cluster_uuid", unless_empty(s.cluster_uuid)}};
 }
 
-// The name by which others know the member, and why it did not answer.
-record line_of_silent(
-    const std::string& endpoint,
-    const absl::Status& why,
-    const member_answers& given,
-    output_format format) {
+struct silent_member {
+  std::string endpoint, name, reason;
+};
+
+record line_of_silent(const silent_member& m, const examination& found, output_format format) {
+  const record known{
+      {"endpoint", unless_empty(m.endpoint)},
+      {"name", unless_empty(m.name)},
+      {"role", std::string("unreachable")},
+      {"health", std::string(actors::name_of_issue(actors::health_issue::silent))},
+      {"survives", found.health.survives}};
   record line;
-  for (const std::string& key : columns())
-    line.push_back({key, {}});
-  line[0].value = endpoint;
-  line[2].value = std::string("unreachable");
-  for (const auto& [asked, answer] : given) {
-    if (answer.ok()) {
-      for (const member_status::peer& peer : answer->members)
-        if (peer.address == endpoint) line[1].value = peer.name;
-    }
+  for (const std::string& key : columns()) {
+    const auto value =
+        std::find_if(known.begin(), known.end(), [&](const field& f) { return f.key == key; });
+    line.push_back(value == known.end() ? field{key, {}} : *value);
   }
-  const std::string reason{why.message()};
   if (format == output_format::json) {
-    line.push_back({"error", reason});
+    line.push_back({"error", m.reason});
   } else {
-    line.back().value = absl::StrCat("(", reason, ")");
+    line.back().value = absl::StrCat("(", m.reason, ")");
   }
   return line;
 }
 
-// The member runs, and perhaps only the way to it from here is missing.
-void explain_silence(const member_answers& given, const member_status& leader) {
-  for (const member_status::peer& peer : leader.members) {
-    const auto asked = given.find(peer.address);
-    if (!peer.active || asked == given.end() || asked->second.ok()) continue;
-    say(absl::StrCat(
-        "The leader has just heard ",
-        peer.name,
-        ", which does not answer at ",
-        peer.address,
-        ". Either it has just ended, or that address does not lead to it from here: name one that "
-        "does with --connect."));
+std::vector<record> lines_of(const examination& found, output_format format) {
+  std::vector<record> lines;
+  for (const auto& [endpoint, answer] : found.answers) {
+    if (answer.ok()) {
+      lines.push_back(line_of(endpoint, *answer, found));
+      continue;
+    }
+    const silent_member m{
+        endpoint, name_at(found.answers, endpoint), std::string(answer.status().message())};
+    lines.push_back(line_of_silent(m, found, format));
   }
+  for (const std::string& name : members_without_address(found.answers))
+    lines.push_back(line_of_silent({"", name, "its address is not known"}, found, format));
+  return lines;
+}
+
+void summarize(const actors::cluster_health& health) {
+  for (const auto* findings : {&health.problems, &health.notes}) {
+    for (const actors::health_finding& f : *findings)
+      say(f.sentence);
+  }
+  say(actors::verdict_sentences(health));
 }
 
 int run(const call_arguments& a) {
-  const member_answers given = ask_members(a.servers, a.timeout, a.tls);
-  const member_status* leader = leader_in(given);
-  std::vector<record> lines;
-  bool all_well = leader != nullptr;
-  for (const auto& [endpoint, answer] : given) {
-    lines.push_back(
-        answer.ok() ? line_of(endpoint, *answer, leader)
-                    : line_of_silent(endpoint, answer.status(), given, a.output));
-    all_well = all_well && answer.ok();
-  }
-  print_table(a.output, columns(), lines);
-  if (leader != nullptr) explain_silence(given, *leader);
-  if (leader == nullptr)
-    say("No member leads, as far as the members that answered know. A majority must be up.");
-  return all_well ? exit_ok : exit_no;
+  const examination found =
+      health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+  print_table(a.output, columns(), lines_of(found, a.output));
+  summarize(found.health);
+  return found.health.is_good() ? exit_ok : exit_no;
 }
 
 }  // namespace
@@ -118,7 +127,8 @@ void add_to(CLI::App& app, int& exit_code) {
   a->timeout = std::chrono::milliseconds{2000};
   CLI::App* command = app.add_subcommand(
       "status",
-      "Print the state of every member; exit code 1 if one does not answer or none leads");
+      "Print every member, and how many more failures the cluster survives; exit code 1 if "
+      "something is wrong");
   add_connect(*command, *a);
   add_duration(*command, "--timeout", a->timeout, "Wait this long for each member");
   add_output(*command, a->output);

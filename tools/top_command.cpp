@@ -2,6 +2,8 @@
 // `atomix top`
 #include "actors/shown_text.hpp"
 
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -39,8 +41,21 @@ std::vector<std::string> table_of(std::vector<record> rows) {
   return table_lines(keys, rows);
 }
 
+// The terminal cuts long lines, and the remedy is at the end of a sentence.
+void add_wrapped(const std::string& text, std::vector<std::string>& lines) {
+  constexpr std::size_t width = 80;
+  lines.emplace_back("-");
+  for (const absl::string_view word : absl::StrSplit(text, ' ')) {
+    if (lines.back().size() + 1 + word.size() > width) lines.emplace_back(" ");
+    absl::StrAppend(&lines.back(), " ", word);
+  }
+}
+
 std::vector<std::string> lines_of(const overview& view) {
   std::vector<std::string> lines{actors::shown(view.summary, actors::sentence_bytes_max)};
+  lines.push_back(view.verdict);
+  for (const actors::health_finding& f : view.findings)
+    add_wrapped(f.sentence, lines);
   for (const overview::table& t : view.tables) {
     if (t.rows.empty()) continue;
     const std::vector<std::string> more = table_of(t.rows);
@@ -81,10 +96,13 @@ int run(arguments a) {
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
   if (a.count == 0 && !is_terminal) a.count = 1;
   overview_builder builder;
+  health_watch watch;
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
-    const member_answers members = ask_members(a.servers, a.timeout, a.tls);
+    const examination found =
+        watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+    const member_answers& members = found.answers;
     if (const absl::Status refused = refusal_in(members); !refused.ok()) return fail(refused);
-    const overview view = builder.next(members, holders_of(members, a));
+    const overview view = builder.next(found, holders_of(members, a));
     print(view, a.output, is_terminal && a.count != 1);
     if (shown == a.count) return view.is_healthy ? exit_ok : exit_no;
     // The member that was named may be the next one to fail.

@@ -10,6 +10,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
           description: Bring a majority of the members up, and check the network between them.
+      - alert: AtomixSeveralClusters
+        expr: count by (job) (count by (job, uuid) (atomix_cluster_info)) > 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The servers of {{ $labels.job }} are {{ $value }} separate clusters"
+          description: Keep the cluster that has the right data. Stop the other servers, and start them with --join and empty data directories.
+      - alert: AtomixSurvivesNoFailure
+        # Clusters of one or two members never survive a failure.
+        expr: atomix_failures_survived == 0 and on (job, instance) count by (job, instance) (atomix_member_up) > 2
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster {{ $labels.job }} survives no more failures"
+          description: Stop no member. Run atomix status, and repair the members that it names.
+      - alert: AtomixUnhealthy
+        expr: atomix_problem == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster {{ $labels.job }} has a problem: {{ $labels.member }} {{ $labels.problem }}"
+          description: Run atomix status. It names the cause and the remedy.
       - alert: AtomixServerDown
         expr: up == 0 and on (job, instance) max_over_time(atomix_info[1d])
         for: 2m

@@ -25,6 +25,7 @@ atomix_test(
   actors_alone_test
   SOURCES applier_test.cpp
           batch_frames_test.cpp
+          cluster_health_test.cpp
           door_test.cpp
           gateway_test.cpp
           log_writer_test.cpp

@@ -5,6 +5,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import unittest
@@ -36,7 +37,7 @@ class Monitoring(unittest.TestCase):
 
     def test_rules_dashboard_and_manual_match_the_metrics(self):
         cluster = SecureCluster(self.addCleanup)
-        text = cluster.get(cluster.leader(), "/metrics")[1]
+        text = until(lambda: "atomix_healthy" in (t := cluster.get(cluster.leader(), "/metrics")[1]) and t, "all metrics")
         self.promtool("check", "rules", FILES / "alerts.yml")
         self.promtool("check", "metrics", text=text)
         manual = (ROOT / "docs/monitoring.md").read_text()
@@ -56,12 +57,21 @@ class Monitoring(unittest.TestCase):
         panels = json.loads((FILES / "dashboard.json").read_text())["panels"]
         expressions = [target["expr"] for panel in panels for target in panel["targets"]]
         expressions += re.findall(r"\b(?:atomix|process)_\w+", (FILES / "alerts.yml").read_text())
+        until(lambda: query(port, "atomix_failures_survived == 1"), "all is well")
+        first, second = (name for name in cluster.names if name != cluster.leader())
+        cluster.kill(first)
+        for alert in ('"AtomixSurvivesNoFailure"', f'"AtomixUnhealthy",member="{first}",problem="silent"'):
+            until(lambda: query(port, f"ALERTS{{alertname={alert}}}"), alert)
         for expression in expressions:
             until(lambda: query(port, expression.replace("$job", "test").replace("$__rate_interval", "1m")), expression)
-        cluster.kill("n2")
-        cluster.kill("n3")
+        cluster.kill(second)
         for alert in ("AtomixNoLeader", "AtomixServerDown"):
             until(lambda: query(port, f'ALERTS{{alertname="{alert}"}}'), alert)
+        self.assertEqual(query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), [])
+        cluster.members = f"{first}=127.0.0.1:{free_ports(1)[0]}"
+        shutil.rmtree(Path(cluster.directory, first))
+        cluster.start(first)
+        until(lambda: query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), "a second cluster is noticed")
 
     def test_the_page_follows_the_cluster(self):
         cluster, browser = SecureCluster(self.addCleanup), Browser()
@@ -72,6 +82,7 @@ class Monitoring(unittest.TestCase):
 
         browser.open(f"http://127.0.0.1:{cluster.admin['n1']}/")
         shows("summary", "3 of 3")
+        shows("verdict", "Healthy. The cluster survives 1 more failure.")
         markup = "<img src=x onerror=alert(1)>" + "long" * 20
         cluster.process("lock", "run", markup, "--", "cat", by="alice")
         cluster.process("election", "run", "scheduler", "--candidate", "host-7")
@@ -83,6 +94,8 @@ class Monitoring(unittest.TestCase):
         self.assertEqual(browser.script("return document.querySelectorAll('img, b').length"), 0)
         cluster.kill("n3")
         shows("members", "n3unreachable")
+        shows("verdict", "Not healthy. The cluster survives 0 more failures.")
+        shows("findings", "Start it, or replace it")
         for width in (1100, 360):
             browser.size(width, 1000)
             self.assertLessEqual(browser.script("return document.documentElement.scrollWidth"), width)

@@ -8,7 +8,6 @@
 #include "net/tls_credentials.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_join.h>
 #include <absl/strings/strip.h>
 #include <httplib.h>
 
@@ -16,6 +15,7 @@
 #include <future>
 #include <mutex>
 
+#include "tools/admin/background_health.hpp"
 #include "tools/admin/metrics.hpp"
 #include "tools/admin/overview.hpp"
 #include "tools/admin/page.hpp"
@@ -54,6 +54,10 @@ struct admin_server::parts {
   std::mutex mutex;                           // for the next two
   disk_forecast forecast;
   overview_builder overviews;
+  health_watch own_health, cluster_health;
+  background_health scraped_health{[this] {
+    return ask_all();
+  }};
   std::unique_ptr<httplib::Server> http;
   std::future<void> serving;
 
@@ -61,6 +65,12 @@ struct admin_server::parts {
     const replica* const running = member;
     if (running == nullptr) return absl::UnavailableError("this member is reading its data");
     return running->status(std::chrono::seconds{2}, scope);
+  }
+
+  [[nodiscard]] member_answers ask_all() const {
+    const auto own = status();
+    if (!own.ok()) return {{this_server, own}};
+    return ask_other_members(*own, std::chrono::milliseconds{700}, options.tls);
   }
 
   // Empty if the request is allowed.
@@ -73,10 +83,11 @@ struct admin_server::parts {
     return is_addressed_to(address.host, in) ? "" : "Open the page as localhost or 127.0.0.1.";
   }
 
-  void serve_readiness(const Request& in, Response& out) const {
+  void serve_readiness(const Request& in, Response& out) {
+    const auto checks = check_readiness([this] { return status(); }, options.tls, own_health);
     std::string lines;
     bool is_ready = true;
-    for (const auto& [name, failure] : check_readiness(status(), options.tls)) {
+    for (const auto& [name, failure] : checks) {
       absl::StrAppend(
           &lines,
           failure.empty() ? "[+]" : "[-]",
@@ -93,9 +104,10 @@ struct admin_server::parts {
   void serve_metrics(Response& out) {
     const auto own = status();
     if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
+    const auto health = own->role == "leader" ? scraped_health.latest() : std::nullopt;
     const std::lock_guard lock{mutex};
     out.set_content(
-        metrics_text(*own, options.directory, forecast),
+        metrics_text(*own, health, options.directory, forecast),
         "text/plain; version=0.0.4; charset=utf-8");
   }
 
@@ -104,13 +116,9 @@ struct admin_server::parts {
     if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
     if (own->members.empty())
       return reply_text(out, 503, "this member has not joined a cluster yet");
-    const std::string servers =
-        absl::StrJoin(own->members, ",", [](std::string* to, const auto& m) { *to += m.address; });
-    const member_answers members =
-        ask_members(servers, std::chrono::milliseconds{700}, options.tls);
+    const examination found = cluster_health.examine([this] { return ask_all(); });
     const std::lock_guard lock{mutex};
-    out.set_content(
-        overviews.next(members, own->holders).json(), "application/json; charset=utf-8");
+    out.set_content(overviews.next(found, own->holders).json(), "application/json; charset=utf-8");
   }
 
   void serve(const Request& in, Response& out) {
@@ -169,6 +177,8 @@ admin_server::admin_server(const replica_options& options) : parts_(std::make_un
 
 admin_server::~admin_server() {
   if (!parts_->serving.valid()) return;
+  parts_->own_health.stop();
+  parts_->cluster_health.stop();
   // `stop` does nothing before the server's thread runs.
   while (!parts_->http->is_running())
     if (parts_->serving.wait_for(std::chrono::milliseconds{1}) == std::future_status::ready) return;

@@ -7,11 +7,13 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 namespace atomix::tools {
 namespace {
@@ -75,6 +77,16 @@ class exposition {
   std::string text_;
 };
 
+// A member and its replacement may share a name, but not a series.
+std::string labels_of(const member_status::peer& member, const member_status& leader) {
+  const auto same_name =
+      std::count_if(leader.members.begin(), leader.members.end(), [&](const auto& m) {
+        return m.name == member.name;
+      });
+  if (same_name == 1) return label("member", member.name);
+  return absl::StrCat(label("member", member.name), ",", label("id", absl::StrCat(member.id)));
+}
+
 void add_raft(exposition& out, const member_status& s) {
   const bool leads = s.role == "leader";
   out.metric("atomix_is_leader", "Whether this member leads.").is(leads);
@@ -96,10 +108,26 @@ void add_raft(exposition& out, const member_status& s) {
   if (!leads) return;
   out.metric("atomix_member_lag_entries", "Entries of the leader that a member lacks.");
   for (const auto& m : s.members)
-    out.is(m.name == s.name ? 0 : s.last - std::min(s.last, m.match), label("member", m.name));
+    out.is(actors::is_entry_of(m, s) ? 0 : s.last - std::min(s.last, m.match), labels_of(m, s));
   out.metric("atomix_member_up", "Whether the leader hears a member.");
   for (const auto& m : s.members)
-    out.is(m.name == s.name || m.active, label("member", m.name));
+    out.is(actors::is_entry_of(m, s) || m.active, labels_of(m, s));
+}
+
+void add_verdict(exposition& out, const actors::cluster_health& health) {
+  out.metric("atomix_healthy", "Whether atomix status finds no problem.").is(health.is_good());
+  out.metric("atomix_failures_survived", "How many more members may fail while writes go on.")
+      .is(health.survives);
+  std::set<std::string> series;
+  for (const actors::health_finding& f : health.problems) {
+    series.insert(absl::StrCat(
+        label("problem", std::string(actors::name_of_issue(f.issue))),
+        ",",
+        label("member", f.member)));
+  }
+  out.metric("atomix_problem", "A problem that atomix status finds.");
+  for (const std::string& labels : series)
+    out.is(1, labels);
 }
 
 void add_clients(exposition& out, const member_status& s) {
@@ -161,7 +189,10 @@ void add_process(exposition& out) {
 }  // namespace
 
 std::string metrics_text(
-    const member_status& s, const std::string& directory, disk_forecast& forecast) {
+    const member_status& s,
+    const std::optional<actors::cluster_health>& health,
+    const std::string& directory,
+    disk_forecast& forecast) {
   exposition out;
   out.metric("atomix_info", "Names and version of this member.")
       .is(1,
@@ -171,7 +202,10 @@ std::string metrics_text(
               label("member", s.name),
               ",",
               label("version", s.version)));
+  out.metric("atomix_cluster_info", "The cluster that this member is in.");
+  if (!s.cluster_uuid.empty()) out.is(1, label("uuid", s.cluster_uuid));
   add_raft(out, s);
+  if (health) add_verdict(out, *health);
   add_clients(out, s);
   add_certificates(out, s.local);
   out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);

@@ -2,16 +2,20 @@
 /// \file The metrics of a server, in the text format of Prometheus.
 #pragma once
 
-#include "actors/member_status.hpp"
+#include "actors/cluster_health.hpp"
 
+#include <optional>
 #include <string>
 
 #include "tools/admin/disk_forecast.hpp"
 
 namespace atomix::tools {
 
-/// Also measures this process, and the disk of its data `directory`.
+/// Also measures this process, and the disk of its data `directory`. Only a leader has `health`.
 [[nodiscard]] std::string metrics_text(
-    const member_status& s, const std::string& directory, disk_forecast& forecast);
+    const member_status& s,
+    const std::optional<actors::cluster_health>& health,
+    const std::string& directory,
+    disk_forecast& forecast);
 
 }  // namespace atomix::tools

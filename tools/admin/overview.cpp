@@ -37,13 +37,26 @@ field::datum p99_ms(const latency_histogram& h) {
   return low;
 }
 
-std::string name_at(const member_answers& members, const std::string& endpoint) {
-  for (const auto& [asked, answer] : members) {
-    if (!answer.ok()) continue;
-    for (const member_status::peer& peer : answer->members)
-      if (peer.address == endpoint) return peer.name;
-  }
-  return "?";
+record row_of_silent(
+    const std::string& name, const std::string& endpoint, const member_status* leader) {
+  return {
+      {"member", name.empty() ? "?" : name},
+      {"role", std::string("unreachable")},
+      {"lag", lag_of(name, leader)},
+      {"writes_per_s", {}},
+      {"write_p99_ms", {}},
+      {"sync_p99_ms", {}},
+      {"address", endpoint.empty() ? field::datum{} : field::datum{endpoint}},
+      {"health", std::string(actors::name_of_issue(actors::health_issue::silent))}};
+}
+
+void add_health(const actors::cluster_health& health, overview& view) {
+  view.is_healthy = health.is_good();
+  view.verdict = actors::verdict_sentences(health);
+  view.findings = health.problems;
+  view.findings.insert(view.findings.end(), health.notes.begin(), health.notes.end());
+  view.survives = health.survives;
+  view.cluster_uuid = health.uuid;
 }
 
 void add_holder_tables(std::vector<resource_holder> holders, overview& view) {
@@ -83,14 +96,26 @@ std::string overview::json() const {
   std::string text = json_text(record{{"summary", summary}, {"healthy", is_healthy}});
   for (const table& t : tables)
     text.insert(text.size() - 1, absl::StrCat(",\"", t.title, "\":", json_text(t.rows)));
+  std::vector<record> listed;
+  listed.reserve(findings.size());
+  for (const actors::health_finding& f : findings) {
+    listed.push_back(
+        {{"issue", std::string(actors::name_of_issue(f.issue))},
+         {"member", f.member},
+         {"text", f.sentence}});
+  }
+  text.pop_back();
+  const record health{{"verdict", verdict}, {"survives", survives}, {"cluster_uuid", cluster_uuid}};
+  absl::StrAppend(&text, ",\"findings\":", json_text(listed), ",", json_text(health).substr(1));
   return text;
 }
 
 record overview_builder::row_of(
-    const member_status& member, const std::string& endpoint, const member_status* leader) const {
+    const member_status& member, const std::string& endpoint, const examination& found) const {
+  const member_status* const leader = member.role == "leader" ? &member : leader_in(found.answers);
   const sample& oldest = samples_.front();
-  const bool has_past = samples_.size() > 1 && oldest.by_name.contains(member.name);
-  const member_activity before = has_past ? oldest.by_name.at(member.name) : member_activity{};
+  const bool has_past = samples_.size() > 1 && oldest.by_endpoint.contains(endpoint);
+  const member_activity before = has_past ? oldest.by_endpoint.at(endpoint) : member_activity{};
   const latency_histogram writes = growth(member.activity.writes, before.writes);
   const std::chrono::duration<double> passed = samples_.back().when - oldest.when;
   field::datum rate;
@@ -98,15 +123,17 @@ record overview_builder::row_of(
   return {
       {"member", member.name},
       {"role", member.role},
-      {"lag", lag_of(member.name, leader)},
+      {"lag", lag_of(member, leader)},
       {"writes_per_s", rate},
       {"write_p99_ms", p99_ms(writes)},
       {"sync_p99_ms", p99_ms(growth(member.activity.syncs, before.syncs))},
-      {"address", endpoint}};
+      {"address", endpoint},
+      {"health", health_word(found.health, endpoint)}};
 }
 
 overview overview_builder::next(
-    const member_answers& members, const std::vector<resource_holder>& holders) {
+    const examination& found, const std::vector<resource_holder>& holders) {
+  const member_answers& members = found.answers;
   const auto now = std::chrono::steady_clock::now();
   samples_.push_back({now, {}});
   while (samples_.size() > 2 && now - samples_.front().when > std::chrono::seconds{10})
@@ -114,17 +141,19 @@ overview overview_builder::next(
   const member_status* const leader = leader_in(members);
   std::vector<record> rows;
   for (const auto& [endpoint, answer] : members) {
-    member_status silent;
-    silent.name = name_at(members, endpoint);
-    silent.role = "unreachable";
-    rows.push_back(row_of(answer.ok() ? *answer : silent, endpoint, leader));
-    if (answer.ok()) samples_.back().by_name[answer->name] = answer->activity;
+    rows.push_back(
+        answer.ok() ? row_of(*answer, endpoint, found)
+                    : row_of_silent(name_at(members, endpoint), endpoint, leader));
+    if (answer.ok()) samples_.back().by_endpoint[endpoint] = answer->activity;
   }
-  std::sort(rows.begin(), rows.end(), [](const record& a, const record& b) {
+  for (const std::string& name : members_without_address(members))
+    rows.push_back(row_of_silent(name, "", leader));
+  std::stable_sort(rows.begin(), rows.end(), [](const record& a, const record& b) {
     return a[0].value < b[0].value;
   });
-  const std::size_t up = samples_.back().by_name.size();
-  overview view{"No leader.", leader != nullptr && up == members.size(), {{"members", rows}}};
+  const std::size_t up = samples_.back().by_endpoint.size();
+  overview view{"No leader.", false, {{"members", rows}}};
+  add_health(found.health, view);
   if (leader != nullptr) {
     view.summary = absl::StrCat(
         leader->name,
@@ -136,7 +165,7 @@ overview overview_builder::next(
         leader->sessions,
         ".");
   }
-  absl::StrAppend(&view.summary, " Members up: ", up, " of ", members.size(), ".");
+  absl::StrAppend(&view.summary, " Members up: ", up, " of ", rows.size(), ".");
   add_holder_tables(holders, view);
   return view;
 }

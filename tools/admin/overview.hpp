@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/health_watch.hpp"
 #include "tools/members.hpp"
 #include "tools/output.hpp"
 
@@ -21,6 +22,10 @@ struct overview {
   std::string summary;  ///< one sentence
   bool is_healthy = false;
   std::vector<table> tables;
+  std::string verdict = {};  ///< whether it is healthy, and how many more failures it survives
+  std::vector<actors::health_finding> findings = {};  ///< problems, then notes
+  std::uint64_t survives = 0;
+  std::string cluster_uuid = {};
 
   [[nodiscard]] std::string json() const;
 };
@@ -29,15 +34,15 @@ struct overview {
 class overview_builder {
  public:
   [[nodiscard]] overview next(
-      const member_answers& members, const std::vector<resource_holder>& holders);
+      const examination& found, const std::vector<resource_holder>& holders);
 
  private:
   struct sample {
     std::chrono::steady_clock::time_point when;
-    std::map<std::string, member_activity> by_name;
+    std::map<std::string, member_activity> by_endpoint;
   };
   [[nodiscard]] record row_of(
-      const member_status& member, const std::string& endpoint, const member_status* leader) const;
+      const member_status& member, const std::string& endpoint, const examination& found) const;
 
   std::deque<sample> samples_;
 };

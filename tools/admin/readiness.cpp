@@ -1,41 +1,81 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/admin/readiness.hpp"
 
+#include "actors/shown_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 
+#include "tools/members.hpp"
+
 namespace atomix::tools {
 namespace {
 
-// A follower does not know by itself how far behind it is.
-absl::StatusOr<member_status> status_of_leader(const member_status& own, const tls_options& tls) {
-  if (own.role == "leader") return own;
-  for (const member_status::peer& peer : own.members) {
-    if (peer.name != own.leader) continue;
-    auto answer = client::status_of(peer.address, std::chrono::milliseconds{500}, tls);
-    if (!answer.ok() || answer->role == "leader") return answer;
+// The member and its leader: a follower does not know by itself how far behind it is.
+member_answers with_leader(
+    const std::string& key, const absl::StatusOr<member_status>& own, const tls_options& tls) {
+  member_answers given{{key, own}};
+  if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
+  for (const member_status::peer& peer : own->members) {
+    if (peer.id != own->leader_id || peer.address.empty()) continue;
+    given.emplace(
+        peer.address, client::status_of(peer.address, std::chrono::milliseconds{500}, tls));
   }
-  return absl::UnavailableError("there is no leader; a majority must be up");
+  return given;
+}
+
+std::string why_no_leader(const member_answers& given, const member_status& own) {
+  for (const auto& [endpoint, answer] : given)
+    if (!answer.ok()) return std::string(answer.status().message());
+  if (!own.trouble.empty()) return actors::shown(own.trouble, actors::sentence_bytes_max);
+  return "there is no leader; a majority must be up, and this member must reach it";
+}
+
+void add_findings(
+    const actors::cluster_health& health,
+    const std::string& key,
+    std::vector<readiness_check>& checks) {
+  using actors::health_issue;
+  readiness_check cluster{"cluster", ""};
+  readiness_check heard{"heard", ""};
+  readiness_check advancing{"advancing", ""};
+  for (const auto* findings : {&health.notes, &health.problems}) {
+    for (const actors::health_finding& f : *findings) {
+      if (f.endpoint != key && f.issue != health_issue::several_clusters) continue;
+      if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
+          || f.issue == health_issue::duplicate) {
+        cluster.failure = f.sentence;
+      } else {
+        (f.issue == health_issue::cut_off ? heard : advancing).failure = f.sentence;
+      }
+    }
+  }
+  checks.insert(checks.end(), {cluster, heard, advancing});
 }
 
 }  // namespace
 
 std::vector<readiness_check> check_readiness(
-    const absl::StatusOr<member_status>& own, const tls_options& tls) {
+    const std::function<absl::StatusOr<member_status>()>& own_status,
+    const tls_options& tls,
+    health_watch& watch) {
   constexpr std::uint64_t lag_max = 50'000;  // entries: about a second under full load
+  const std::string key = this_server;
+  const examination found = watch.examine([&] { return with_leader(key, own_status(), tls); }, key);
+  const absl::StatusOr<member_status>& own = found.answers.at(key);
   std::vector<readiness_check> checks{{"running", std::string(own.status().message())}};
   if (!own.ok()) return checks;
-  const bool votes = std::any_of(own->members.begin(), own->members.end(), [&](const auto& m) {
-    return m.name == own->name && !m.learns;
-  });
+  const member_status::peer* const entry = actors::entry_of(*own, *own);
+  const bool votes = entry != nullptr && !entry->learns && own->role != "learner";
   checks.push_back({"voter", votes ? "" : "this member has no vote yet"});
-  const auto leader = status_of_leader(*own, tls);
-  checks.push_back({"leader", std::string(leader.status().message())});
-  if (!leader.ok()) return checks;
+  const member_status* const leader = leader_in(found.answers);
+  checks.push_back({"leader", leader == nullptr ? why_no_leader(found.answers, *own) : ""});
+  if (leader == nullptr) return checks;
   const std::uint64_t lag = leader->commit - std::min(leader->commit, own->applied);
   checks.push_back(
       {"caught_up", lag <= lag_max ? "" : absl::StrCat(lag, " entries are not applied")});
+  add_findings(found.health, key, checks);
   return checks;
 }
 

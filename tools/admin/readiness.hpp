@@ -4,8 +4,11 @@
 
 #include "actors/client.hpp"
 
+#include <functional>
 #include <string>
 #include <vector>
+
+#include "tools/health_watch.hpp"
 
 namespace atomix::tools {
 
@@ -14,8 +17,11 @@ struct readiness_check {
   std::string failure;  ///< empty: passed
 };
 
-/// Asks the member's leader, for half a second at most.
+/// Judges only this member, against its leader. Waits half a second at most for each answer of the
+/// leader, and takes more samples while the member is behind and has not advanced.
 [[nodiscard]] std::vector<readiness_check> check_readiness(
-    const absl::StatusOr<member_status>& own, const tls_options& tls);
+    const std::function<absl::StatusOr<member_status>()>& own_status,
+    const tls_options& tls,
+    health_watch& watch);
 
 }  // namespace atomix::tools

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The cluster's health for `/metrics`. A scrape must not wait for a member that hangs.
+#pragma once
+
+#include "actors/cluster_health.hpp"
+
+#include <chrono>
+#include <functional>
+#include <future>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include "tools/health_watch.hpp"
+
+namespace atomix::tools {
+
+/// Thread-safe. Does nothing between two calls but finish the last examination.
+class background_health {
+ public:
+  explicit background_health(std::function<actors::member_answers()> ask) : ask_(std::move(ask)) {}
+  background_health(const background_health&) = delete;
+  background_health& operator=(const background_health&) = delete;
+  ~background_health() { watch_.stop(); }
+
+  /// Starts an examination. If that takes more than a moment, returns the result of the one before;
+  /// none if there is no recent one.
+  [[nodiscard]] std::optional<actors::cluster_health> latest();
+
+ private:
+  void collect(std::chrono::milliseconds patience);
+
+  std::function<actors::member_answers()> ask_;
+  health_watch watch_;
+  std::mutex mutex_;  // for all below
+  std::chrono::steady_clock::time_point started_, known_from_;
+  std::optional<actors::cluster_health> known_;
+  std::future<actors::cluster_health> running_;  // last: it uses the others until it is destroyed
+};
+
+}  // namespace atomix::tools
