@@ -81,7 +81,9 @@ struct sample {
 position log_position(const sample& s) {
   // A leader that does not report how much of its own log is durable is judged by its commits.
   const bool is_unknown = s.own.id == s.leader.id && s.entry.match == 0;
-  return {is_unknown ? s.leader.last : s.entry.match, s.leader.last};
+  if (is_unknown) return {s.leader.last, s.leader.last};
+  // The leader does not learn that a disk was put back to an earlier image.
+  return {std::min(s.entry.match, s.own.last), s.leader.last};
 }
 position commit_position(const sample& s) {
   return {s.leader.commit, s.leader.last};
@@ -152,7 +154,7 @@ class judge {
       leader_works_ = advances(s, present);
       return leader_works_ && !entry->learns;
     }
-    if (!is_in_touch(s, *entry) || !advances(s, present)) return false;
+    if (!is_in_touch(s, *entry) || !hears_followers(s) || !advances(s, present)) return false;
     if (!entry->learns && own.role == "follower" && voters_of(own) == voters_of(leader_))
       return true;
     found_.notes.push_back(
@@ -195,6 +197,20 @@ class judge {
             own_words(own))));
   }
 
+  // Without the leader, the others need their links to each other. A follower that reports its
+  // links marks its leader as active, too.
+  bool hears_followers(const server& s) {
+    const peer* const leader = entry_of(leader_, *s.status);
+    if (leader == nullptr || !leader->active) return true;
+    for (const server& other : servers_) {
+      const peer* const seen = entry_of(*other.status, *s.status);
+      const peer* const led = entry_of(*other.status, leader_);
+      if (other.status->id == s.status->id || seen == nullptr || led == nullptr) continue;
+      if (led->active && !led->learns && !seen->active) return suspect(lack_of_link(s, other));
+    }
+    return true;
+  }
+
   bool advances(const server& s, const sample& present) {
     const std::optional<sample> past = earlier_sample_of(s);
     const auto rests = [&](position (*position_in)(const sample&)) {
@@ -206,10 +222,11 @@ class judge {
     };
     const bool leads = present.own.id == leader_.id;
     // A learner is sent only what is committed.
-    const bool has_its_share = present.entry.learns && present.entry.match >= leader_.commit;
+    const bool has_its_share =
+        present.entry.learns && log_position(present).reached >= leader_.commit;
     std::optional<health_finding> stuck;
     if (!has_its_share && rests(log_position)) {
-      stuck = stuck_log(s, present.entry.match, leader_.last);
+      stuck = stuck_log(s, log_position(present).reached, leader_.last);
     } else if (leads && rests(commit_position)) {
       stuck = stuck_commit(s);
     } else if (rests(apply_position)) {
@@ -231,7 +248,8 @@ class judge {
       health_issue issue, const sample& present, const sample& past) {
     if (issue == health_issue::not_committing) return false;
     // Only a member whose next entry may be gone from the leader's log waits for a snapshot.
-    if (issue == health_issue::takes_no_entries && present.entry.match >= present.leader.snapshot)
+    if (issue == health_issue::takes_no_entries
+        && log_position(present).reached >= present.leader.snapshot)
       return false;
     return is_busy_with_snapshot(present.own) || is_busy_with_snapshot(past.own)
            || present.own.snapshot > past.own.snapshot;

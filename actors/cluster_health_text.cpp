@@ -60,6 +60,17 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
   return {health_issue::no_leader, "", "", text};
 }
 
+health_finding lack_of_link(const server& s, const server& unheard) {
+  return about(
+      s,
+      health_issue::cut_off,
+      absl::StrCat(
+          "does not hear ",
+          shown(unheard.status->name),
+          ", so the two cannot elect a new leader together. Check addresses, firewalls and "
+          "certificates between them."));
+}
+
 health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal) {
   return about(
       s,

@@ -106,6 +106,20 @@ TEST(ClusterHealth, BehindIsAProblemOnlyWithoutProgress) {
   EXPECT_EQ(after(stuck_after), "doubt takes_no_entries n3, survives 0");
 }
 
+TEST(ClusterHealth, AMemberWithLessThanItAcknowledgedIsBehind) {
+  answering_cluster c;
+  c.at(3).last = c.at(3).commit = c.at(3).applied = 5;
+  EXPECT_EQ(if_it_lasts(c), "takes_no_entries n3, survives 0");
+}
+
+TEST(ClusterHealth, FollowersMustHearEachOther) {
+  answering_cluster c;
+  c.at(3).members[1].active = false;
+  EXPECT_EQ(if_it_lasts(c), "cut_off n3, survives 0");
+  c.at(3).members[0].active = false;  // it does not report its links
+  EXPECT_EQ(if_it_lasts(c), "survives 1");
+}
+
 TEST(ClusterHealth, AnEntryThatHasJustComeIsNoLag) {
   const answering_cluster earlier;
   answering_cluster now;

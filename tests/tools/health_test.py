@@ -38,9 +38,9 @@ class Link:
                     except OSError:
                         caller.close()
                 elif one in other_end and not self.pass_on(one, other_end[one]):
-                    other_end.pop(other_end[one]).close()
-                    other_end.pop(one)
-                    one.close()
+                    other = other_end.pop(one)
+                    other_end.pop(other).close()
+                    other.close()
         for one in (self.listener, *other_end):
             one.close()
 
