@@ -75,8 +75,8 @@ void fill(
   out.set_cluster_uuid(s.known.cluster);
   // A log of format 1 has no UUID, and no entry that names its members.
   const bool changes = !s.known.cluster.empty() && s.known.settled.is_none();
-  out.set_trouble(
-      changes && raft.role == raft::role_name::leader ? change_under_way : s.known.trouble);
+  out.set_members_change(changes && raft.role == raft::role_name::leader);
+  out.set_trouble(s.known.trouble);
   for (const known_member& m : s.known.members) {
     auto* member = out.add_members();
     member->set_id(m.id.value());

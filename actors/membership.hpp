@@ -63,6 +63,7 @@ class membership {
   }
   /// It is connected, and does not know itself to be a member.
   [[nodiscard]] bool is_newcomer(node_id peer) const;
+  [[nodiscard]] bool is_connected(node_id peer) const { return greeted_.contains(peer); }
   /// Names of those that are connected.
   [[nodiscard]] std::set<std::string> heard() const;
   /// One that is connected and not in `c`.

@@ -320,6 +320,13 @@ node_view view_of_node(const node_state& s) {
   view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
   for (const auto& [id, peer] : view.peers)
     view.queues.back().note(peer.inflight_bytes);
+  if (view.status.role == raft::role_name::leader) {
+    view.peers[view.status.self].match = s.core->durable();
+    return view;
+  }
+  // Without their leader, the others need their connections to each other.
+  for (const known_member& m : s.told_roster.members)
+    view.peers[m.id].active = s.members->is_connected(m.id);
   return view;
 }
 

@@ -11,6 +11,7 @@
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"
 
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/core/message_check.hpp"
 
@@ -143,7 +144,9 @@ void on_hello(peers_self self, net::connection_id connection, const net::frame& 
     return refuse(self, connection, absl::InvalidArgumentError("malformed hello"));
   greeting g = read_greeting(hello);
   if (auto ok = check_identity(s, connection, g); !ok.ok()) return refuse(self, connection, ok);
-  if (shows_second_cluster(s.known, s.setup.cluster, hello, g)) stop_second_cluster(self, g);
+  if (shows_second_cluster(s.known, s.setup.cluster, hello, g)
+      && !planted(bug::founds_although_forbidden))
+    stop_second_cluster(self, g);
   if (auto ok = check_greeting(s.known, s.setup.cluster, hello, g); !ok.ok())
     return refuse(self, connection, ok);
   if (was_removed(s.known, g)) return refuse_removed(self, connection, g);

@@ -4,6 +4,7 @@
 #include "raft/base/prng.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/identity.hpp"
+#include "raft/storage/origin.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -70,7 +71,7 @@ absl::StatusOr<note_values> former_addresses(
   if (!noted.ok()) return noted.status();
   note_values former = *noted;
   const std::string recorded = recorded_address(known, m.self);
-  if (!setup.members.empty() && !recorded.empty() && recorded != m.address) {
+  if (!setup.members.empty() && known.last && recorded != m.address) {
     for (const auto& [id, facts] : known.last->members)
       former.insert(facts.address);
   }
@@ -80,6 +81,28 @@ absl::StatusOr<note_values> former_addresses(
   if (former == *noted) return former;
   if (auto s = notes.write(note::former_addresses, former); !s.ok()) return s;
   return former;
+}
+
+void warn_of_former_addresses(
+    const replica_setup& setup,
+    const log_of_members& known,
+    const membership_setup& m,
+    const log_sink& log) {
+  if (!known.last || !log) return;
+  std::vector<std::string> omitted;
+  for (const auto& [id, facts] : known.last->members) {
+    const bool is_listed = facts.name == m.name || !listed_address(setup, facts.name).empty();
+    if (!is_listed && m.former_addresses.contains(facts.address))
+      omitted.push_back(absl::StrCat(facts.name, "=", facts.address));
+  }
+  if (omitted.empty()) return;
+  log(severity::warning,
+      absl::StrCat(
+          m.name,
+          " was started at another address than its log records, so it may be a copy, and does not "
+          "dial ",
+          absl::StrJoin(omitted, ","),
+          ". If it has only moved, add these members to --cluster."));
 }
 
 absl::Status check_no_duplicate(
@@ -110,6 +133,7 @@ absl::Status check_start(const world& outside, const replica_setup& setup) {
   const auto known = raft::read_identity(*outside.files, setup.directory);
   if (!known.ok()) return known.status();
   if (known->has_value()) return absl::OkStatus();
+  if (auto s = raft::check_no_restore_began(*outside.files, setup.directory); !s.ok()) return s;
   return absl::InvalidArgumentError(absl::StrCat(
       "the list of members is empty, and ",
       setup.directory,
@@ -215,6 +239,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   auto former = former_addresses(setup, known, m, notes);
   if (!former.ok()) return former.status();
   m.former_addresses = *std::move(former);
+  warn_of_former_addresses(setup, known, m, log);
   return m;
 }
 

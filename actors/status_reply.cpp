@@ -56,8 +56,8 @@ member_status read_status(const wire::StatusReply& r) {
   s.id = r.id();
   s.leader_id = r.leader();
   s.cluster_uuid = r.cluster_uuid();
-  s.members_change = r.trouble() == change_under_way;
-  if (!s.members_change) s.trouble = r.trouble();
+  s.members_change = r.members_change();
+  s.trouble = r.trouble();
   return s;
 }
 

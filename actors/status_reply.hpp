@@ -8,10 +8,6 @@
 
 namespace atomix::actors {
 
-/// The `trouble` of a leader whose configuration is joint or not committed. Part of the wire
-/// format.
-inline constexpr const char* change_under_way = "A change of members is under way.";
-
 [[nodiscard]] member_status read_status(const wire::StatusReply& r);
 
 }  // namespace atomix::actors

@@ -43,6 +43,10 @@ absl::Status surviving_directory::read() {
   auto held = files_->lock(directory_);
   if (!held.ok()) return held.status();
   lock_ = *std::move(held);
+  auto identity =
+      identity_of(owner_.node, owner_.uuid, owner_.made_in, {*files_, directory_, owner_.uuid});
+  if (!identity.ok()) return identity.status();
+  identity_ = *std::move(identity);
   const auto names = files_->list(directory_);
   if (!names.ok()) return names.status();
   auto found = raft::scan_directory(*files_, directory_, owner_, *names);
@@ -122,8 +126,8 @@ raft::entry surviving_directory::founding_entry(const recovered_cluster& as) con
   raft::configuration c = cluster_of_one(
       members_,
       as.uuid,
-      id_of(owner_.made_in == 1 ? owner_.node : owner_.uuid),
-      {owner_.uuid, owner_.node, as.address.empty() ? summary().address : as.address},
+      identity_.number,
+      {identity_.uuid, owner_.node, as.address.empty() ? summary().address : as.address},
       e.id.index);
   c.features.insert({feature_format_2, feature_snapshots});
   if (members_.cluster.empty()) {  // format 1 names no types

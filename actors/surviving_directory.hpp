@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/recovery.hpp"
+#include "actors/replica_start.hpp"
 
 #include "resources/machine_registry.hpp"
 
@@ -55,6 +56,7 @@ class surviving_directory {
   resources::machine_registry machines_;
   std::unique_ptr<raft::directory_lock> lock_;
   raft::identity owner_;
+  member_identity identity_;
   raft::recovered_state log_;
   raft::configuration members_;
 };

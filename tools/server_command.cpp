@@ -57,7 +57,10 @@ void print_config(const CLI::App& command, const server_arguments& a) {
 /// Of an existing member the log knows the cluster.
 bool has_been_started(const std::string& directory) {
   std::error_code ignored;
-  return std::filesystem::exists(std::filesystem::path{directory} / "identity", ignored);
+  const std::filesystem::path path{directory};
+  // Of an unfinished restore the replica says more than that an option is missing.
+  return std::filesystem::exists(path / "identity", ignored)
+         || std::filesystem::exists(path / "origin", ignored);
 }
 
 absl::Status complete(server_arguments& a) {

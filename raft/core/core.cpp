@@ -263,6 +263,10 @@ std::map<node_id, peer_status> core::peers() const {
   return found;
 }
 
+index_t core::durable() const {
+  return state_->log.durable();
+}
+
 std::uint64_t core::quiet_ticks() const {
   return state_->quiet_ticks();
 }

@@ -69,6 +69,8 @@ class core {
   /// is stepped: an idle host may sleep through them.
   [[nodiscard]] std::uint64_t quiet_ticks() const;
 
+  /// The last entry that is known to be on this node's own disk.
+  [[nodiscard]] index_t durable() const;
   /// What a leader believes about the others; nothing if it is none.
   [[nodiscard]] std::map<node_id, peer_status> peers() const;
   /// The configuration in force, whether it is committed or not.
