@@ -61,6 +61,14 @@ atomix_simulation_library(
     faults/membership_faults.cpp
     faults/partition_shapes.cpp
     faults/targeted_faults.cpp
+    operator/backup_download.cpp
+    operator/cluster_operator.cpp
+    operator/disaster.cpp
+    operator/disk_mistakes.cpp
+    operator/drills.cpp
+    operator/extra_server.cpp
+    operator/operator_desk.cpp
+    operator/stray_servers.cpp
     workload/generated_calls.cpp
     workload/resource_program.cpp
     workload/system_under_test.cpp

@@ -25,7 +25,7 @@ Ban = namedtuple("Ban", "rule where allowed pattern instead")
 ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
-             "cluster/", "faults/", "workload/", "scenario/", "run/", "testing/")
+             "cluster/", "faults/", "operator/", "workload/", "scenario/", "run/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),

@@ -52,6 +52,8 @@ cluster::cluster(
     return m.life == nullptr ? 0 : m.life->clock().local(world_.now()) / millisecond;
   });
   properties_.know_links([this](node_id one, node_id other) { return are_linked(one, other); });
+  network_.watch_server_hellos(
+      [this](host_id to, const net::frame& hello) { check_one_cluster(to, hello); });
   // Addresses go through many hands as text; those with colons are read differently.
   const char* const network = w.chance_for("addresses").chance(1, 2) ? "n" : "fd00::";
   for (std::size_t i = 0; i < options.replicas; ++i) {
@@ -83,6 +85,8 @@ void cluster::add_replica(std::size_t number) {
   added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", added->host);
   if (options_.format_1 != 0) added->format = 1;
   added->is_old = ((options_.older_programs >> number) & 1U) != 0;
+  added->observer = std::make_unique<replica_observer>(
+      properties_, [this, number](node_id renewed) { renumber(number, renewed); });
   know(*added);
   if (recorder* const record = world_.recording()) record->add_lane(added->name, true);
   replicas_.push_back(std::move(added));
@@ -111,14 +115,12 @@ actors::log_sink cluster::log_of(process_id who) {
   };
 }
 
-actors::replica_setup cluster::setup_of(std::size_t replica) {
+actors::replica_setup cluster::setup_for(const actors::member& server) const {
   actors::replica_setup setup;
   setup.cluster = cluster_name;
-  setup.name = replicas_[replica]->name;
-  setup.members = members_;
-  setup.listen = members_[replica].address;
+  setup.name = server.name;
+  setup.listen = server.address;
   setup.directory = data_directory;
-  setup.uuid = replicas_[replica]->uuid;
   setup.segment_bytes = options_.segment_bytes;
   setup.sessions = options_.sessions;
   // Clients keep within half of it: who meets it was not given back what is its own.
@@ -126,17 +128,26 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   setup.frame_bytes_max = options_.frame_bytes_max;
   setup.registry = machines_;
   setup.snapshot_bytes = options_.snapshot_bytes;
+  setup.timing = options_.timing;
+  return setup;
+}
+
+actors::replica_setup cluster::setup_of(std::size_t replica) {
+  actors::replica_setup setup = setup_for(members_[replica]);
+  setup.no_new_cluster = replicas_[replica]->lists_only_itself;
+  setup.members = setup.no_new_cluster ? std::vector{members_[replica]} : members_;
+  setup.uuid = replicas_[replica]->uuid;
   if (replicas_[replica]->is_old) setup.withheld = newest_features();
   if (replicas_[replica]->is_old && options_.format_1 != 0)
     setup.withheld.insert(actors::feature_format_2);
-  setup.timing = options_.timing;
   for (std::size_t i = 0; replicas_[replica]->joins && i < members_.size(); ++i)
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
       return expelled(replica);
     const bool harmed = replicas_[replica]->harm && absl::IsDataLoss(why);
-    if (!harmed && !blames_device(why))
+    // A broken invariant is an exception, and has been found already.
+    if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), replicas_[replica]->name);
     failed(replica);
   };
@@ -172,7 +183,7 @@ void cluster::start(std::size_t replica) {
       m.worker.get(),
       m.chance.next(),
       log_of(m.life->id()),
-      &properties_,
+      m.observer.get(),
   };
   properties_.restarted(m.number);
   if (recorder* const record = world_.recording()) {
@@ -198,7 +209,7 @@ void cluster::start(std::size_t replica) {
 }
 
 void cluster::start_again(std::size_t replica) {
-  if (!is_running(replica) && !is_lost(replica)) start(replica);
+  if (!is_running(replica) && !is_lost(replica) && !replicas_[replica]->is_held) start(replica);
 }
 
 bool cluster::is_running(std::size_t replica) const {
@@ -315,6 +326,7 @@ bool cluster::is_process_of(std::size_t replica, process_id who) const {
 /// stood still.
 bool cluster::are_linked(node_id one, node_id other) const {
   constexpr sim_duration moment = 100 * millisecond;
+  if (!numbers_.contains(other)) return false;  // a server of the operator
   const replica_machine& m = *replicas_[replica_of(one)];
   // Another one may be in its place.
   if (m.number != one || replicas_[replica_of(other)]->number != other) return false;

@@ -6,7 +6,8 @@
 #include "actors/replica_actors.hpp"
 #include "actors/session.hpp"
 #include "sim/cluster/client_machines.hpp"
-#include "sim/cluster/cluster_age.hpp"
+#include "sim/cluster/cluster_options.hpp"
+#include "sim/cluster/replica_observer.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/disk/disk_worker.hpp"
 #include "sim/disk/log_damage.hpp"
@@ -32,37 +33,6 @@ inline constexpr std::uint16_t member_port = 5000;
 /// What a replica that is stopped in order has to hand over in, and then to end.
 inline constexpr sim_duration time_to_hand_over = 500 * millisecond;
 inline constexpr sim_duration time_to_stop = 50 * millisecond;
-
-struct cluster_options {
-  std::size_t replicas = 5;
-  std::size_t clients = 3;
-  raft::options timing;  ///< of every replica
-  std::uint64_t session_timeout_ms = 5'000;
-  std::uint64_t segment_bytes = 64U << 10U;  ///< of the replicas' logs
-  /// Clients have no more calls under way than replies are kept.
-  resources::session_limits sessions;
-  /// Under way, of each client.
-  std::uint64_t calls_bytes_max = actors::session_options{}.outstanding_bytes_max;
-  /// Requests, and answers, of one moment are cut into frames of so many bytes.
-  std::uint64_t frame_bytes_max = actors::session_options{}.frame_bytes_max;
-  /// Clocks run between one and one plus this share slower or faster. Units: parts per million.
-  std::uint64_t drift_ppm = 1'000;
-  cluster_age before;
-  /// Replicas (bits) that clients are not told of when they come: they must learn of them. Nobody
-  /// is told of none.
-  std::uint64_t untold = 0;
-  std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
-  std::uint64_t format_1 = 0;        ///< 1: the log is one of programs that knew format 1 only
-  std::uint64_t blank = 0;  ///< 1: no disk holds anything, and the replicas form the cluster first
-  /// Replicas (bits) whose first process runs an older program, without `newest_features` and, if
-  /// the log is of format 1, without format 2. They are upgraded one after the other.
-  std::uint64_t older_programs = 0;
-  std::uint64_t snapshot_bytes = 64U << 10U;  ///< see `replica_setup`
-  std::uint64_t starts_until_cut = 0;         ///< about; of a machine, by its power. 0: none is
-  sim_duration grain = 1;                     ///< time passes in steps of so much
-  sim_duration step = 0;                      ///< what a step of an actor takes, about
-  bool disks_lie = false;                     ///< for tests of the checks, see `disk_manner::lies`
-};
 
 /// How a process comes to its end.
 enum class ending : std::uint8_t {
@@ -127,6 +97,25 @@ class cluster final : public client_machines {
   /// It will start at another address, which the others learn from it, or back where it was.
   /// Requires: not running.
   void move(std::size_t replica);
+  /// It runs from an earlier image of its disk, unchecked until it has a new number.
+  /// Requires: not running.
+  void put_back(std::size_t replica, std::unique_ptr<disk> image);
+  /// It has its real disk again. Requires: not running, and `is_put_back`.
+  void undo_put_back(std::size_t replica);
+  [[nodiscard]] bool is_put_back(std::size_t replica) const {
+    return replicas_[replica]->real_media != nullptr;
+  }
+  /// Until its disk or address changes, its list names only itself, and it must not found a
+  /// cluster.
+  void list_only_itself(std::size_t replica);
+  /// While it is held, it is not started again.
+  void hold(std::size_t replica, bool is_held) { replicas_[replica]->is_held = is_held; }
+  /// While the operator is busy with the members, `can_spare_one` is false.
+  void reserve_members(bool is_reserved) { are_members_reserved_ = is_reserved; }
+  /// A removal was asked for, and may still take effect.
+  [[nodiscard]] bool is_leaving(std::size_t replica) const {
+    return replicas_[replica]->leaves_cluster;
+  }
   /// It runs an older program: the next time it starts it does not.
   [[nodiscard]] bool is_old(std::size_t replica) const { return replicas_[replica]->is_old; }
   void pause(std::size_t replica);
@@ -148,6 +137,18 @@ class cluster final : public client_machines {
   [[nodiscard]] bool is_process_of(std::size_t replica, process_id who) const;
   [[nodiscard]] disk_manner& manner_of(std::size_t replica) { return replicas_[replica]->manner; }
   [[nodiscard]] disk& disk_of(std::size_t replica) { return *replicas_[replica]->media; }
+  [[nodiscard]] node_id number_of(std::size_t replica) const { return replicas_[replica]->number; }
+  [[nodiscard]] const std::vector<actors::member>& members() const { return members_; }
+  /// Null if it does not run.
+  [[nodiscard]] actors::replica_actors* actors_of(std::size_t replica) const {
+    return replicas_[replica]->actors.get();
+  }
+  /// The options of a server of this cluster, for any name and address.
+  [[nodiscard]] actors::replica_setup setup_for(const actors::member& server) const;
+  [[nodiscard]] sim_duration election_timeout() const {
+    return options_.timing.election_ticks * options_.timing.tick_ms * millisecond;
+  }
+  [[nodiscard]] findings& its_findings() const { return findings_; }
   /// Requires: it is one of them.
   [[nodiscard]] std::size_t replica_of(node_id node) const;
   /// Who leads, as far as the running replicas know (the highest term counts).
@@ -200,6 +201,10 @@ class cluster final : public client_machines {
     sim_duration away = 0;        // between that and joining
     bool leaves = false;          // its actors were told to end
     bool is_old = false;          // its program is
+    bool is_held = false;
+    bool lists_only_itself = false;
+    std::unique_ptr<disk> real_media;  // while `media` is an earlier image
+    std::unique_ptr<replica_observer> observer;
     std::uint64_t starts = 0;
     actors::world surroundings;
     std::unique_ptr<disk_worker> worker;
@@ -216,6 +221,9 @@ class cluster final : public client_machines {
   void add_replica(std::size_t number);
   void upgrade_later(std::size_t replica);
   void know(replica_machine& m);
+  void know_as(replica_machine& m, node_id number);
+  void renumber(std::size_t replica, node_id number);
+  void check_one_cluster(host_id to, const net::frame& hello);
   void set_up();
   [[nodiscard]] raft::log_options log_options_of(const replica_machine& m) const;
   void cut_a_start(replica_machine& m);
@@ -245,6 +253,8 @@ class cluster final : public client_machines {
   raft_properties properties_;
   disk_audit audit_;
   bool audit_due_ = false;
+  bool are_members_reserved_ = false;
+  std::string cluster_seen_;  // the UUID that clients were told
   std::vector<actors::member> members_;
   std::map<node_id, std::size_t> numbers_;      // of all that ever were, and where
   std::vector<std::unique_ptr<disk>> emptied_;  // what disks held counts as lost, not as false

@@ -3,6 +3,8 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/recording/recorder.hpp"
 
+#include "net/wire.pb.h"
+
 #include <absl/strings/str_cat.h>
 
 #include <utility>
@@ -24,6 +26,18 @@ void cluster::add_client(std::size_t number) {
   added->surroundings.network = added->port.get();
   added->surroundings.log = log_of(added->life->id());
   clients_.push_back(std::move(added));
+}
+
+void cluster::check_one_cluster(host_id to, const net::frame& hello) {
+  const bool is_client = to >= replicas_.size() && to < replicas_.size() + clients_.size();
+  wire::ServerHello said;
+  if (!is_client || !said.ParseFromString(std::string(hello.payload.view()))) return;
+  if (cluster_seen_.empty()) cluster_seen_ = said.cluster_uuid();
+  if (said.cluster_uuid().empty() || said.cluster_uuid() == cluster_seen_) return;
+  findings_.add(
+      "one cluster",
+      absl::StrCat("reaches the cluster ", said.cluster_uuid(), " after ", cluster_seen_),
+      clients_[to - replicas_.size()]->name);
 }
 
 void cluster::pause_client(std::size_t client) {

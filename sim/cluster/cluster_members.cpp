@@ -15,7 +15,12 @@ namespace atomix::sim {
 
 /// A log of format 1 knows its members by their names.
 void cluster::know(replica_machine& m) {
-  m.number = actors::id_of(m.format == 1 ? m.name : m.uuid);
+  know_as(m, actors::id_of(m.format == 1 ? m.name : m.uuid));
+}
+
+void cluster::know_as(replica_machine& m, node_id number) {
+  m.number = number;
+  m.observer->follow(number);
   numbers_[m.number] = m.host;
   properties_.add_node(m.number, m.name, m.host);
   audit_.add_node(m.number, m.name, *m.media);
@@ -41,8 +46,8 @@ void cluster::set_up() {
 
 bool cluster::can_spare_one() const {
   const raft::configuration& now = properties_.committed_under();
-  return replicas_.size() >= 3 && now.outgoing.empty() && now.learners.empty()
-         && now.voters.size() == replicas_.size()
+  return replicas_.size() >= 3 && !are_members_reserved_ && now.outgoing.empty()
+         && now.learners.empty() && now.voters.size() == replicas_.size()
          && std::all_of(replicas_.begin(), replicas_.end(), [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
               return now.voters.contains(m->number) && knows_it && !m->harm && !m->lost
@@ -59,7 +64,43 @@ void cluster::empty_disk(std::size_t replica) {
   m.media = std::make_unique<disk>(world_.chance_for(absl::StrFormat("new media %d", number)));
   m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.host);
   m.format = raft::format_with_members;
+  m.lists_only_itself = false;
   know(m);
+}
+
+void cluster::list_only_itself(std::size_t replica) {
+  replicas_[replica]->lists_only_itself = true;
+  replicas_[replica]->observer->mute_if_founding();
+}
+
+void cluster::put_back(std::size_t replica, std::unique_ptr<disk> image) {
+  replica_machine& m = *replicas_[replica];
+  ATOMIX_CHECK(m.life == nullptr, "disks are changed while the machine is off");
+  m.real_media = std::exchange(m.media, std::move(image));
+  m.observer->mute();
+}
+
+void cluster::undo_put_back(std::size_t replica) {
+  replica_machine& m = *replicas_[replica];
+  ATOMIX_CHECK(m.life == nullptr, "disks are changed while the machine is off");
+  emptied_.push_back(std::exchange(m.media, std::move(m.real_media)));
+  m.observer->follow(m.number);
+}
+
+/// To the checks it is a new member, as after an emptied disk.
+void cluster::renumber(std::size_t replica, node_id number) {
+  replica_machine& m = *replicas_[replica];
+  if (m.real_media == nullptr) {
+    findings_.add(
+        "acknowledged entries stay",
+        "replaces itself for lost entries, though its disk was not put back",
+        m.name);
+  } else {
+    emptied_.push_back(std::move(m.real_media));
+  }
+  properties_.gone(m.number);
+  know_as(m, number);
+  properties_.restarted(number);
 }
 
 void cluster::remove_member(std::size_t replica, sim_duration away) {
@@ -105,6 +146,7 @@ bool cluster::may_move(std::size_t replica) const {
 }
 
 void cluster::move(std::size_t replica) {
+  replicas_[replica]->lists_only_itself = false;
   std::uint16_t& port = members_[replica].address.port;
   port = port == member_port ? member_port + 1 : member_port;
 }

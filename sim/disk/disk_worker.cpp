@@ -89,7 +89,8 @@ sim_duration disk_worker::draw_latency(actors::disk_lane lane) {
   if (chance_.chance(1, 300)) latency += 20 * millisecond;
   if (lane != actors::disk_lane::log) latency *= 4;
   // However slow it is, what was begun ends: before the fault-free time is judged.
-  return std::min(latency * manner_.slower, longest_latency);
+  const sim_duration least = lane == actors::disk_lane::log ? manner_.sync_takes : 0;
+  return std::min(least + latency * manner_.slower, longest_latency);
 }
 
 }  // namespace atomix::sim

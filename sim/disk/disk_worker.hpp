@@ -18,7 +18,8 @@ namespace atomix::sim {
 
 /// How fast, and how honest, a node's disk is. Changed by faults while the node runs.
 struct disk_manner {
-  std::uint64_t slower = 1;  ///< latencies are multiplied by it
+  std::uint64_t slower = 1;     ///< latencies are multiplied by it
+  sim_duration sync_takes = 0;  ///< at least, for the log
   /// The disk says that it synced and did not. Breaks Raft's assumptions: checks must notice. Never
   /// drawn by a fault plan.
   bool lies = false;

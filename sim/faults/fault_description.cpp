@@ -28,6 +28,11 @@ void fault_injector::tell(const fault& f, sim_duration lasts, told_fault what) c
   tell_as(std::string{to_string(f.kind)}, lasts, std::move(what));
 }
 
+void fault_injector::announce(const fault& f, told_fault what, std::function<bool()> mattered) {
+  took_effect(f.kind, std::move(mattered));
+  tell(f, f.duration, std::move(what));
+}
+
 void fault_injector::tell_as(std::string kind, sim_duration lasts, told_fault what) const {
   if (!world_.is_read()) return;
   const std::string who = names_of(what.who, hosts());

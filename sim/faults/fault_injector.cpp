@@ -24,7 +24,13 @@ void fault_injector::play(const fault_plan& plan, std::uint64_t core) {
   core_ = core;
   for (const fault& f : plan.faults) {
     world_.at(f.start, process_id{}, [this, f] {
-      if (!healed_) begin(f.lasting ? aimed(f) : f);
+      if (healed_) return;
+      const fault now = f.lasting ? aimed(f) : f;
+      world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
+        return absl::StrCat(
+            std::string{to_string(f.kind)}, " target=", now.target, " group=", now.group);
+      });
+      begin(now);
     });
   }
 }
@@ -59,6 +65,7 @@ void fault_injector::heal() {
       continue;
     }
     cluster_.manner_of(i).slower = 1;
+    cluster_.manner_of(i).sync_takes = 0;
     cluster_.disk_of(i).forget_faults();
     cluster_.set_clock_rate(i, 1'000'000);
     if (cluster_.is_old(i)) cluster_.end(i, ending::killed);
@@ -76,9 +83,6 @@ void fault_injector::leave_out(std::size_t replica) {
 }
 
 void fault_injector::begin(const fault& f) {
-  world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-    return absl::StrCat(std::string{to_string(f.kind)}, " target=", f.target, " group=", f.group);
-  });
   switch (f.kind) {
     case fault_kind::halves:
     case fault_kind::isolated:
@@ -143,6 +147,8 @@ void fault_injector::begin(const fault& f) {
       return remove_member(f);
     case fault_kind::moved_member:
       return move_member(f);
+    default:
+      if (operator_ != nullptr) operator_->begin(f);
   }
 }
 

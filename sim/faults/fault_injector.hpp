@@ -22,6 +22,12 @@
 
 namespace atomix::sim {
 
+/// Carries out the faults that `needs_operator` names.
+class fault_operator : public step_watcher {
+ public:
+  virtual void begin(const fault& f) = 0;
+};
+
 class fault_injector final : public fault_point_listener, public step_watcher {
  public:
   fault_injector(world& w, network& n, cluster& c);
@@ -40,6 +46,11 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   [[nodiscard]] bool in_core(std::size_t replica) const {
     return ((core_ >> replica) & 1U) != 0 && !cluster_.is_doomed(replica);
   }
+
+  /// Without one, the operator's faults do nothing.
+  void work_with(fault_operator& o) { operator_ = &o; }
+  /// A fault of the operator has taken effect. `mattered` says later whether it made a difference.
+  void announce(const fault& f, told_fault what, std::function<bool()> mattered);
 
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
@@ -126,6 +137,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   world& world_;
   network& network_;
   cluster& cluster_;
+  fault_operator* operator_ = nullptr;
   std::map<fault_kind, std::uint64_t> fired_;
   std::map<fault_kind, std::uint64_t> mattered_;
   std::vector<std::pair<fault_kind, question>> effects_;  // empty question: answered

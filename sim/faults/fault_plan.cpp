@@ -67,6 +67,16 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::emptied_disk, "emptied-disk", 20, 4'000},
     {fault_kind::removed_member, "removed-member", 20, 4'000},
     {fault_kind::moved_member, "moved-member", 20, 2'000},
+    {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
+    {fault_kind::damaged_snapshot, "damaged-snapshot", 500, 6'000},
+    {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
+    {fault_kind::emptied_founder, "emptied-founder", 500, 4'000},
+    {fault_kind::twin, "twin", 500, 9'000},
+    {fault_kind::wrong_address, "wrong-address", 1'000, 5'000},
+    {fault_kind::cloned_disks, "cloned-disks", 500, 3'000},
+    {fault_kind::inspection, "inspection", 1, 1},
+    {fault_kind::restored_backup, "restored-backup", 1, 1},
+    {fault_kind::recovered_disk, "recovered-disk", 1, 1},
 };
 
 const known_kind& facts_of_kind(fault_kind kind) {
@@ -134,6 +144,57 @@ std::optional<fault> draw_newcomers(prng chance, const plan_limits& limits) {
   f.duration = std::min(draw_duration(chance, f.kind), limits.duration);
   f.detail = chance.below(64);
   return f;
+}
+
+fault draw_fault(prng& chance, fault_kind kind, sim_time at, const plan_limits& limits) {
+  fault f;
+  f.kind = kind;
+  f.start = at;
+  f.duration = std::min(draw_duration(chance, f.kind), limits.duration - at);
+  f.target = chance.below(limits.replicas * (limits.clients + 1));
+  f.group = f.kind == fault_kind::halves || f.kind == fault_kind::bridge
+                ? chance.next() & ((std::uint64_t{1} << (limits.replicas + limits.clients)) - 1)
+                : draw_group(chance, limits.replicas);
+  f.detail = chance.below(64);
+  return f;
+}
+
+void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
+  std::set<fault_kind> allowed = limits.kinds;
+  allowed.erase(fault_kind::hunted_newcomer);
+  std::erase_if(allowed, needs_operator);
+  const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
+  if (kinds.empty()) return;
+  // Some runs are calm, some are not: mean pause between faults, evenly on a scale of magnitudes.
+  const sim_duration pause = (std::uint64_t{250} << chance.below(5)) * millisecond;
+  sim_time at = chance.between(200, 1'500) * millisecond;
+  while (at < limits.duration) {
+    const fault_kind kind = kinds[chance.below(kinds.size())];
+    plan.faults.push_back(draw_fault(chance, kind, at, limits));
+    at += draw_exponential(chance, pause) + 1 * millisecond;
+  }
+}
+
+/// Of all kinds, half of the runs have an operator, who does a third of what operators do. A
+/// shorter list of kinds was chosen on purpose: then every run has one.
+void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
+  if (limits.kinds.size() == all_fault_kinds().size() && chance.chance(1, 2)) return;
+  std::set<fault_kind> allowed = limits.kinds;
+  const bool loses_replicas = !plan.end();
+  std::erase_if(allowed, [&](fault_kind kind) {
+    return !needs_operator(kind) || (loses_replicas && changes_members(kind));
+  });
+  if (allowed.empty() || limits.duration == 0) return;
+  const fault_kind for_certain = draw_kind(chance, allowed);
+  for (const fault_kind kind : allowed) {
+    if (kind != for_certain && !chance.chance(1, 3)) continue;
+    const bool is_repeated = facts_of_kind(kind).longest > 1;
+    for (std::uint64_t times = is_repeated ? chance.between(1, 3) : 1; times > 0; --times)
+      plan.faults.push_back(draw_fault(chance, kind, chance.below(limits.duration), limits));
+  }
+  std::stable_sort(plan.faults.begin(), plan.faults.end(), [](const fault& a, const fault& b) {
+    return a.start < b.start;
+  });
 }
 
 }  // namespace
@@ -242,26 +303,8 @@ std::optional<fault> draw_lasting_fault(prng chance, const plan_limits& limits, 
 fault_plan draw_fault_plan(prng chance, const plan_limits& limits) {
   fault_plan plan;
   if (const auto f = draw_newcomers(prng{chance}.fork(), limits)) plan.faults.push_back(*f);
-  std::set<fault_kind> allowed = limits.kinds;
-  allowed.erase(fault_kind::hunted_newcomer);
-  const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
-  if (kinds.empty()) return plan;
-  // Some runs are calm, some are not: mean pause between faults, evenly on a scale of magnitudes.
-  const sim_duration pause = (std::uint64_t{250} << chance.below(5)) * millisecond;
-  sim_time at = chance.between(200, 1'500) * millisecond;
-  while (at < limits.duration) {
-    fault f;
-    f.kind = kinds[chance.below(kinds.size())];
-    f.start = at;
-    f.duration = std::min(draw_duration(chance, f.kind), limits.duration - at);
-    f.target = chance.below(limits.replicas * (limits.clients + 1));
-    f.group = f.kind == fault_kind::halves || f.kind == fault_kind::bridge
-                  ? chance.next() & ((std::uint64_t{1} << (limits.replicas + limits.clients)) - 1)
-                  : draw_group(chance, limits.replicas);
-    f.detail = chance.below(64);
-    plan.faults.push_back(f);
-    at += draw_exponential(chance, pause) + 1 * millisecond;
-  }
+  draw_accidents(chance, limits, plan);
+  draw_operator(prng{chance}.fork().fork(), limits, plan);
   return plan;
 }
 

@@ -52,6 +52,7 @@ void fault_injector::hunt(const fault& f) {
 }
 
 void fault_injector::stepped(const raft::status& now, const raft::effects& out) {
+  if (operator_ != nullptr) operator_->stepped(now, out);
   if (now.role == raft::role_name::follower) return;
   const std::size_t replica = cluster_.replica_of(now.self);
   active_[replica] = world_.now();

@@ -276,6 +276,7 @@ void endpoint::stop_listening(const net::address& bound) {
 }
 
 net::connection_id endpoint::dial(const net::address& remote, net::connection_handler& handler) {
+  dialled_.insert(remote.host);
   if (detached_) return net::connection_id{};
   return network_.dial(*this, remote, handler);
 }

@@ -65,6 +65,13 @@ class network {
   /// has anything to say it stays like that.
   [[nodiscard]] bool is_greeting_lost(host_id one, host_id other) const;
 
+  /// That process may refuse others, and be refused.
+  void expect_refusals(process_id process) { refusable_.insert(process); }
+  /// `watcher` sees each `ServerHello` that arrives, and the host where it does.
+  void watch_server_hellos(std::function<void(host_id, const net::frame&)> watcher) {
+    on_server_hello_ = std::move(watcher);
+  }
+
   /// The transport of one process on `host`.
   [[nodiscard]] std::unique_ptr<endpoint> attach(host_id host, process_id process);
   /// The process is gone. With `kernel_alive` the other ends are told, else they find out.
@@ -160,6 +167,8 @@ class network {
   std::vector<std::unique_ptr<connection>> connections_;  // by number; those that are over: null
   std::set<std::uint64_t> half_open_;                     // numbers of connections
   std::set<host_id> gaps_;
+  std::set<process_id> refusable_;
+  std::function<void(host_id, const net::frame&)> on_server_hello_;
   std::map<std::string, listener> listeners_;
   std::uint16_t next_port_ = 40'000;
 };
@@ -180,6 +189,9 @@ class endpoint final : public net::transport {
   void pause_accepting() override;
   void resume_accepting() override;
 
+  /// The names of all hosts that it has dialled.
+  [[nodiscard]] const std::set<std::string>& dialled() const { return dialled_; }
+
   /// The process ends now, see `network::detach`. Again: nothing.
   void detach_now(bool kernel_alive) {
     if (!detached_) network_.detach(*this, kernel_alive);
@@ -191,6 +203,7 @@ class endpoint final : public net::transport {
   host_id host_;
   process_id process_;
   bool detached_ = false;
+  std::set<std::string> dialled_;
 };
 
 }  // namespace atomix::sim

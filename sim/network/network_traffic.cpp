@@ -207,8 +207,11 @@ void network::hand_over(end_ref to, std::string_view bytes) {
     return f.type == net::frame_type::peer_hello;
   });
   if (hello && !receiver.greeted) receiver.greeted = world_.now();
-  for (const net::frame& f : frames)
+  for (const net::frame& f : frames) {
     if (f.type == net::frame_type::refusal) check_refusal(to, f);
+    if (f.type == net::frame_type::server_hello && on_server_hello_)
+      on_server_hello_(receiver.host, f);
+  }
   if (!frames.empty()) handler->received(to.id(), std::move(frames));
   if (parsed.ok()) return;
   if (!receiver.altered) {
@@ -229,11 +232,14 @@ void network::hand_over(end_ref to, std::string_view bytes) {
 void network::check_refusal(end_ref to, const net::frame& refusal) {
   const side& refusing = *find(to.other());
   if (refusing.altered || refusing.disordered || refusing.misses) return;
+  if (refusable_.contains(refusing.process) || refusable_.contains(find(to)->process)) return;
   wire::Refusal said;
   const auto bytes = refusal.payload.view();
   const bool readable = said.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
   if (readable && said.code() == static_cast<std::uint32_t>(absl::StatusCode::kDeadlineExceeded))
     return;
+  // A member that has moved is refused until its old connection has ended.
+  if (readable && said.code() == static_cast<std::uint32_t>(absl::StatusCode::kUnavailable)) return;
   if (readable && said.removed()) return;  // as was asked for
   findings_.add(
       "valid requests are served",

@@ -42,6 +42,17 @@ constexpr zoo_entry zoo_entries[] = {
     {"M32", bug::pre_vote_deadlock, 3, "pre-vote-deadlock", "a request from an earlier term gets no answer", "etcd raft", {}},
     {"M33", bug::unordered_apply, 1, "unordered-apply", "the order of applying depends on a hash", "", {}},
     {"M34", bug::old_snapshot_installed, 3, "old-snapshot-transfer", "a snapshot is installed that the log has overtaken", "Scylla 9dad68e58d", {}},
+    {"M35", bug::lost_entries_unnoticed, 2, "lost-entries-unnoticed", "a member whose disk was put back takes no entry, and says nothing", "etcd #10817; NuRaft #185", {}},
+    {"M36", bug::no_election_backoff, 2, "no-election-backoff", "elections are given up before slow disks have saved the votes", "", {}},
+    {"M37", bug::damaged_snapshot_resent, 3, "damaged-snapshot-resent", "a damaged snapshot is sent again and again", "", {}},
+    {"M38", bug::link_follows_name, 2, "link-follows-name", "a server with a member's name takes over the link to that member", "Vault #10620", {}},
+    {"M39", bug::founds_although_forbidden, 2, "founder-founds-again", "a founder with an empty disk founds a second cluster", "k3k #836", {}},
+    {"M40", bug::copy_dials_original, 2, "copy-dials-original", "a cloned member dials the original cluster", "swarmkit #1148; Consul #13037", {}},
+    {"M41", bug::unreachable_newcomer_admitted, 2, "removed-learner-returns", "a learner with a wrong address is taken in again after each removal", "", {}},
+    {"M42", bug::restore_keeps_sessions, 2, "restore-keeps-sessions", "a restored cluster keeps the old sessions", "", {}},
+    {"M43", bug::client_keeps_old_term, 2, "client-keeps-old-term", "a client rejects the lower terms of a restored cluster", "etcd #14303", {}},
+    {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
+    {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
 };
 // clang-format on
 

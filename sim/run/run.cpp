@@ -5,6 +5,7 @@
 #include "sim/faults/fault_injector.hpp"
 #include "sim/history/history.hpp"
 #include "sim/history/log_order_check.hpp"
+#include "sim/operator/cluster_operator.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/run/record_calls.hpp"
@@ -63,7 +64,10 @@ class simulation {
         network_(world_, findings_),
         cluster_(world_, network_, findings_, what.cluster, system_->machines()),
         workload_(world_, cluster_, findings_, book_, what.calls),
-        player_(world_, network_, cluster_) {
+        player_(world_, network_, cluster_),
+        operator_(
+            {world_, network_, cluster_, std::bind_front(&fault_injector::announce, &player_)}) {
+    player_.work_with(operator_);
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
@@ -84,14 +88,11 @@ class simulation {
     report.played = scenario_;
     player_.play(scenario_.faults, scenario_.core);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
-    try {
-      go_through();
-    } catch (const broken_invariant&) {
-      // Found outside an actor, such as during a recovery; the finding is written down.
-    }
+    until_broken([this] { go_through(); });
     if (options_.calm_end) {
       judge_histories();
       system_->judge(book_);
+      if (!world_.halted()) until_broken([this] { operator_.after_judgement(); });
     }
     fill(report);
     if (recorder_ != nullptr) report.record = record_of(report);
@@ -99,6 +100,15 @@ class simulation {
   }
 
  private:
+  template <class Act>
+  static void until_broken(Act act) {
+    try {
+      act();
+    } catch (const broken_invariant&) {
+      // Found outside an actor, such as during a recovery; the finding is written down.
+    }
+  }
+
   // Before there is anything that would tell it something.
   std::unique_ptr<recorder> recorder_if_asked() {
     if (!options_.record) return nullptr;
@@ -248,11 +258,13 @@ class simulation {
     if (world_.halted()) return;
     player_.heal();
     workload_.stop();
+    operator_.after_faults();
     run_to_rest("rest");
     if (world_.halted()) return;
     workload_.check_outcome();
     run_to_rest("the last reads");
     if (!world_.halted()) check_convergence();
+    if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_media();
   }
 
@@ -316,6 +328,7 @@ class simulation {
   cluster cluster_;
   workload workload_;
   fault_injector player_;
+  cluster_operator operator_;
 };
 
 }  // namespace

@@ -133,6 +133,21 @@ bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chanc
   return true;
 }
 
+/// Fills in what the limits leave open.
+void complete(scenario_limits& limits, prng size) {
+  const std::uint64_t nodes = size.below(8);
+  const std::uint64_t clients = size.between(1, 6);
+  // Five are as often as all others together: that is what most clusters have.
+  if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
+  if (limits.clients == 0) limits.clients = clients;
+  if (limits.programs == 0) {
+    limits.programs = catalog_topic().programs.size();
+  } else if (limits.kinds.size() == all_fault_kinds().size()) {
+    // Tests of users' machines have an operator only if they name its faults.
+    std::erase_if(limits.kinds, needs_operator);
+  }
+}
+
 std::string counted_noun(std::size_t n, std::string_view one) {
   return absl::StrCat(n, " ", std::string{one}, n == 1 ? "" : "s");
 }
@@ -183,14 +198,8 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
 
 scenario draw_scenario(scenario_limits limits) {
   const world w{limits.seed};
-  prng size = w.chance_for("size");
-  const std::uint64_t nodes = size.below(8);
-  const std::uint64_t clients = size.between(1, 6);
-  // Five are as often as all others together: that is what most clusters have.
-  if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
-  if (limits.clients == 0) limits.clients = clients;
   const bool own_programs = limits.programs != 0;
-  if (!own_programs) limits.programs = catalog_topic().programs.size();
+  complete(limits, w.chance_for("size"));
   scenario drawn;
   drawn.seed = limits.seed;
   drawn.time = limits.time;

@@ -61,6 +61,16 @@ const FAULT_WORDS = {
   'emptied-disk': 'one member comes back with an empty disk and takes its old place',
   'removed-member': 'one member is removed from the cluster and joins again later',
   'moved-member': 'one member comes back at another address',
+  'slow-disks': 'all disks take about an election timeout for each sync',
+  'damaged-snapshot': 'a bit flips in the snapshot of the leader, and a follower needs it',
+  'disk-put-back': 'one follower starts from an earlier image of its disk',
+  'emptied-founder': 'one member comes back with an empty disk and a list of itself alone',
+  'twin': 'another server joins with the name of a member',
+  'wrong-address': 'another server joins with an address that does not lead to it',
+  'cloned-disks': 'copies of the disks are started at other addresses',
+  'inspection': 'as many members fail as status says the cluster survives',
+  'restored-backup': 'the cluster is lost, and a backup is restored',
+  'recovered-disk': 'the cluster is lost, and the disk of one member is recovered',
   'left-out': 'the others must do without it from now on',
 };
 // Each resource may have an order of its calls that explains them, and all of them together none.

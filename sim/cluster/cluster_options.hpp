@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a simulated cluster is made of.
+#pragma once
+
+#include "actors/session.hpp"
+#include "sim/cluster/cluster_age.hpp"
+#include "sim/engine/time.hpp"
+
+#include "resources/session_table.hpp"
+
+#include "raft/core/core.hpp"
+
+#include <cstddef>
+#include <cstdint>
+
+namespace atomix::sim {
+
+struct cluster_options {
+  std::size_t replicas = 5;
+  std::size_t clients = 3;
+  raft::options timing;  ///< of every replica
+  std::uint64_t session_timeout_ms = 5'000;
+  std::uint64_t segment_bytes = 64U << 10U;  ///< of the replicas' logs
+  /// Clients have no more calls under way than replies are kept.
+  resources::session_limits sessions;
+  /// Under way, of each client.
+  std::uint64_t calls_bytes_max = actors::session_options{}.outstanding_bytes_max;
+  /// Requests, and answers, of one moment are cut into frames of so many bytes.
+  std::uint64_t frame_bytes_max = actors::session_options{}.frame_bytes_max;
+  /// Clocks run between one and one plus this share slower or faster. Units: parts per million.
+  std::uint64_t drift_ppm = 1'000;
+  cluster_age before;
+  /// Replicas (bits) that clients are not told of when they come: they must learn of them. Nobody
+  /// is told of none.
+  std::uint64_t untold = 0;
+  std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
+  std::uint64_t format_1 = 0;        ///< 1: the log is one of programs that knew format 1 only
+  std::uint64_t blank = 0;  ///< 1: no disk holds anything, and the replicas form the cluster first
+  /// Replicas (bits) whose first process runs an older program, without `newest_features` and, if
+  /// the log is of format 1, without format 2. They are upgraded one after the other.
+  std::uint64_t older_programs = 0;
+  std::uint64_t snapshot_bytes = 64U << 10U;  ///< see `replica_setup`
+  std::uint64_t starts_until_cut = 0;         ///< about; of a machine, by its power. 0: none is
+  sim_duration grain = 1;                     ///< time passes in steps of so much
+  sim_duration step = 0;                      ///< what a step of an actor takes, about
+  bool disks_lie = false;                     ///< for tests of the checks, see `disk_manner::lies`
+};
+
+}  // namespace atomix::sim

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Passes the steps of one replica on to the checks, as long as Raft's assumptions hold for
+/// it.
+#pragma once
+
+#include "actors/world.hpp"
+
+#include <functional>
+#include <utility>
+#include <variant>
+
+namespace atomix::sim {
+
+class replica_observer final : public actors::core_observer {
+ public:
+  /// `renumbered` hears that the replica has a new number, before `checks` see it.
+  replica_observer(actors::core_observer& checks, std::function<void(node_id)> renumbered)
+      : checks_(checks), renumbered_(std::move(renumbered)) {}
+
+  /// The replica has this number, and all its steps count.
+  void follow(node_id number) {
+    number_ = number;
+    is_muted_ = mutes_if_founding_ = false;
+  }
+  /// Its steps do not count until it has another number.
+  void mute() { is_muted_ = true; }
+  /// The log of a second cluster is not compared with the first: clients must not see it.
+  void mute_if_founding() { mutes_if_founding_ = true; }
+
+  void started(const raft::status& now) override {
+    if (now.self != number_) renumbered_(now.self);
+    if (!is_muted_) checks_.started(now);
+  }
+  void stepped(const raft::core& after, const raft::input& in, const raft::effects& out) override {
+    if (std::holds_alternative<raft::renumbered>(in)) started(after.view());
+    if (mutes_if_founding_ && std::holds_alternative<raft::found>(in)) mute();
+    if (!is_muted_) checks_.stepped(after, in, out);
+  }
+  void applied(node_id /*node*/, const actors::applied_state& now) override {
+    if (!is_muted_) checks_.applied(number_, now);
+  }
+
+ private:
+  actors::core_observer& checks_;
+  std::function<void(node_id)> renumbered_;
+  node_id number_;
+  bool is_muted_ = false;
+  bool mutes_if_founding_ = false;
+};
+
+}  // namespace atomix::sim

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The simulated operator: makes ordinary mistakes during the faults, and tries out promises
+/// after them.
+#pragma once
+
+#include "sim/faults/fault_injector.hpp"
+#include "sim/operator/disk_mistakes.hpp"
+#include "sim/operator/stray_servers.hpp"
+
+#include <memory>
+#include <optional>
+
+namespace atomix::sim {
+
+class backup_download;
+
+class cluster_operator final : public fault_operator {
+ public:
+  explicit cluster_operator(operator_parts parts);
+  ~cluster_operator() override;
+
+  void begin(const fault& f) override;
+  void stepped(const raft::status& now, const raft::effects& out) override {
+    disks_.stepped(now);
+    strays_.stepped(now, out);
+  }
+
+  // These let the world run, if the plan asks for them.
+  /// Right after the faults are healed.
+  void after_faults();
+  /// All replicas have caught up.
+  void after_calm();
+  /// The history has been judged: nothing of the cluster is needed any more.
+  void after_judgement();
+
+ private:
+  void save_backup(std::size_t replica);
+
+  operator_desk desk_;
+  disk_mistakes disks_{desk_};
+  stray_servers strays_{desk_};
+  std::optional<fault> inspection_;
+  bool has_slowed_disks_ = false;
+  std::optional<fault> disaster_;  // the first one counts
+  std::unique_ptr<backup_download> backup_;
+  std::unique_ptr<disk> image_;
+};
+
+}  // namespace atomix::sim

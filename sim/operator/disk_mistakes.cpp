@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/operator/disk_mistakes.hpp"
+
+#include "raft/storage/snapshot_file.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+index_t last_index_in(const raft::recovered_state& log) {
+  return log.entries.empty() ? log.start.id.index : log.entries.back().id.index;
+}
+
+/// False if there is none, or its member could not start without it.
+bool flip_bit_in_snapshot(disk& media, std::uint64_t where) {
+  const auto before = recover_copy(media, nullptr);
+  if (!before.ok() || before->recovered.start.id.index.is_none()) return false;
+  const index_t newest = before->recovered.start.id.index;
+  const std::string path = absl::StrCat(data_directory, "/", raft::snapshot_name(newest));
+  const std::uint64_t offset = media.media_of(path, 0, std::size_t{1} << 30U).size() * where / 64;
+  const std::string intact = media.media_of(path, offset, 1);
+  media.overwrite(path, offset, std::string(1, static_cast<char>(intact.front() ^ 1)));
+  const auto after = recover_copy(media, nullptr);
+  if (after.ok() && last_index_in(after->recovered) == last_index_in(before->recovered))
+    return true;
+  media.overwrite(path, offset, intact);
+  return false;
+}
+
+}  // namespace
+
+void disk_mistakes::block(const host_pairs& pairs, bool is_blocked) {
+  links& paths = desk_.net.paths();
+  for (const auto& [from, to] : pairs)
+    is_blocked ? paths.block(from, to) : paths.unblock(from, to);
+}
+
+void disk_mistakes::slow_down_all(const fault& f) {
+  cluster& c = desk_.members;
+  const sim_duration sync = c.election_timeout() * (f.detail % 8 + 1) / 4;
+  desk_.tell(
+      f,
+      {{}, absl::StrCat("all disks take ", sync / millisecond, " ms for a sync")},
+      [&c, before = c.properties().committed()] { return c.properties().committed() != before; });
+  const auto set = [&c](sim_duration time) {
+    for (std::size_t i = 0; i < c.replicas(); ++i)
+      c.manner_of(i).sync_takes = time;
+  };
+  set(sync);
+  desk_.where.after(f.duration, process_id{}, [set] { set(0); });
+}
+
+void disk_mistakes::damage_snapshot(const fault& f) {
+  cluster& c = desk_.members;
+  const auto can_act = [this, &c] {
+    return desk_.is_settled() && c.leader() && !damaged_.contains(*c.leader());
+  };
+  desk_.when(can_act, f.start + f.duration, [this, &c, f] {
+    const std::size_t leader = *c.leader();
+    if (!flip_bit_in_snapshot(c.disk_of(leader), f.detail)) return;
+    damaged_.insert(leader);
+    const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
+    desk_.tell(
+        f,
+        {{c.host_of_replica(leader)},
+         absl::StrCat("has a damaged snapshot; n", follower + 1, " has an empty disk")},
+        [&c] { return c.can_spare_one(); });
+    c.end(follower, ending::killed);
+    c.empty_disk(follower);
+    c.start_again(follower);
+  });
+}
+
+/// The leader knows it, and says so in its next heartbeat.
+bool disk_mistakes::has_acknowledged_more(std::size_t replica, index_t than) const {
+  cluster& c = desk_.members;
+  const auto leader = c.leader();
+  if (!leader || *leader == replica) return false;
+  const raft::status& leading = c.actors_of(*leader)->view().raft;
+  const promised& given = c.properties().given().of(c.number_of(replica));
+  return given.ack_term == leading.state.term && given.acked.index > than && leading.commit > than
+         && leading.successor.is_none();
+}
+
+void disk_mistakes::put_back(const fault& f) {
+  cluster& c = desk_.members;
+  std::size_t replica = f.target % c.replicas();
+  if (c.leader() == replica) replica = (replica + 1) % c.replicas();
+  const auto held = recover_copy(c.disk_of(replica), nullptr);
+  if (!held.ok() || c.is_put_back(replica) || last_index_in(held->recovered).is_none()) return;
+  const auto image = std::shared_ptr<disk>{c.disk_of(replica).copy_of_media()};
+  const auto can_act =
+      [this, &c, replica, number = c.number_of(replica), last = last_index_in(held->recovered)] {
+        return desk_.is_settled() && c.number_of(replica) == number
+               && has_acknowledged_more(replica, last);
+      };
+  desk_.where.after(f.duration / 4, process_id{}, [=, this] {
+    desk_.when(can_act, f.start + f.duration, [=, this] {
+      start_image(f, replica, image->copy_of_media());
+    });
+  });
+}
+
+void disk_mistakes::start_image(const fault& f, std::size_t replica, std::unique_ptr<disk> image) {
+  cluster& c = desk_.members;
+  const std::size_t leader = *c.leader();
+  desk_.tell(
+      f,
+      {{c.host_of_replica(replica)}, "starts from an earlier image of its disk"},
+      [&c, replica, before = c.number_of(replica)] { return c.number_of(replica) != before; });
+  image_ = {replica, c.number_of(leader), c.actors_of(leader)->view().raft.state.term, {}};
+  for (std::size_t other = 0; other < c.replicas(); ++other) {
+    if (other == replica || other == leader) continue;
+    image_->blocked.emplace_back(c.host_of_replica(replica), c.host_of_replica(other));
+    image_->blocked.emplace_back(c.host_of_replica(other), c.host_of_replica(replica));
+  }
+  block(image_->blocked, true);
+  c.reserve_members(true);
+  c.end(replica, f.detail % 2 == 0 ? ending::killed : ending::power_loss);
+  c.put_back(replica, std::move(image));
+  c.start_again(replica);
+}
+
+void disk_mistakes::stepped(const raft::status& now) {
+  if (!image_ || image_->is_ending) return;
+  const bool leads = now.role == raft::role_name::leader;
+  const bool stays = now.self == image_->leader
+                         ? leads && now.state.term == image_->term && now.successor.is_none()
+                         : !leads || now.state.term < image_->term;
+  if (stays && desk_.members.is_put_back(image_->replica)) return;
+  image_->is_ending = true;
+  desk_.where.after(0, process_id{}, [this] { end_image(); });
+}
+
+void disk_mistakes::end_image() {
+  cluster& c = desk_.members;
+  const earlier_image ended = *std::exchange(image_, std::nullopt);
+  if (c.is_put_back(ended.replica)) {
+    c.end(ended.replica, ending::killed);
+    c.undo_put_back(ended.replica);
+    c.start_again(ended.replica);
+  }
+  block(ended.blocked, false);
+  c.reserve_members(false);
+}
+
+void disk_mistakes::empty_founder(const fault& f) {
+  cluster& c = desk_.members;
+  const std::size_t replica = f.target % c.replicas();
+  // It knows no address but its own, so the others must know that one.
+  const auto can_act = [this, &c, replica] {
+    return desk_.is_settled()
+           && c.properties().committed_under().members.at(c.number_of(replica)).address
+                  == c.members()[replica].address.to_string();
+  };
+  desk_.when(can_act, f.start + f.duration / 2, [this, &c, replica, f] {
+    const bool is_forbidden = f.detail % 2 == 0;
+    desk_.tell(
+        f,
+        {{c.host_of_replica(replica)},
+         absl::StrCat(
+             "starts with an empty disk and a list of itself, ",
+             is_forbidden ? "with" : "without",
+             " --no-new-cluster")},
+        [&c] { return c.can_spare_one(); });
+    c.end(replica, ending::killed);
+    c.empty_disk(replica);
+    c.list_only_itself(replica);
+    is_forbidden ? c.start_again(replica) : found_second_cluster(replica);
+  });
+}
+
+/// It must stop by itself, and stay stopped; then the operator starts it rightly. Clients are kept
+/// away: until then they would see a second cluster.
+void disk_mistakes::found_second_cluster(std::size_t replica) {
+  cluster& c = desk_.members;
+  const actors::member& self = c.members()[replica];
+  host_pairs to_clients;
+  for (std::size_t i = 0; i < c.clients(); ++i)
+    to_clients.emplace_back(c.host_of_replica(replica), c.host_of_client(i));
+  block(to_clients, true);
+  c.hold(replica, true);
+  actors::replica_setup setup = c.setup_for(self);
+  setup.members = {self};
+  founder_ = std::make_unique<extra_server>(desk_, setup, desk_.new_disk());
+  if (const absl::Status started = founder_->start(); !started.ok())
+    return desk_.report("recovery", "does not start: " + started.ToString(), self.name);
+  const auto has_stopped = [this] {
+    return !founder_->is_running();
+  };
+  desk_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
+    if (founder_->start().ok())
+      desk_.report("one cluster", "runs its second cluster again", founder_->setup().name);
+    founder_.reset();
+    block(to_clients, false);
+    c.hold(replica, false);
+    c.start_again(replica);
+  });
+}
+
+}  // namespace atomix::sim

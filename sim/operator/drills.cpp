@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/operator/drills.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <vector>
+
+namespace atomix::sim {
+namespace {
+
+/// An entry that no member has yet is committed, or a leader has nothing left to commit.
+bool writes_go_on(operator_desk& desk, sim_duration limit) {
+  cluster& c = desk.members;
+  index_t known = c.properties().committed();
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    if (const auto* running = c.actors_of(i))
+      known = std::max(known, running->view().raft.last.index);
+  if (desk.wait_until([&] { return c.properties().committed() > known; }, limit)) return true;
+  const auto leader = c.leader();
+  return leader && c.actors_of(*leader)->view().raft.last.index <= c.properties().committed();
+}
+
+/// No member is about to stop for an earlier fault.
+bool is_steady(const cluster& c) {
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    if (c.is_leaving(i) || (c.is_doomed(i) && c.is_running(i))) return false;
+  return true;
+}
+
+std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_t count) {
+  const std::size_t first = f.detail % 2 == 0 ? c.leader().value_or(f.target) : f.target;
+  std::vector<std::size_t> victims;
+  for (std::size_t i = 0; i < c.replicas() && victims.size() < count; ++i)
+    if (c.is_running((first + i) % c.replicas())) victims.push_back((first + i) % c.replicas());
+  return victims;
+}
+
+}  // namespace
+
+void inspect(operator_desk& desk, const fault& f) {
+  cluster& c = desk.members;
+  desk.wait(time_to_hand_over + time_to_stop);
+  std::vector<net::address> servers;
+  for (const actors::member& m : c.members())
+    servers.push_back(m.address);
+  // As early as the promise is given.
+  actors::cluster_health health;
+  for (int tries = 0; tries < 4 && health.survives == 0; ++tries) {
+    desk.wait(tries == 0 ? 0 : c.election_timeout());
+    health = desk.health_of(servers);
+  }
+  if (health.survives == 0 || !is_steady(c) || desk.where.halted()) return;
+  const std::vector<std::size_t> victims = victims_of(c, f, health.survives);
+  told_fault told{{}, "ended, because status says that the cluster survives it"};
+  for (const std::size_t victim : victims) {
+    told.who.push_back(c.host_of_replica(victim));
+    c.hold(victim, true);
+    c.end(victim, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
+  }
+  desk.tell(f, told, [] { return true; });
+  if (!writes_go_on(desk, 10 * second + 40 * c.election_timeout())) {
+    desk.report(
+        "status is a promise",
+        absl::StrCat(
+            "said \"", actors::verdict_sentences(health), "\", and writes do not survive that"),
+        operator_name);
+  }
+  for (const std::size_t victim : victims) {
+    c.hold(victim, false);
+    c.start_again(victim);
+  }
+}
+
+void elect_with_slow_disks(operator_desk& desk) {
+  cluster& c = desk.members;
+  const auto leader = c.leader();
+  if (!leader) return;
+  const sim_duration sync = c.election_timeout() * 7 / 4;
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    c.manner_of(i).sync_takes = sync;
+  c.end(*leader, ending::killed);
+  c.start_again(*leader);
+  if (!writes_go_on(desk, 10 * second + 150 * c.election_timeout())) {
+    desk.report(
+        "slow disks elect a leader",
+        absl::StrCat("nothing is committed while syncs take ", sync / millisecond, " ms"),
+        "replicas");
+  }
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    c.manner_of(i).sync_takes = 0;
+}
+
+}  // namespace atomix::sim

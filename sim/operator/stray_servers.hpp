@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Servers that are started by mistake, or for a test, beside the running cluster.
+#pragma once
+
+#include "sim/operator/extra_server.hpp"
+
+#include <memory>
+#include <vector>
+
+namespace atomix::sim {
+
+class stray_servers {
+ public:
+  explicit stray_servers(operator_desk& desk) : desk_(desk) {}
+
+  void start_twin(const fault& f);
+  void start_with_wrong_address(const fault& f);
+  void start_clones(const fault& f);
+
+  /// Within each step of a core.
+  void stepped(const raft::status& now, const raft::effects& out);
+
+ private:
+  void start_newcomer(const fault& f, const std::string& name, const net::address& told);
+  void end_newcomer();
+  void remove_newcomer(sim_time until);
+  [[nodiscard]] bool have_same_members() const;
+  void check_clones();
+
+  operator_desk& desk_;
+  std::unique_ptr<extra_server> newcomer_;  // one at a time
+  node_id newcomer_id_;
+  bool is_twin_ = false;
+  bool is_admitted_ = false;
+  bool was_removed_ = false;
+  std::vector<std::unique_ptr<extra_server>> clones_;
+};
+
+}  // namespace atomix::sim
