@@ -176,6 +176,7 @@ void cluster::start(std::size_t replica) {
   network_.paths().set_power(m.host, true);
   m.life = std::make_unique<process>(world_, m.name, m.clock);
   m.port = network_.attach(m.host, m.life->id());
+  if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.life->id());
   m.worker = std::make_unique<disk_worker>(world_, m.life->id(), *m.media, m.manner);
   m.surroundings = actors::world{
       m.port.get(),
@@ -334,7 +335,8 @@ bool cluster::are_linked(node_id one, node_id other) const {
   const host_id here = host_of_replica(replica_of(one));
   const host_id there = host_of_replica(replica_of(other));
   const sim_time then = world_.now() - moment;
-  return network_.are_linked(here, there, then) && network_.are_linked(there, here, then);
+  return network_.are_linked(here, there, then, other)
+         && network_.are_linked(there, here, then, one);
 }
 
 std::string cluster::who_is_apart() const {
@@ -348,7 +350,8 @@ std::string cluster::who_is_apart() const {
       if (one == other || !has_come_round || are_linked(one, other)) continue;
       const host_id here = host_of_replica(replica_of(one));
       const host_id there = host_of_replica(replica_of(other));
-      if (network_.is_greeting_lost(here, there) || network_.is_greeting_lost(there, here))
+      if (network_.is_greeting_lost(here, there, other)
+          || network_.is_greeting_lost(there, here, one))
         continue;
       return absl::StrCat(m.name, " and ", replicas_[replica_of(other)]->name);
     }

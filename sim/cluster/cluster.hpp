@@ -237,6 +237,7 @@ class cluster final : public client_machines {
   void stop(std::size_t replica);
   void failed(std::size_t replica);
   void expelled(std::size_t replica);
+  void stop_once_removed(std::size_t replica, node_id number);
   void refused(std::size_t replica, const absl::Status& why);
   void audit_soon();
   void tell_losses(const replica_machine& m, const disk_counts& before, ending how) const;

@@ -70,7 +70,8 @@ void cluster::empty_disk(std::size_t replica) {
 
 void cluster::list_only_itself(std::size_t replica) {
   replicas_[replica]->lists_only_itself = true;
-  replicas_[replica]->observer->mute_if_founding();
+  replicas_[replica]->observer->mute_if_founding(
+      [this] { network_.expect_refusals(world_.running()); });
 }
 
 void cluster::put_back(std::size_t replica, std::unique_ptr<disk> image) {
@@ -110,6 +111,21 @@ void cluster::remove_member(std::size_t replica, sim_duration away) {
   m.leaves_cluster = true;
   m.away = away;
   replicas_[*leading]->actors->remove_member(m.name, [](const absl::Status&) {});
+  if (m.format != 1) return;
+  if (m.life != nullptr) network_.expect_refusals(m.life->id());
+  stop_once_removed(replica, m.number);
+}
+
+/// A member whose log is still of format 1 cannot be told from a stranger. It is refused, not told
+/// to stop: the operator stops it.
+void cluster::stop_once_removed(std::size_t replica, node_id number) {
+  world_.after(1 * second, process_id{}, [this, replica, number] {
+    if (replicas_[replica]->number != number) return;
+    const raft::configuration& now = properties_.committed_under();
+    if (!now.cluster.empty() && !now.members.contains(number) && is_running(replica))
+      expelled(replica);
+    stop_once_removed(replica, number);
+  });
 }
 
 /// Told from within an actor, as a failure is.

@@ -20,12 +20,13 @@ class replica_observer final : public actors::core_observer {
   /// The replica has this number, and all its steps count.
   void follow(node_id number) {
     number_ = number;
-    is_muted_ = mutes_if_founding_ = false;
+    is_muted_ = false;
+    on_founding_ = nullptr;
   }
   /// Its steps do not count until it has another number.
   void mute() { is_muted_ = true; }
   /// The log of a second cluster is not compared with the first: clients must not see it.
-  void mute_if_founding() { mutes_if_founding_ = true; }
+  void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
   void started(const raft::status& now) override {
     if (now.self != number_) renumbered_(now.self);
@@ -33,7 +34,10 @@ class replica_observer final : public actors::core_observer {
   }
   void stepped(const raft::core& after, const raft::input& in, const raft::effects& out) override {
     if (std::holds_alternative<raft::renumbered>(in)) started(after.view());
-    if (mutes_if_founding_ && std::holds_alternative<raft::found>(in)) mute();
+    if (on_founding_ && std::holds_alternative<raft::found>(in)) {
+      mute();
+      on_founding_();
+    }
     if (!is_muted_) checks_.stepped(after, in, out);
   }
   void applied(node_id /*node*/, const actors::applied_state& now) override {
@@ -45,7 +49,7 @@ class replica_observer final : public actors::core_observer {
   std::function<void(node_id)> renumbered_;
   node_id number_;
   bool is_muted_ = false;
-  bool mutes_if_founding_ = false;
+  std::function<void()> on_founding_;
 };
 
 }  // namespace atomix::sim

@@ -195,15 +195,15 @@ bool network::has_connection(
   });
 }
 
-bool network::are_linked(host_id one, host_id other, sim_time then) const {
-  return has_connection(one, other, [then](const side& accepted) {
-    return accepted.greeted && *accepted.greeted <= then;
+bool network::are_linked(host_id one, host_id other, sim_time then, node_id meant) const {
+  return has_connection(one, other, [then, meant](const side& accepted) {
+    return accepted.greeted && accepted.meant == meant && *accepted.greeted <= then;
   });
 }
 
-bool network::is_greeting_lost(host_id one, host_id other) const {
-  return has_connection(one, other, [](const side& accepted) {
-    return !accepted.greeted && (accepted.altered || accepted.disordered || accepted.misses);
+bool network::is_greeting_lost(host_id one, host_id other, node_id meant) const {
+  return has_connection(one, other, [meant](const side& accepted) {
+    return accepted.meant != meant && (accepted.altered || accepted.disordered || accepted.misses);
   });
 }
 

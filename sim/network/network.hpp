@@ -59,11 +59,11 @@ class network {
   [[nodiscard]] bool has_gaps(host_id host) const { return gaps_.contains(host); }
 
   /// Since `then` at the latest there is a connection from `one` on which `other` has been greeted
-  /// as by a peer; it is whole, at both ends.
-  [[nodiscard]] bool are_linked(host_id one, host_id other, sim_time then) const;
+  /// as the node `meant`; it is whole, at both ends.
+  [[nodiscard]] bool are_linked(host_id one, host_id other, sim_time then, node_id meant) const;
   /// There is a whole connection on which it would have been, had nothing been lost. While neither
   /// has anything to say it stays like that.
-  [[nodiscard]] bool is_greeting_lost(host_id one, host_id other) const;
+  [[nodiscard]] bool is_greeting_lost(host_id one, host_id other, node_id meant) const;
 
   /// That process may refuse others, and be refused.
   void expect_refusals(process_id process) { refusable_.insert(process); }
@@ -99,7 +99,8 @@ class network {
     bool altered = false;             // a bit flipped on its way to this end
     bool disordered = false;          // or a frame was lost, repeated or overtaken
     std::optional<sim_time> greeted;  // when the other side said which node it is
-    sim_time next_delivery = 0;       // bytes on their way to this end do not arrive before
+    node_id meant;               // by that greeting: a host may be dialled for its old number, too
+    sim_time next_delivery = 0;  // bytes on their way to this end do not arrive before
   };
   struct connection {
     side ends[2];  // dialled, accepted
@@ -150,6 +151,7 @@ class network {
   void draw_dropped(end_ref to, std::string_view bytes, message_fate fate);
   void draw_end(std::uint64_t arrow, message_fate fate);
   void hand_over(end_ref to, std::string_view bytes);
+  void note_greeting(side& receiver, const net::frame& hello) const;
   void check_refusal(end_ref to, const net::frame& refusal);
   void watch_for_break(end_ref from);
 

@@ -198,16 +198,21 @@ void network::arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, 
   hand_over(to, rest);
 }
 
+void network::note_greeting(side& receiver, const net::frame& hello) const {
+  wire::PeerHello said;
+  if (!said.ParseFromString(std::string(hello.payload.view()))) return;
+  if (receiver.greeted && receiver.meant == node_id{said.to()}) return;
+  receiver.greeted = world_.now();
+  receiver.meant = node_id{said.to()};
+}
+
 void network::hand_over(end_ref to, std::string_view bytes) {
   side& receiver = *find(to);
   std::vector<net::frame> frames;
   const absl::Status parsed = receiver.parser.push(bytes, frames);
   net::connection_handler* const handler = receiver.handler;
-  const bool hello = std::any_of(frames.begin(), frames.end(), [](const net::frame& f) {
-    return f.type == net::frame_type::peer_hello;
-  });
-  if (hello && !receiver.greeted) receiver.greeted = world_.now();
   for (const net::frame& f : frames) {
+    if (f.type == net::frame_type::peer_hello) note_greeting(receiver, f);
     if (f.type == net::frame_type::refusal) check_refusal(to, f);
     if (f.type == net::frame_type::server_hello && on_server_hello_)
       on_server_hello_(receiver.host, f);

@@ -40,7 +40,8 @@ std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_
 
 void inspect(operator_desk& desk, const fault& f) {
   cluster& c = desk.members;
-  desk.wait(time_to_hand_over + time_to_stop);
+  // A member that is cut off is missed after an election timeout.
+  desk.wait(time_to_hand_over + time_to_stop + c.election_timeout());
   std::vector<net::address> servers;
   for (const actors::member& m : c.members())
     servers.push_back(m.address);

@@ -26,9 +26,11 @@ atomix_test(
   SOURCES applier_test.cpp
           batch_frames_test.cpp
           cluster_health_test.cpp
+          disk_comparison_test.cpp
           door_test.cpp
           gateway_test.cpp
           log_writer_test.cpp
+          member_notes_test.cpp
           node_test.cpp
           overdue_sessions_test.cpp
           peers_test.cpp

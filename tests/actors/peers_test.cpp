@@ -70,8 +70,13 @@ struct peers_test : testing::Test {
     replica_setup setup;
     setup.name = "n1";
     setup.members = {{"n1", {"n1", 1}}, {"n2", {"n2", 1}}};
-    subject = life.system().spawn(peers, outside, setup, closing{[](net::connection_id) {
-                                  }});
+    subject = life.system().spawn(
+        peers,
+        outside,
+        setup,
+        closing{[](net::connection_id) {
+        }},
+        member_notes{});
     colleagues others;
     others.node = life.system().spawn(hearing_node, &heard);
     tell(std::move(others));
@@ -212,8 +217,9 @@ TEST_F(peers_test, greetings_do_not_follow_each_other_without_a_pause) {
 
 // Lists may be older than the member that is there. Two that hold different ones would make n1
 // introduce itself without end.
-TEST_F(peers_test, what_a_member_says_of_itself_counts_more_than_lists) {
-  const auto name_members = [this](node_id speaker, node_id listed) {
+TEST_F(peers_test, a_link_keeps_its_number_whatever_lists_say) {
+  const net::connection_id link = newest();
+  const auto name_members = [this, link](node_id speaker, node_id listed) {
     wire::ServerHello hello;
     hello.set_id(speaker.value());
     wire::Member& n2 = *hello.add_members();
@@ -223,17 +229,44 @@ TEST_F(peers_test, what_a_member_says_of_itself_counts_more_than_lists) {
     std::string bytes;
     net::append_frame(bytes, net::frame_type::server_hello, hello.SerializeAsString());
     net::frame_parser parser;
-    inbound in{newest(), {}};
+    inbound in{link, {}};
     ASSERT_TRUE(parser.push(bytes, in.frames).ok());
     tell(std::move(in));
   };
   open();
-  EXPECT_EQ(network.said[newest()], (words{"hello"}));
-  name_members(id_of("new n2"), id_of("n2"));
-  EXPECT_EQ(network.said[newest()], (words{"hello", "hello"})) << "another one than was meant";
-  for (const char* listed : {"n2", "an earlier n2", "n2"})
+  for (const char* listed : {"n2", "an earlier n2", "new n2", "n2"})
     name_members(id_of("new n2"), id_of(listed));
-  EXPECT_EQ(network.said[newest()], (words{"hello", "hello"}));
+  send_something();
+  EXPECT_EQ(network.said[link], (words{"hello", "raft"}));
+}
+
+TEST_F(peers_test, a_newcomer_with_the_name_of_a_member_gets_a_link_of_its_own) {
+  open();
+  const net::connection_id to_member = newest();
+  wire::PeerHello twin;
+  twin.set_from(id_of("twin").value());
+  twin.set_uuid("another");
+  twin.set_address("elsewhere:1");
+  twin.mutable_newcomer()->set_joins(true);
+  greet_with(twin);
+  EXPECT_NE(newest(), to_member);
+  tell(connection_closed{newest_caller(), absl::UnavailableError("stopped")});
+  send_something();
+  EXPECT_EQ(network.said[to_member], (words{"hello", "raft"}));
+}
+
+TEST_F(peers_test, a_copy_of_a_connected_member_is_refused) {
+  wire::PeerHello member;
+  member.set_uuid("one");
+  member.set_address("n2:1");
+  greet_with(member);
+  member.set_address("copy:1");
+  greet_with(member);
+  ASSERT_EQ(log.size(), 1U);
+  EXPECT_NE(log[0].find("n2 is still connected from n2:1"), std::string::npos) << log[0];
+  close();
+  redial();
+  EXPECT_TRUE(network.dialled["copy:1"].empty());
 }
 
 // It cannot take that place as long as its predecessor counts as connected, and nothing else is

@@ -95,6 +95,24 @@ TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once)
   EXPECT_EQ(*await(servers.connect().get<maximum>("m").offer(1)), 7);
 }
 
+struct throwing_machine : maximum_machine {
+  void apply(resources::commit_context&, const proto::Set&) {
+    throw std::out_of_range{"no such key"};
+  }
+};
+
+TEST(users_machine, that_throws_ends_the_replica_with_the_reason) {
+  running_cluster servers{1};
+  replica_options options = servers.options(0);
+  auto machines = std::make_shared<resources::machine_registry>(resources::builtin_machines());
+  machines->add<throwing_machine>();
+  options.machines = machines;
+  const auto member = replica::start(options);
+  ASSERT_TRUE(member.ok()) << member.status();
+  const auto never_answered = member->get<maximum>("m").offer(1);
+  EXPECT_EQ(member->wait(), absl::UnknownError("an exception was not caught: no such key"));
+}
+
 TEST(users_machine, is_not_dropped_by_a_recovery_that_does_not_have_it) {
   running_cluster servers{1};
   start_with<maximum_machine>(servers);

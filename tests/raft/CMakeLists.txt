@@ -3,6 +3,7 @@ atomix_test(
   raft_test
   SOURCES core_property_test.cpp
           crc32c_test.cpp
+          healing_test.cpp
           lab.cpp
           message_check_test.cpp
           paper_test.cpp

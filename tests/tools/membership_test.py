@@ -38,8 +38,9 @@ class Membership(unittest.TestCase):
 
     def wait_for(self, *names):
         def are_there():
-            found = self.members()
-            return sorted(found) == sorted(names) and set(found.values()) <= {"leader", "follower"}
+            done = self.cluster.call("member", "list", "-o", "json", "--timeout", "2s")
+            rows = json.loads(done.stdout or "[]")
+            return [m["name"] for m in rows] == sorted(names) and {m["role"] for m in rows} <= {"leader", "follower"}
         until(are_there, f"the members are {names}")
 
     def stop(self, name):
@@ -78,6 +79,7 @@ class Membership(unittest.TestCase):
         before = len(self.cluster.log("n2"))
         self.cluster.start("n2")
         until(lambda: "leader is n" in self.cluster.log("n2")[before:], "it is back")
+        self.wait_for("n1", "n2", "n3")
         self.stop("n1")
         done = self.cluster.call("map", "get", "m", "k")
         self.assertEqual((done.stdout, done.stderr), ("v\n", ""), self.cluster.log("n2")[before:])

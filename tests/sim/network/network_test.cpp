@@ -226,20 +226,25 @@ TEST_F(network_test, nobody_waits_for_ever_for_a_machine_that_does_not_return) {
   EXPECT_EQ(hears_a.ends.size(), 1U);
 }
 
+constexpr node_id meant{7};
+
 TEST_F(network_test, two_are_linked_from_a_greeting_until_one_end_is_gone) {
   connect();
   std::string hello;
-  net::append_frame(hello, net::frame_type::peer_hello, "ada");
-  EXPECT_FALSE(wires.are_linked(a, b, at.now())) << "nobody said who he is";
+  wire::PeerHello said;
+  said.set_to(meant.value());
+  net::append_frame(hello, net::frame_type::peer_hello, said.SerializeAsString());
+  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant)) << "nobody said who he is";
   end_a->send(line, hello);
   const sim_time before = at.now();
   run(1 * second);
-  EXPECT_FALSE(wires.are_linked(a, b, before));
-  EXPECT_TRUE(wires.are_linked(a, b, at.now()));
-  EXPECT_FALSE(wires.are_linked(b, a, at.now())) << "it was a that dialled";
+  EXPECT_FALSE(wires.are_linked(a, b, before, meant));
+  EXPECT_TRUE(wires.are_linked(a, b, at.now(), meant));
+  EXPECT_FALSE(wires.are_linked(b, a, at.now(), meant)) << "it was a that dialled";
+  EXPECT_FALSE(wires.are_linked(a, b, at.now(), node_id{8})) << "another node was meant";
   wires.open_half(a, 0);
   run(1 * millisecond);
-  EXPECT_FALSE(wires.are_linked(a, b, at.now()));
+  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant));
 }
 
 TEST_F(network_test, a_greeting_may_be_lost) {
@@ -247,8 +252,8 @@ TEST_F(network_test, a_greeting_may_be_lost) {
   wires.paths().set_quality(a, b, {.lost_ppm = 1'000'000});
   send(0, 1);
   run(1 * second);
-  EXPECT_FALSE(wires.are_linked(a, b, at.now()));
-  EXPECT_TRUE(wires.is_greeting_lost(a, b));
+  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant));
+  EXPECT_TRUE(wires.is_greeting_lost(a, b, meant));
 }
 
 TEST_F(network_test, a_paused_process_hears_everything_later) {

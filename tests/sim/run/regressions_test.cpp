@@ -310,9 +310,9 @@ TEST(regression, a_bus_of_a_paused_client_opens_after_its_session) {
 
 void expect_clean_seed(
     std::uint64_t seed, std::uint64_t sessions_max, sim_duration time = 30 * second) {
-  const auto& all = all_fault_kinds();
-  const run_report report =
-      run(draw_scenario({seed, time, 0, 0, {all.begin(), all.end()}, false}), {});
+  std::set<fault_kind> kinds{all_fault_kinds().begin(), all_fault_kinds().end()};
+  std::erase_if(kinds, needs_operator);
+  const run_report report = run(draw_scenario({seed, time, 0, 0, kinds, false}), {});
   for (const violation& v : report.violations)
     ADD_FAILURE() << show_time(v.at) << " " << v.where << ": " << v.property << ": " << v.sentence;
   EXPECT_LT(report.clients.sessions, sessions_max);

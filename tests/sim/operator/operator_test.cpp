@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M45.
+#include "sim/run/run.hpp"
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+namespace atomix::sim::operator_test {
+namespace {
+
+run_report expect_clean(const run_options& options) {
+  run_report report = run(options);
+  for (const violation& v : report.violations)
+    ADD_FAILURE() << "seed " << options.seed << " " << v.where << ": " << v.property << ": "
+                  << v.sentence;
+  return report;
+}
+
+void expect_clean_seed(std::uint64_t seed) {
+  run_options options;
+  options.seed = seed;
+  options.time = 20 * second;
+  options.nodes = options.clients = 0;
+  expect_clean(options);
+}
+
+TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
+  for (const fault_kind kind : all_fault_kinds()) {
+    if (!needs_operator(kind)) continue;
+    std::uint64_t mattered = 0;
+    for (std::uint64_t seed = 1; seed <= 10 && mattered == 0; ++seed) {
+      run_options options;
+      options.seed = seed;
+      options.time = 10 * second;
+      options.nodes = 3;
+      options.faults = {kind};
+      mattered = expect_clean(options).mattered[kind];
+    }
+    EXPECT_GT(mattered, 0U) << to_string(kind);
+  }
+}
+
+TEST(cluster_operator, a_report_changes_nothing) {
+  run_options options;
+  options.time = 8 * second;
+  options.nodes = 3;
+  options.faults = {fault_kind::cloned_disks, fault_kind::twin, fault_kind::restored_backup};
+  for (options.seed = 1; options.seed <= 3; ++options.seed) {
+    options.record = false;
+    const std::uint64_t hash = expect_clean(options).trace_hash;
+    options.record = true;
+    EXPECT_EQ(expect_clean(options).trace_hash, hash);
+  }
+}
+
+// The connection for a member's old number was taken for one to its replacement.
+TEST(regression, a_connection_for_an_old_number_links_nobody) {
+  expect_clean_seed(769);
+}
+
+// The leader was cut off less than an election timeout before the inspection.
+TEST(regression, status_needs_an_election_timeout_to_miss_a_member) {
+  expect_clean_seed(460);
+}
+
+// It was removed while it was away, by the change that followed the upgrade of the others.
+TEST(regression, a_removed_member_with_a_log_of_format_1_is_only_refused) {
+  expect_clean_seed(582);
+}
+
+}  // namespace
+}  // namespace atomix::sim::operator_test

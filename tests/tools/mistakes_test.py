@@ -1,0 +1,253 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An operator's mistakes, on real processes: docs/troubleshooting.md."""
+
+import json
+import os
+import resource
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from cluster import PATIENCE, PROGRAM, Process, call, environment, free_ports, until
+from slow_link import SNAPSHOT_PART, SNAPSHOT_REQUEST, SlowLink
+
+
+class Mistakes(unittest.TestCase):
+    def setUp(self):
+        self.directory = Path(tempfile.mkdtemp(prefix="atomix-test-"))
+        self.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
+        self.ports = free_ports(7)
+        self.servers = {}
+
+    def at(self, *numbers):
+        return ",".join(f"127.0.0.1:{self.ports[n]}" for n in numbers)
+
+    def listed(self, first=1):
+        return ",".join(f"n{i + 1}={self.at(first + i)}" for i in range(3))
+
+    def serve(self, data, *flags, name=None):
+        with open(self.directory / f"{data}.log", "w", encoding="utf-8") as log:
+            server = subprocess.Popen([PROGRAM, "server", "--id", name or data, "--data", self.directory / data, *flags],
+                                      env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        self.servers[data] = server
+        return server
+
+    def kill(self, *names):
+        for name in names:
+            self.servers[name].kill()
+            self.servers[name].wait()
+
+    def log(self, data):
+        return (self.directory / f"{data}.log").read_text()
+
+    def logs(self, data, words):
+        until(lambda: words in self.log(data), f"{data} logs {words!r}")
+
+    def call(self, *arguments, to=(1, 2, 3)):
+        return call(*arguments, env={"ATOMIX_CONNECT": self.at(*to)})
+
+    def succeed(self, *arguments, **options):
+        return until(lambda: (done := self.call(*arguments, **options)).returncode == 0 and done, arguments).stdout
+
+    def members(self):
+        done = self.call("member", "list", "-o", "json", "--timeout", "2s")
+        return sorted((m["name"], m["role"]) for m in json.loads(done.stdout or "[]"))
+
+    def survives_one(self, **options):
+        until(lambda: "Healthy. The cluster survives 1" in self.call("status", **options).stderr, "all is well")
+
+    def three(self, *flags):
+        for name in ("n1", "n2", "n3"):
+            self.serve(name, "--cluster", self.listed(), *flags)
+        self.succeed("leader", "transfer", "n1")
+        self.succeed("value", "set", "x", "kept")
+        self.survives_one()
+
+    def goes_on_without(self, name):
+        self.survives_one()
+        self.kill(name)
+        self.succeed("value", "set", "y", "written")
+        self.assertEqual(self.succeed("value", "get", "x"), "kept\n")
+
+    def process(self, *arguments):
+        started = Process(*arguments, env={"ATOMIX_CONNECT": self.at(1, 2, 3)})
+        self.addCleanup(started.end)
+        return started
+
+    def grow_and_empty_the_founder(self):
+        self.serve("n1", "--cluster", f"n1={self.at(1)}")
+        self.succeed("value", "set", "x", "kept")
+        for i in (2, 3):
+            self.serve(f"n{i}", "--address", self.at(i), "--join", self.at(1))
+        self.survives_one()
+        self.kill("n1")
+        shutil.rmtree(self.directory / "n1")
+
+    def test_a_founder_that_must_not_found_takes_its_old_place(self):
+        self.grow_and_empty_the_founder()
+        self.serve("n1", "--cluster", f"n1={self.at(1)}", "--no-new-cluster")
+        self.assertEqual(self.succeed("value", "get", "x", to=[1]), "kept\n")
+        self.goes_on_without("n2")
+
+    def test_a_second_cluster_stops_and_stays_stopped(self):
+        self.grow_and_empty_the_founder()
+        for _ in range(2):
+            self.assertEqual(self.serve("n1", "--cluster", f"n1={self.at(1)}").wait(PATIENCE), 1)
+            self.assertIn("start it with --no-new-cluster", self.log("n1"))
+        self.assertNotIn("listens at", self.log("n1"))
+
+    def test_clones_stay_away_from_the_original(self):
+        self.three()
+        for i in (1, 2, 3):
+            self.servers[f"n{i}"].send_signal(signal.SIGSTOP)
+            os.waitid(os.P_PID, self.servers[f"n{i}"].pid, os.WSTOPPED)
+            shutil.copytree(self.directory / f"n{i}", self.directory / f"c{i}")
+            self.servers[f"n{i}"].send_signal(signal.SIGCONT)
+        # Alone it has no majority, and a restart without the list changes nothing.
+        self.serve("c2", "--cluster", f"n2={self.at(5)}", name="n2")
+        self.logs("c2", "does not dial")
+        self.kill("c2")
+        self.serve("c2", "--address", self.at(5), name="n2")
+        self.logs("c2", "listens at")
+        self.assertNotEqual(self.call("value", "set", "x", "test", "--timeout", "1s", to=[5]).returncode, 0)
+        for i in (1, 3):
+            self.serve(f"c{i}", "--cluster", self.listed(4), name=f"n{i}")
+        self.succeed("value", "set", "x", "test", to=[4, 5, 6])
+        self.assertEqual(self.succeed("value", "get", "x"), "kept\n")
+        self.assertNotIn("refused", self.log("n1") + self.log("n2") + self.log("n3"))
+
+    def test_a_server_with_a_used_name_stops(self):
+        self.three()
+        twin = self.serve("twin", "--address", self.at(4), "--join", self.at(1), name="n3")
+        self.assertEqual(twin.wait(PATIENCE), 1)
+        self.assertIn(f"the member n3 is running at {self.at(3)}", self.log("twin"))
+        self.goes_on_without("n2")
+
+    def test_a_disk_that_was_put_back_heals(self):
+        self.three()
+        self.kill("n3")
+        shutil.copytree(self.directory / "n3", self.directory / "image")
+        self.serve("n3", "--cluster", self.listed())
+        self.kill("n2")
+        self.succeed("value", "set", "y", "acknowledged by n3")
+        self.serve("n2", "--cluster", self.listed())
+        self.succeed("leader", "transfer", "n1")
+        self.survives_one()
+        self.kill("n3")
+        shutil.rmtree(self.directory / "n3")
+        (self.directory / "image").rename(self.directory / "n3")
+        self.serve("n3", "--cluster", self.listed())
+        self.logs("n3", "lacks entries that it has acknowledged")
+        self.survives_one()
+        self.kill("n3")
+        self.serve("n3", "--cluster", self.listed())
+        self.goes_on_without("n1")
+        # It keeps its new number through a recovery.
+        self.kill("n2", "n3")
+        self.assertEqual(call("recover", "--data", self.directory / "n3", "--accept-data-loss").returncode, 0)
+        self.serve("n3", "--address", self.at(3))
+        self.assertEqual(self.succeed("value", "get", "y"), "written\n")
+
+    def test_a_replacement_is_no_follower_before_it_has_the_data(self):
+        self.three()
+        (self.directory / "large").write_bytes(os.urandom(1_000_000))
+        self.succeed("value", "set", "large", "--file", self.directory / "large")
+        self.kill("n3")
+        link = self.enterContext(SlowLink(0, SNAPSHOT_REQUEST, SNAPSHOT_PART, bytes_per_second=400_000))
+        self.serve("n4", "--address", link.to(self.ports[4]), "--listen", self.at(4), "--join", self.at(1),
+                   "--replace", "n3")
+        until(lambda: "n4" in dict(self.members()), "it is taken in")
+        roles = dict(self.members())
+        self.assertEqual(roles["n3"], "unreachable")
+        self.assertNotEqual(roles["n4"], "follower")
+        until(lambda: self.members() == [("n1", "leader"), ("n2", "follower"), ("n4", "follower")], "it has the place")
+
+    def test_a_newcomer_with_a_wrong_address_changes_nothing(self):
+        self.three()
+        self.serve("n4", "--address", self.at(5), "--listen", self.at(4), "--join", self.at(1))
+        self.logs("n1", f"n4 is not taken in, because n1 cannot reach it at {self.at(5)}")
+        self.assertEqual([name for name, _ in self.members()], ["n1", "n2", "n3"])
+        self.kill("n4")
+        self.serve("n4", "--address", self.at(4), "--join", self.at(1))
+        until(lambda: ("n4", "follower") in self.members(), "it is taken in at the right address")
+
+    def test_a_learner_without_entries_can_be_removed(self):
+        self.three()
+        link = self.enterContext(SlowLink(0, SNAPSHOT_REQUEST, SNAPSHOT_PART, bytes_per_second=20_000))
+        (self.directory / "large").write_bytes(os.urandom(900_000))
+        self.succeed("value", "set", "large", "--file", self.directory / "large")
+        learner = self.serve("n4", "--address", link.to(self.ports[4]), "--listen", self.at(4), "--join", self.at(1))
+        until(lambda: "n4" in dict(self.members()), "it is taken in")
+        self.assertEqual(self.call("member", "remove", "n4").stdout, "n4\n")
+        self.assertEqual(learner.wait(PATIENCE), 1)
+        self.assertIn("removed from the cluster", self.log("n4"))
+        self.assertEqual(self.log("n1").count("n4 (catching up)"), 1)
+
+    def test_all_interfaces_are_no_address(self):
+        for host in ("0.0.0.0", "[::]"):
+            done = call("server", "--id", "n4", "--data", self.directory / "n4", "--join", self.at(1), "--listen",
+                        f"{host}:{self.ports[4]}")
+            self.assertNotEqual(done.returncode, 0)
+            self.assertIn("with --address HOST:PORT", done.stderr)
+
+    def test_slow_disks_keep_their_leader_and_elect_another(self):
+        self.three("--election-timeout", "200ms", "--heartbeat", "40ms")
+        for server in self.servers.values():
+            tracer = self.process("strace", "-f", "-o", os.devnull, "-e", "trace=fdatasync,fsync", "-e",
+                                  "inject=fdatasync,fsync:delay_exit=350ms", "-p", server.pid)
+            if "attached" not in (line := tracer.line_with("strace:")):
+                self.skipTest(line)
+        before = {name: len(self.log(name)) for name in self.servers}
+        self.succeed("value", "set", "y", "slow")
+        for name, seen in before.items():
+            self.assertNotIn("handed over", self.log(name)[seen:])
+        self.kill(next(name for name, role in until(self.members, "a leader") if role == "leader"))
+        self.succeed("value", "set", "y", "written")
+
+    def test_a_restore_ends_old_sessions_and_clients_come_back(self):
+        self.three()
+        holder = self.process(PROGRAM, "lock", "acquire", "L", "--session-timeout", "10m")
+        holder.line_with("")
+        self.succeed("snapshot", "save", self.directory / "backup")
+        holder.end()
+        watcher = self.process(PROGRAM, "value", "watch", "x", "--resume", "--session-timeout", "1s")
+        watcher.line_with("watching")
+        for name in ("n2", "n3", "n1", "n2"):
+            self.succeed("leader", "transfer", name)
+        self.succeed("value", "set", "x", "lost")
+        watcher.line_with("lost")
+        self.kill("n1", "n2", "n3")
+        self.succeed("snapshot", "restore", self.directory / "backup", "--id", "n1", "--address", self.at(1), "--data",
+                     self.directory / "restored")
+        self.serve("restored", "--cluster", f"n1={self.at(1)}", name="n1")
+        self.serve("n2", "--cluster", self.listed())
+        self.logs("restored", "belongs to another cluster")
+        self.assertEqual(self.call("lock", "run", "L", "--wait", "0s", "--", "true", to=[1]).returncode, 0)
+        until(lambda: self.succeed("value", "set", "x", "after", to=[1]) and any("after" in line for line in watcher.lines.queue),
+              "the watcher is back")
+
+    def test_a_server_without_memory_ends_and_says_why(self):
+        server = self.serve("n1", "--cluster", f"n1={self.at(1)}", "--segment-size", "4MiB")
+        (self.directory / "large").write_bytes(os.urandom(1_000_000))
+        self.succeed("map", "put", "m", "first", "--file", self.directory / "large")
+        used = next(int(line.split()[1]) for line in Path(f"/proc/{server.pid}/status").read_text().splitlines()
+                    if line.startswith("VmData"))
+        if used > 100_000_000:
+            self.skipTest("a sanitizer has reserved the address space")
+        resource.prlimit(server.pid, resource.RLIMIT_DATA, ((used + 20_000) * 1024,) * 2)
+        written = 0
+        while written < 300 and self.call("map", "put", "m", written, "--file", self.directory / "large", "--timeout", "2s").returncode == 0:
+            written += 1
+        self.assertEqual(server.wait(PATIENCE), 1)
+        self.assertIn("memory", self.log("n1"))
+        self.serve("n1", "--cluster", f"n1={self.at(1)}")
+        self.assertGreaterEqual(int(self.succeed("map", "size", "m")), written + 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
