@@ -15,6 +15,7 @@ atomix_library(
           node.cpp
           node_members.cpp
           overdue_sessions.cpp
+          peer_callers.cpp
           peer_lists.cpp
           peers.cpp
           replica_state.cpp
@@ -38,6 +39,7 @@ atomix_library(
          cluster_health_text.cpp
          command_view.cpp
          direct_port.cpp
+         directory_watch.cpp
          disk_threads.cpp
          door.cpp
          free_memory.cpp

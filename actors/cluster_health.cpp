@@ -110,7 +110,7 @@ class judge {
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
     for (const server& s : servers_)
-      working += counts(s) ? 1U : 0U;
+      working += counts(s) && has_good_disk(s) ? 1U : 0U;
     for (const peer& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
@@ -159,6 +159,28 @@ class judge {
       return true;
     found_.notes.push_back(
         about(s, health_issue::catching_up, "is catching up, and does not count yet."));
+    return false;
+  }
+
+  bool has_good_disk(const server& s) {
+    const std::uint64_t sync_ms = s.status->activity.recent_sync_ms;
+    if (s.status->directory_is_gone) {
+      found_.problems.push_back(about(
+          s,
+          health_issue::directory_gone,
+          "has lost its data directory, and holds its data only while it runs. Create an empty "
+          "directory there and save a backup; then restart such members one at a time."));
+      return false;
+    }
+    if (sync_ms < static_cast<std::uint64_t>(slow_sync.count())) return true;
+    found_.problems.push_back(about(
+        s,
+        health_issue::slow_disk,
+        StrCat(
+            "needs ",
+            sync_ms,
+            " ms for a sync. If a majority does, sessions with the default timeout expire. Check "
+            "its disk.")));
     return false;
   }
 

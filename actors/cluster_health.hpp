@@ -18,6 +18,8 @@ namespace atomix::actors {
 inline constexpr std::chrono::milliseconds stuck_after{4'000};
 /// Members may disagree for this long on the leader and on the members, as after an election.
 inline constexpr std::chrono::milliseconds cut_off_after{1'000};
+/// A keep-alive may wait for three syncs. From this time on, sessions of 5 s, the default, expire.
+inline constexpr std::chrono::milliseconds slow_sync{1'400};
 
 enum class health_issue : std::uint8_t {
   several_clusters,
@@ -29,6 +31,8 @@ enum class health_issue : std::uint8_t {
   takes_no_entries,
   not_committing,
   not_applying,
+  slow_disk,
+  directory_gone,
   catching_up,     ///< only in notes
   members_change,  ///< only in notes
 };

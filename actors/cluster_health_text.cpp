@@ -76,7 +76,7 @@ health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t g
       s,
       health_issue::takes_no_entries,
       absl::StrCat(
-          "takes no entries: its log stays at ",
+          "takes no entries: its acknowledged log stays at ",
           reached,
           " of ",
           goal,
@@ -130,6 +130,10 @@ std::string_view name_of_issue(health_issue issue) {
       return "not_committing";
     case health_issue::not_applying:
       return "not_applying";
+    case health_issue::slow_disk:
+      return "slow_disk";
+    case health_issue::directory_gone:
+      return "directory_gone";
     case health_issue::catching_up:
       return "catching_up";
     case health_issue::members_change:

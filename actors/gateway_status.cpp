@@ -77,6 +77,8 @@ void fill(
   const bool changes = !s.known.cluster.empty() && s.known.settled.is_none();
   out.set_members_change(changes && raft.role == raft::role_name::leader);
   out.set_trouble(s.known.trouble);
+  out.set_recent_sync_ms(node.activity.recent_sync_ms);
+  out.set_directory_is_gone(node.directory_is_gone);
   for (const known_member& m : s.known.members) {
     auto* member = out.add_members();
     member->set_id(m.id.value());

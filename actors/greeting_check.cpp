@@ -94,14 +94,17 @@ bool shows_second_cluster(
     const roster& known,
     const std::string& cluster_name,
     const wire::PeerHello& hello,
-    const greeting& g) {
+    const greeting& g,
+    bool just_now) {
   const greeting& mine = known.mine;
   // The log of a restored or recovered cluster does not begin with 1.
-  const bool is_alone = mine.configured == index_t{1} && known.members.size() == 1 && !mine.is_new;
+  if (mine.configured != index_t{1} || mine.is_new) return false;
+  const bool has_grown = g.configured > index_t{1};
+  if (known.members.size() > 1 && !(just_now && has_grown)) return false;
   const bool means_predecessor =
       hello.to_name() == mine.name && hello.to() != 0 && node_id{hello.to()} != mine.id;
-  return is_alone && means_predecessor && hello.cluster() == cluster_name && g.is_certain
-         && !g.cluster.empty() && g.cluster != mine.cluster;
+  return means_predecessor && hello.cluster() == cluster_name && g.is_certain && !g.cluster.empty()
+         && g.cluster != mine.cluster;
 }
 
 bool was_removed(const roster& known, const greeting& g) {

@@ -21,13 +21,15 @@ namespace atomix::actors {
     const wire::PeerHello& hello,
     const greeting& g);
 
-/// This member has founded a cluster alone and has never changed it, and the caller's cluster has a
+/// This member has founded a cluster and has never changed it, and the caller's cluster has a
 /// member of this name at this address: that member has lost its disk, and was started as at first.
+/// If it has founded the cluster with others, that must have been `just_now`.
 [[nodiscard]] bool shows_second_cluster(
     const roster& known,
     const std::string& cluster_name,
     const wire::PeerHello& hello,
-    const greeting& g);
+    const greeting& g,
+    bool just_now);
 
 /// It knows the cluster by an older configuration, and the present one does not name it. Who knows
 /// a newer one may have come since.

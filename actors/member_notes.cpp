@@ -24,6 +24,8 @@ const char* file_name_of(note which) {
       return "former-addresses";
     case note::duplicate:
       return "duplicate";
+    case note::copy:
+      return "copy";
   }
   return "";
 }

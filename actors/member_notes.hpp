@@ -18,6 +18,7 @@ enum class note : std::uint8_t {
   renewed,           ///< the UUID that the member uses instead of its directory's
   former_addresses,  ///< recorded addresses that may belong to the original of a copy
   duplicate,         ///< the UUID of the cluster that this one was founded beside, by mistake
+  copy,              ///< the UUID of the cluster in which the original of this directory runs
 };
 
 using note_values = std::set<std::string>;

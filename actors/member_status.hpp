@@ -49,6 +49,8 @@ struct member_activity {
   std::uint64_t leader_changes = 0;  ///< that this process has seen
   latency_histogram writes;          ///< as the leader: from receiving a command to applying it
   latency_histogram syncs;           ///< of the log
+  std::uint64_t recent_sync_ms =
+      0;  ///< the fastest of the last three; 0 after a minute without one
 };
 
 /// A lock that is held, an election that has a leader, or a group that has members.
@@ -99,10 +101,11 @@ struct member_status {
   std::vector<resource_holder> holders = {};  ///< if asked for; as far as the member has applied
   local_figures local = {};
   std::uint64_t id = 0;
-  std::uint64_t leader_id = 0;    ///< 0: it knows no leader
-  std::string cluster_uuid = {};  ///< empty: it is in no cluster yet, or runs an older program
-  std::string trouble = {};       ///< why it is no member or has no leader, if it knows
-  bool members_change = false;    ///< it leads, and a change of members is not committed yet
+  std::uint64_t leader_id = 0;     ///< 0: it knows no leader
+  std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older program
+  std::string trouble = {};        ///< why it is no member or has no leader, if it knows
+  bool members_change = false;     ///< it leads, and a change of members is not committed yet
+  bool directory_is_gone = false;  ///< it was deleted or moved while the member runs
 };
 
 }  // namespace atomix

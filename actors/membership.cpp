@@ -116,12 +116,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   }
   refresh(next);
   drop_needless_successors(core, next);
-  for (const std::string& name : to_remove_) {
-    if (!check_removal(core, name).ok()) continue;
-    for (const node_id id : members_called(next, name))
-      erase_member(next, id);
-    return raft::reconfigure{std::move(next)};
-  }
+  if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : greeted_) {
     raft::configuration with_it = next;
     if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
@@ -131,6 +126,23 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   }
   if (next == core.members()) return std::nullopt;
   return raft::reconfigure{std::move(next)};
+}
+
+/// A member that has just stopped still counts as heard. A change that needs it could be neither
+/// committed nor undone, so only answers from after the request count.
+std::optional<raft::configuration> membership::next_removal(
+    const raft::core& core, const raft::configuration& c) const {
+  const log_time now = core.view().now;
+  for (const auto& [name, asked] : to_remove_) {
+    if (!check_removal(core, name).ok()) continue;
+    raft::configuration without = c;
+    for (const node_id id : members_called(c, name))
+      erase_member(without, id);
+    const std::uint64_t since_ms = now.value() - std::min(now, asked).value();
+    if (core.can_carry(without, since_ms) || planted(bug::removal_trusts_old_answers))
+      return without;
+  }
+  return std::nullopt;
 }
 
 /// Somebody asked for it, or another has come for its place.
@@ -290,7 +302,21 @@ std::string membership::lacks(const raft::configuration& c) const {
 }
 
 std::string membership::why_not_taken_in() const {
-  if (!reached_by_.empty()) return {};
+  const std::string& place = own_.replaces.empty() ? own_.name : own_.replaces;
+  for (const auto& [id, g] : greeted_) {
+    if (g.name != place || g.is_new) continue;
+    return absl::StrCat(
+        own_.name,
+        " waits for the place of ",
+        place,
+        ", which is still running at ",
+        g.address,
+        ".");
+  }
+  if (!reached_by_.empty()) {
+    return absl::StrCat(
+        own_.name, " waits to be taken in. That needs a leader, and its log says what is missing.");
+  }
   return absl::StrCat(
       own_.name,
       " has an empty data directory, and no member of its cluster has connected to it at ",
@@ -305,9 +331,9 @@ std::string membership::what_is_missing(const raft::core& core) const {
   std::vector<std::string> names;
   if (c.voters.empty()) {
     if (own_.joins || !own_.may_found) return why_not_taken_in();
-    const auto seen = newcomers();
+    const std::set<std::string> connected = heard();
     for (const std::string& name : expected())
-      if (!seen.contains(name)) names.push_back(name);
+      if (name != own_.name && !connected.contains(name)) names.push_back(name);
     if (names.empty()) return {};
     return absl::StrCat(
         own_.name,

@@ -68,8 +68,8 @@ class membership {
   [[nodiscard]] std::set<std::string> heard() const;
   /// One that is connected and not in `c`.
   [[nodiscard]] bool has_newcomer(const raft::configuration& c) const;
-  /// The member of that name is to leave.
-  void remove(const std::string& name) { to_remove_.insert(name); }
+  /// The member of that name is to leave, once enough of the others have answered after `now`.
+  void remove(const std::string& name, log_time now) { to_remove_.try_emplace(name, now); }
   void keep(const std::string& name) { to_remove_.erase(name); }
 
   /// What to do now; none: nothing, or it is not for this node to do.
@@ -106,12 +106,14 @@ class membership {
   void refresh(raft::configuration& c) const;
   [[nodiscard]] std::string usable_address(const raft::member_facts& facts) const;
   [[nodiscard]] std::string why_not_taken_in() const;
+  [[nodiscard]] std::optional<raft::configuration> next_removal(
+      const raft::core& core, const raft::configuration& c) const;
 
   membership_setup own_;
   std::map<node_id, greeting> greeted_;  // that are connected
   std::set<node_id> reached_by_;
   std::map<node_id, log_time> waiting_since_;  // newcomers, as this leader knows them
-  std::set<std::string> to_remove_;
+  std::map<std::string, log_time> to_remove_;  // and when that was asked for
 };
 
 }  // namespace atomix::actors

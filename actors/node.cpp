@@ -317,6 +317,7 @@ void lose(node_self self, const peer_down& p) {
 
 node_view view_of_node(const node_state& s) {
   node_view view{s.core->view(), s.core->peers(), s.timing.activity()};
+  view.directory_is_gone = s.parts.view->directory_is_gone;
   view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
   for (const auto& [id, peer] : view.peers)
     view.queues.back().note(peer.inflight_bytes);

@@ -190,7 +190,7 @@ void remove_member(node_self self, const removal& order) {
   }
   if (absl::Status can = s.members->check_removal(*s.core, order.name); !can.ok())
     return order.done(can);
-  s.members->remove(order.name);
+  s.members->remove(order.name, s.core->view().now);
   s.removals.push_back(order);
 }
 

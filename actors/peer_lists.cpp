@@ -22,7 +22,7 @@ using link_entry = std::map<std::string, peer_link>::iterator;
 std::vector<net::address> addresses_of(const peers_state& s, const known_member& m) {
   std::vector<net::address> found;
   for (const member& listed : s.setup.members)
-    if (listed.name == m.name) found.push_back(listed.address);
+    if (listed.name == m.name && m.name != s.setup.name) found.push_back(listed.address);
   if (const auto recorded = net::parse_address(m.address); recorded.ok())
     found.push_back(*recorded);
   return found;
@@ -82,7 +82,10 @@ link_entry link_to(peers_self self, const known_member& m) {
 
 void list_member(peers_self self, const known_member& m) {
   auto& s = self->state;
-  if (m.name == s.setup.name) return;
+  // Another member of this name is a predecessor, or shows that the name is in use.
+  const greeting& mine = s.known.mine;
+  const bool is_here = m.id.is_none() || m.id == mine.id || m.address == mine.address;
+  if (m.name == mine.name && is_here) return;
   if (const auto link = link_to(self, m); link != s.links.end()) link->second.is_listed = true;
 }
 
@@ -161,6 +164,8 @@ void on_members_named(peers_self self, net::connection_id connection, const net:
     link.redial = self->clock().now() + useful_time;
     self->scheduled_send(peers_actor{self}, link.redial, redial_due{i->second});
   }
+  // The node that was meant asks whether this one still runs.
+  if (hello.members().empty() && link.id == node_id{hello.id()} && link.up) introduce(self, link);
   if (hello.members().empty()) return;
   s.told.clear();
   for (const wire::Member& m : hello.members())

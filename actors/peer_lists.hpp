@@ -14,7 +14,7 @@ void link_to_caller(peers_self self, const greeting& g);
 
 /// Links to all listed members, and to nobody else.
 void list_all(peers_self self);
-/// Tells a caller which node it has reached.
+/// Tells a caller which node it has reached. If it has meant this one, it greets again.
 void name_self(peers_self self, net::connection_id caller);
 
 /// The same, and where the members are, if that is known.

@@ -2,6 +2,7 @@
 #include "actors/peers.hpp"
 
 #include "actors/greeting_check.hpp"
+#include "actors/peer_callers.hpp"
 #include "actors/peer_identity.hpp"
 #include "actors/peer_links.hpp"
 #include "actors/peer_lists.hpp"
@@ -11,7 +12,6 @@
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"
 
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/core/message_check.hpp"
 
@@ -26,16 +26,6 @@
 
 namespace atomix::actors {
 namespace {
-
-void on_caller_gone(peers_self self, net::connection_id connection) {
-  auto& s = self->state;
-  const node_id peer = s.accepted.at(connection).said.id;
-  s.accepted.erase(connection);
-  // An old connection of a node that has come back means nothing.
-  if (is_connected_here(s, peer)) return sometimes(probe::old_peer_connection_ends);
-  lost(self, {peer, true});
-  forget_strangers(self);
-}
 
 void on_closed(peers_self self, const connection_closed& c) {
   auto& s = self->state;
@@ -55,111 +45,6 @@ void on_opened(peers_self self, net::connection_id connection) {
   introduce(self, link);
 }
 
-void refuse(
-    peers_self self, net::connection_id connection, const absl::Status& why, bool removed = false) {
-  say(self, severity::warning, absl::StrCat("refused a node: ", std::string(why.message()), "."));
-  self->state.outside.network->send(connection, refusal_frame(why, removed));
-  self->state.hang_up(connection);
-  if (self->state.accepted.contains(connection)) on_caller_gone(self, connection);
-}
-
-void refuse_removed(peers_self self, net::connection_id connection, const greeting& g) {
-  const std::string why = absl::StrCat(
-      "node ", shown(g.name), " was removed from the cluster of ", self->state.setup.name);
-  refuse(self, connection, absl::FailedPreconditionError(why), true);
-}
-
-// A newcomer that is called by members of two clusters joins neither.
-bool refuse_two_clusters(peers_self self, net::connection_id connection, const greeting& g) {
-  auto& s = self->state;
-  if (!s.known.mine.is_new || g.cluster.empty() || !g.is_certain) return false;
-  const auto other = std::find_if(s.accepted.begin(), s.accepted.end(), [&](const auto& each) {
-    const greeting& said = each.second.said;
-    return said.is_certain && !said.cluster.empty() && said.cluster != g.cluster;
-  });
-  if (other == s.accepted.end()) return false;
-  const absl::Status why = absl::FailedPreconditionError(absl::StrCat(
-      shown(g.name),
-      " and ",
-      shown(other->second.said.name),
-      " belong to two clusters, and ",
-      s.setup.name,
-      " cannot join both: correct its list of members"));
-  refuse(self, other->first, why);
-  refuse(self, connection, why);
-  return true;
-}
-
-// A newcomer may come for the place of a member that is gone. Its connection tells so only if it is
-// used: nothing else is sent on it.
-void look_for_predecessors(peers_self self, const greeting& newcomer) {
-  const auto& replaced =
-      newcomer.is_new->replaces.empty() ? newcomer.name : newcomer.is_new->replaces;
-  for (const auto& [connection, caller] : self->state.accepted) {
-    if (caller.said.name == replaced && caller.said.id != newcomer.id)
-      name_members(self, connection);
-  }
-}
-
-// Two processes with copies of one data directory would vote twice. If the first one has only
-// moved, its connection ends once it is used.
-bool refuse_copy(peers_self self, net::connection_id connection, const greeting& g) {
-  auto& s = self->state;
-  const auto first = std::find_if(s.accepted.begin(), s.accepted.end(), [&](const auto& each) {
-    const greeting& said = each.second.said;
-    return said.id == g.id && !said.address.empty() && said.address != g.address;
-  });
-  if (first == s.accepted.end() || g.address.empty()) return false;
-  name_self(self, first->first);
-  const std::string why = absl::StrCat(
-      shown(g.name),
-      " is still connected from ",
-      shown(first->second.said.address),
-      ". If the server at ",
-      shown(g.address),
-      " has a copy of its data directory, stop that server");
-  refuse(self, connection, absl::UnavailableError(why));
-  return true;
-}
-
-// The note keeps it from serving clients again after each restart.
-void stop_second_cluster(peers_self self, const greeting& g) {
-  auto& s = self->state;
-  if (std::exchange(s.is_duplicate, true)) return;
-  const std::string other = shown(g.cluster);
-  s.notes.write_later(
-      *s.outside.disk,
-      note::duplicate,
-      {other},
-      [node = s.others.node, why = second_cluster_text(s.setup.name, other, s.notes)](const auto&) {
-        caf::anon_send(node, expelled{why});
-      });
-}
-
-void on_hello(peers_self self, net::connection_id connection, const net::frame& f) {
-  auto& s = self->state;
-  wire::PeerHello hello;
-  const auto bytes = f.payload.view();
-  if (!hello.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return refuse(self, connection, absl::InvalidArgumentError("malformed hello"));
-  greeting g = read_greeting(hello);
-  if (auto ok = check_identity(s, connection, g); !ok.ok()) return refuse(self, connection, ok);
-  if (shows_second_cluster(s.known, s.setup.cluster, hello, g)
-      && !planted(bug::founds_although_forbidden))
-    stop_second_cluster(self, g);
-  if (auto ok = check_greeting(s.known, s.setup.cluster, hello, g); !ok.ok())
-    return refuse(self, connection, ok);
-  if (was_removed(s.known, g)) return refuse_removed(self, connection, g);
-  if (refuse_two_clusters(self, connection, g) || refuse_copy(self, connection, g)) return;
-  const bool knows_us = hello.to() == 0 || node_id{hello.to()} == s.known.mine.id;
-  s.accepted[connection] = {g, knows_us, counts_as_member(s, connection, g)};
-  if (!knows_us) name_self(self, connection);
-  if (g.is_new || g.configured < s.known.settled) name_members(self, connection);
-  if (g.is_new) look_for_predecessors(self, g);
-  link_to_caller(self, g);
-  self->send(s.others.node, peer_greeted{std::move(g), knows_us});
-}
-
 void on_refusal(peers_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
   wire::Refusal refusal;
@@ -172,8 +57,13 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
       refusal.code() == static_cast<unsigned>(absl::StatusCode::kAlreadyExists);
   if (refusal.removed())
     return self->send(s.others.node, has_used_name ? expelled{why} : expelled{});
+  if (refusal.is_copy())
+    return stop_for_good(
+        self, note::copy, shown(s.known.mine.cluster), copy_text(s.setup.name, s.notes));
   auto& link = s.links.at(i->second);
-  link.pause.lengthen();  // it will not change its mind soon
+  // Otherwise it will not change its mind soon.
+  if (refusal.code() != static_cast<unsigned>(absl::StatusCode::kUnavailable))
+    link.pause.lengthen();
   link.refusal = absl::FailedPreconditionError(why);
 }
 
@@ -252,6 +142,7 @@ void on_due(peers_self self, const redial_due& due) {
 void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
   if (now.mine.id != s.known.mine.id) close_all(self);
+  if (s.known.mine.is_new && s.known.mine.is_new->is_blank) s.founded = self->clock().now();
   const bool is_news = now.mine != s.known.mine;
   if (now.mine.configured != s.known.mine.configured) s.told.clear();
   s.known = std::move(now);
@@ -289,8 +180,9 @@ void turn_newcomer_away(peers_self self, const turn_away& t) {
   std::vector<net::connection_id> calls;
   for (const auto& [connection, caller] : self->state.accepted)
     if (caller.said.id == t.peer) calls.push_back(connection);
+  const bool is_final = absl::IsAborted(t.why) || absl::IsAlreadyExists(t.why);
   for (const net::connection_id connection : calls)
-    refuse(self, connection, t.why, absl::IsAborted(t.why) || absl::IsAlreadyExists(t.why));
+    refuse(self, connection, t.why, is_final ? refusal_kind::removed : refusal_kind::plain);
 }
 
 void send_frames(peers_self self, snapshot_frames& out) {
@@ -326,9 +218,10 @@ void on_outbox(peers_self self, const outbox& out) {
 
 }  // namespace
 
-std::string refusal_frame(const absl::Status& why, bool removed) {
+std::string refusal_frame(const absl::Status& why, refusal_kind kind) {
   wire::Refusal refusal;
-  refusal.set_removed(removed);
+  refusal.set_removed(kind == refusal_kind::removed);
+  refusal.set_is_copy(kind == refusal_kind::copy);
   refusal.set_code(static_cast<std::uint32_t>(why.code()));
   refusal.set_message(std::string(why.message()));
   std::string bytes;

@@ -74,6 +74,8 @@ struct peer_caller {
   greeting said;
   bool knows_us = false;   // it means this member, and no earlier one in its place
   bool is_member = false;  // by some list, when it greeted
+  bool is_asked = false;   // to greet again, because a copy of it has called
+  unsigned answers = 0;    // to that
 };
 
 struct peers_state {
@@ -92,7 +94,8 @@ struct peers_state {
   std::vector<known_member> told;          // members that others named, as long as the log does not
   std::map<std::string, peer_link> links;  // by a serial number
   std::uint64_t links_made = 0;
-  bool is_duplicate = false;  // it has founded a second cluster, and is about to stop
+  std::optional<peer_link::time_point> founded;  // when it had an empty log for the last time
+  bool is_stopping = false;
   std::map<net::connection_id, std::string> by_dialled;
   std::map<net::connection_id, peer_caller> accepted;
 
@@ -110,7 +113,11 @@ peers_actor::behavior_type peers(
     const closing& hang_up,
     const member_notes& notes);
 
+/// The caller stops for good if it was removed, or is a copy.
+enum class refusal_kind : std::uint8_t { plain, removed, copy };
+
 /// Encodes why a connection is refused, as a frame.
-[[nodiscard]] std::string refusal_frame(const absl::Status& why, bool removed = false);
+[[nodiscard]] std::string refusal_frame(
+    const absl::Status& why, refusal_kind kind = refusal_kind::plain);
 
 }  // namespace atomix::actors

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
+#include "actors/directory_watch.hpp"
 #include "actors/replica_options.hpp"
 #include "actors/runtime.hpp"
 #include "actors/session.hpp"
@@ -18,6 +19,11 @@
 namespace atomix {
 
 struct replica::parts {
+  struct watches {
+    std::optional<actors::unheard_leader> leader;
+    std::optional<actors::directory_watch> directory;
+  };
+
   replica_options options;
   promise<void> over;
   std::string address;
@@ -27,9 +33,9 @@ struct replica::parts {
   std::mutex mutex;  // guards what is below
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::replica_actors> actors;
-  std::shared_ptr<actors::unheard_leader> watch;  // of the actors' thread
-  std::shared_ptr<actors::session> session;       // opened on first use
-  actors::user_queues queues;                     // of that session; never changes
+  std::shared_ptr<watches> watch;            // of the actors' thread
+  std::shared_ptr<actors::session> session;  // opened on first use
+  actors::user_queues queues;                // of that session; never changes
   bool stopped = false;
 
   /// Runs `task` on the actors' thread; false if the replica was stopped.
@@ -150,7 +156,12 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     // The runtime keeps the actors for as long as it runs.
     p->runtime->on_exception(
         [member = p->actors.get()](const std::exception_ptr& thrown) { member->abort(thrown); });
-    p->watch = std::make_shared<actors::unheard_leader>(system, outside, p->what_to_watch(*setup));
+    p->watch = std::make_shared<parts::watches>();
+    p->watch->leader.emplace(system, outside, p->what_to_watch(*setup));
+    p->watch->directory.emplace(
+        system, outside, setup->directory, [member = p->actors.get()](bool is_gone) {
+          member->note_directory(is_gone);
+        });
     if (only_here) warn_of_loopback(*setup, p->actors->listening_on(), outside.log);
   });
   if (!started.ok()) return started;
@@ -256,7 +267,7 @@ void replica::stop() {
   auto& p = *parts_;
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::replica_actors> actors;
-  std::shared_ptr<actors::unheard_leader> watch;
+  std::shared_ptr<parts::watches> watch;
   {
     const std::lock_guard lock{p.mutex};
     if (std::exchange(p.stopped, true)) return;

@@ -19,6 +19,7 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
+#include <absl/strings/strip.h>
 
 #include <algorithm>
 #include <optional>
@@ -50,6 +51,7 @@ class assembled final : public replica_actors {
   [[nodiscard]] net::address listening_on() const override { return listening_on_; }
   [[nodiscard]] const replica_view& view() const override { return *view_; }
   [[nodiscard]] node_id number() const override { return view_->raft.self; }
+  void note_directory(bool is_gone) override { view_->directory_is_gone = is_gone; }
   void give_up(const absl::Status& why);
   void abort(const std::exception_ptr& thrown) override {
     reserve_ = std::vector<char>{};
@@ -108,7 +110,7 @@ class assembled final : public replica_actors {
 // and the clients go on without it.
 void assembled::give_up(const absl::Status& why) {
   if (std::exchange(has_given_up_, true)) return;
-  const std::string text{why.message()};
+  const std::string text{absl::StripSuffix(why.message(), ".")};
   say(severity::error,
       absl::IsFailedPrecondition(why) || absl::IsUnknown(why)
           ? absl::StrCat(text, ". It stops.")

@@ -89,6 +89,7 @@ struct replica_view {
   std::map<node_id, std::string> names;  ///< of all that were heard of
   std::set<std::string> heard;           ///< names of those that are connected
   std::string missing;  ///< why there is no cluster or leader yet, if empty directories are why
+  bool directory_is_gone = false;
 };
 
 class replica_actors {
@@ -119,6 +120,8 @@ class replica_actors {
       const std::string& name, std::function<void(const absl::Status&)> done) = 0;
   /// `done` hears the status as above.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
+  /// For its status.
+  virtual void note_directory(bool is_gone) = 0;
   /// Stops because of an exception, and tells `replica_setup::on_failure`.
   virtual void abort(const std::exception_ptr& thrown) = 0;
   /// Ends the actors in order: no new work, connections closed.

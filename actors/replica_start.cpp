@@ -41,12 +41,6 @@ std::string address_of(const replica_setup& setup, const log_of_members& known, 
   return setup.listen.to_string();
 }
 
-/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this machine" to a caller.
-bool is_wildcard(const std::string& address) {
-  const auto parsed = net::parse_address(address);
-  return parsed.ok() && parsed->host.find_first_not_of("0.:") == std::string::npos;
-}
-
 absl::Status check_address(const membership_setup& m, bool is_recorded, const log_sink& log) {
   if (!is_wildcard(m.address)) return absl::OkStatus();
   const std::string text = absl::StrCat(
@@ -107,6 +101,10 @@ void warn_of_former_addresses(
 
 absl::Status check_no_duplicate(
     const replica_setup& setup, const log_of_members& known, const member_notes& notes) {
+  const auto original = notes.read(note::copy);
+  if (!original.ok()) return original.status();
+  if (known.last && original->contains(known.last->cluster))
+    return absl::FailedPreconditionError(copy_text(setup.name, notes) + ".");
   const auto other = notes.read(note::duplicate);
   if (!other.ok()) return other.status();
   // A recovery makes it a cluster of its own.
@@ -166,6 +164,23 @@ absl::StatusOr<member_identity> identity_of(
   if (!renewed->empty()) return member_identity{id_of(*renewed->begin()), *renewed->begin()};
   // In format 1 numbers are made of names, and an empty directory looks like the one before it.
   return member_identity{id_of(made_in == 1 ? name : uuid), uuid};
+}
+
+bool is_wildcard(const std::string& address) {
+  const auto parsed = net::parse_address(address);
+  return parsed.ok() && parsed->host.find_first_not_of("0.:") == std::string::npos;
+}
+
+std::string copy_text(const std::string& name, const member_notes& notes) {
+  return absl::StrCat(
+      "this data directory is a copy: ",
+      name,
+      " runs elsewhere with the original, and this server has reached its cluster. To make the "
+      "copy "
+      "a cluster of its own, use: atomix recover --copy. To run it among other copies, let "
+      "--cluster "
+      "name only their addresses, and delete ",
+      notes.path_of(note::copy));
 }
 
 std::string second_cluster_text(

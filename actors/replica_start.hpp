@@ -61,6 +61,12 @@ struct member_identity {
 [[nodiscard]] std::string second_cluster_text(
     const std::string& name, const std::string& other_cluster, const member_notes& notes);
 
+/// The same for `note::copy`.
+[[nodiscard]] std::string copy_text(const std::string& name, const member_notes& notes);
+
+/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this machine" to a caller.
+[[nodiscard]] bool is_wildcard(const std::string& address);
+
 /// The operator's list is out of date, or meant as a change: in words; empty if it is neither.
 [[nodiscard]] std::string compare_lists(const replica_setup& setup, const log_of_members& known);
 

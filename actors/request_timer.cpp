@@ -36,7 +36,8 @@ void request_timer::saved(index_t last, time_point ordered) {
   // One write at a time: this one began when the one before it ended, at the earliest.
   const time_point began = std::max(ordered, std::exchange(last_saved_, now_));
   if (last.is_none()) return;
-  activity_.syncs.add(in_us(now_ - began), 1);
+  last_syncs_us_ = {last_syncs_us_[1], last_syncs_us_[2], in_us(now_ - began)};
+  activity_.syncs.add(last_syncs_us_.back(), 1);
   auto b = std::partition_point(
       writes_.begin(), writes_.end(), [](const batch& w) { return w.saved.has_value(); });
   for (; b != writes_.end() && b->last <= last; ++b)
@@ -78,6 +79,8 @@ void request_timer::applied(index_t last) {
 
 member_activity request_timer::activity() const {
   member_activity found = activity_;
+  if (now_ - last_saved_ < std::chrono::minutes{1})
+    found.recent_sync_ms = *std::min_element(last_syncs_us_.begin(), last_syncs_us_.end()) / 1000;
   if (!leader_term_.is_none()) found.leader_for_ms = in_us(now_ - leader_since_) / 1000;
   return found;
 }

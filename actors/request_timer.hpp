@@ -5,6 +5,7 @@
 #include "actors/member_status.hpp"
 #include "actors/world.hpp"
 
+#include <array>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -51,6 +52,7 @@ class request_timer {
 
   slow_request_log slow_;
   time_point now_, leader_since_, last_saved_;
+  std::array<std::uint64_t, 3> last_syncs_us_{};
   term_t leader_term_;
   std::deque<batch> writes_;  // by index
   std::deque<std::pair<std::uint64_t, time_point>> reads_;

@@ -31,6 +31,7 @@ struct node_view {
   std::map<node_id, raft::peer_status> peers;
   member_activity activity = {};
   std::vector<queue_level> queues = {};
+  bool directory_is_gone = false;
 };
 struct applier_view {
   index_t applied;

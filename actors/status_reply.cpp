@@ -58,6 +58,8 @@ member_status read_status(const wire::StatusReply& r) {
   s.cluster_uuid = r.cluster_uuid();
   s.members_change = r.members_change();
   s.trouble = r.trouble();
+  s.activity.recent_sync_ms = r.recent_sync_ms();
+  s.directory_is_gone = r.directory_is_gone();
   return s;
 }
 

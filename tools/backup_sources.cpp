@@ -67,11 +67,11 @@ absl::StatusOr<std::vector<backup_source>> current_sources(
   }
   const auto peer_of = [leader](const answering_member& m) {
     return std::find_if(leader->members.begin(), leader->members.end(), [&](const auto& peer) {
-      return peer.name == m.status.name;
+      return actors::is_entry_of(peer, m.status);
     });
   };
   const auto rank = [&](const answering_member& m) {
-    if (m.status.name == leader->name) return std::pair{1, m.status.applied};
+    if (m.status.id == leader->id) return std::pair{1, m.status.applied};
     const auto peer = peer_of(m);
     const bool follows = peer != leader->members.end() && peer->active && !peer->learns
                          && m.status.leader == leader->name;
@@ -113,7 +113,10 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
     if (a.stale) return stale_sources(found);
   }
   // The leader must be that of the chosen member's cluster.
-  const member_answers given = ask_for_sources(has_address ? a.from : a.servers, a);
+  const std::string& servers = has_address ? a.from : a.servers;
+  const auto answers = of_one_cluster(ask_for_sources(servers, a), servers);
+  if (!answers.ok()) return answers.status();
+  const member_answers& given = *answers;
   if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
   if (!has_address) found = those_that_answered(given);
   if (found.empty()) {

@@ -179,15 +179,23 @@ absl::Status refusal_in(const member_answers& given) {
   return refusal;
 }
 
+absl::StatusOr<member_answers> of_one_cluster(
+    const member_answers& given, const std::string& servers) {
+  member_answers named = of_named_clusters(given, servers);
+  const std::string several = actors::several_clusters_in(named);
+  if (several.empty()) return named;
+  return absl::FailedPreconditionError(several + " Name the servers of one with --connect.");
+}
+
 absl::StatusOr<leading_member> find_leader(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
   // Who hangs must not hold up the operator who wants to replace it.
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
   for (const std::chrono::milliseconds wait : {hurry, patience}) {
     std::string endpoint;
-    const member_answers given = of_named_clusters(ask_members(servers, wait, tls), servers);
-    if (const std::string several = actors::several_clusters_in(given); !several.empty())
-      return absl::FailedPreconditionError(several + " Name the servers of one with --connect.");
+    const auto answers = of_one_cluster(ask_members(servers, wait, tls), servers);
+    if (!answers.ok()) return answers.status();
+    const member_answers& given = *answers;
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;

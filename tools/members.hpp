@@ -47,6 +47,10 @@ inline constexpr const char* this_server = "this server";
 [[nodiscard]] absl::Status retry_for(
     std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt);
 
+/// The answers of the cluster that `servers` are of. Errors: failed_precondition – of several.
+[[nodiscard]] absl::StatusOr<member_answers> of_one_cluster(
+    const member_answers& given, const std::string& servers);
+
 struct leading_member {
   member_status status;
   std::string endpoint;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix snapshot save FILE`, `inspect FILE` and `restore FILE --data DIR`.
 #include "actors/replica_actors.hpp"
+#include "actors/replica_start.hpp"
 #include "actors/runtime.hpp"
 #include "actors/snapshot_backup.hpp"
 
@@ -14,6 +15,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
+#include <fstream>
 #include <memory>
 
 #include "tools/arguments.hpp"
@@ -29,7 +32,24 @@ struct inspect_arguments {
   output_format output = output_format::table;
 };
 
+// A backup is read twice, so a pipe would look damaged.
+absl::Status check_is_plain_file(const std::string& path) {
+  std::error_code ignored;
+  const auto type = std::filesystem::status(path, ignored).type();
+  const bool is_missing = type == std::filesystem::file_type::not_found;
+  if (type == std::filesystem::file_type::fifo || (is_missing && path == "-")) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "A backup cannot be read from a pipe (", path, "): write it to a file, and name that."));
+  }
+  std::string magic(2, '\0');
+  if (type == std::filesystem::file_type::regular) std::ifstream{path}.read(magic.data(), 2);
+  if (magic != "\x1f\x8b") return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat(path, " is compressed: unpack it with gunzip first."));
+}
+
 int inspect(const inspect_arguments& a) {
+  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
   const auto files = raft::posix_file_system(raft::file_access::read);
   const auto found = actors::inspect_snapshot(*files, a.file);
   if (!found.ok()) return fail(found.status());
@@ -73,6 +93,12 @@ std::string drawn_uuid(prng& random) {
 int restore(restore_arguments& a) {
   if (const auto address = net::parse_address(a.as.address); !address.ok())
     return fail(absl::StrCat("--address: ", std::string(address.status().message())));
+  if (actors::is_wildcard(a.as.address))
+    return fail(
+        "--address: name the address where other machines reach this member, not all interfaces.");
+  if (a.as.name.empty() || a.as.name.find_first_of(",=") != std::string::npos)
+    return fail("--id: a name must not be empty, and must not contain a comma or an equals sign.");
+  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
   if (a.above >= actors::first_index_max)
     return fail("--above: the log must begin below 2^53. Give a lower number.");
   const auto files = raft::posix_file_system();

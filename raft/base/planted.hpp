@@ -59,6 +59,7 @@ enum class bug : std::uint8_t {
   client_keeps_old_term,
   unfinished_restore_starts,
   status_ignores_lag,
+  removal_trusts_old_answers,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -258,8 +258,10 @@ std::map<node_id, peer_status> core::peers() const {
   const state& s = *state_;
   const auto* l = s.leading();
   if (l == nullptr) return found;
-  for (const auto& [id, p] : l->peers)
-    found[id] = {p.match(), l->ticks - p.heard_tick < s.options.election_ticks, p.inflight_bytes()};
+  for (const auto& [id, p] : l->peers) {
+    const bool is_active = !p.is_lost && l->ticks - p.heard_tick < s.options.election_ticks;
+    found[id] = {p.match(), is_active, p.inflight_bytes()};
+  }
   return found;
 }
 
@@ -299,7 +301,12 @@ bool core::may_reconfigure() const {
 }
 
 bool core::can_carry(const configuration& target) const {
-  return state_->can_carry(target);
+  return state_->can_carry(target, state_->options.election_ticks);
+}
+
+bool core::can_carry(const configuration& target, std::uint64_t ms) const {
+  const options& o = state_->options;
+  return state_->can_carry(target, std::min<std::uint64_t>(ms / o.tick_ms, o.election_ticks));
 }
 
 term_t core::term_at(index_t index) const {

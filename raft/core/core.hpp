@@ -32,7 +32,7 @@ enum class role_name : std::uint8_t { follower, pre_candidate, candidate, leader
 
 struct peer_status {
   index_t match;                   ///< durable there, as far as the leader knows
-  bool active = false;             ///< heard from within an election timeout
+  bool active = false;             ///< heard from within an election timeout, and not lost since
   std::size_t inflight_bytes = 0;  ///< sent and not acknowledged
 };
 
@@ -87,6 +87,8 @@ class core {
   [[nodiscard]] bool may_reconfigure() const;
   /// The members that this leader hears are enough to change to `target`.
   [[nodiscard]] bool can_carry(const configuration& target) const;
+  /// The same with those that it has heard in the last `ms` milliseconds.
+  [[nodiscard]] bool can_carry(const configuration& target, std::uint64_t ms) const;
   /// The entry's term, if the log still knows the entry (for checkers).
   [[nodiscard]] term_t term_at(index_t index) const;
   /// The log holds this very entry, or a snapshot stands for it.

@@ -46,7 +46,7 @@ void core::state::on(const raft::reconfigure& in) {
       in.target.outgoing.empty() || planted(bug::changes_overlap),
       "whom a change removes follows from the change");
   if (!may_reconfigure() || in.target == active()) return;
-  if (!can_carry(in.target)) return sometimes(probe::change_needs_others);
+  if (!can_carry(in.target, options.election_ticks)) return sometimes(probe::change_needs_others);
   append_configuration(first_step_to(in.target));
 }
 
@@ -117,9 +117,9 @@ bool core::state::may_reconfigure() const {
   return knows_commit && (is_settled() || planted(bug::changes_overlap));
 }
 
-/// By those that were heard recently and know the members: others could not even vote if this
-/// leader failed in the middle of the change.
-bool core::state::can_carry(const configuration& target) const {
+/// By those that were heard in the last `ticks` and know the members: others could not even vote if
+/// this leader failed in the middle of the change.
+bool core::state::can_carry(const configuration& target, std::uint64_t ticks) const {
   const auto* l = leading();
   return l != nullptr && has_quorum(first_step_to(target), [&](node_id id) {
            if (id == options.self) return true;
@@ -128,7 +128,7 @@ bool core::state::can_carry(const configuration& target) const {
            const progress& p = peer->second;
            const bool knows_members =
                p.match() >= configurations.back().first || planted(bug::changes_overlap);
-           return knows_members && l->ticks - p.heard_tick < options.election_ticks;
+           return knows_members && l->ticks - p.heard_tick < ticks;
          });
 }
 

@@ -102,6 +102,7 @@ void core::state::receive(node_id from, const append_reply& m) {
   if (peer == l->peers.end()) return;
   progress& p = peer->second;
   p.heard_tick = l->ticks;
+  p.is_lost = false;
   if (m.accepted) {
     ATOMIX_CHECK(m.index <= log.last().index, "followers accept only what the leader has");
     p.accepted(m.index);
@@ -123,6 +124,7 @@ void core::state::receive(node_id from, const heartbeat_reply& m) {
   if (peer == l->peers.end()) return;
   progress& p = peer->second;
   p.heard_tick = l->ticks;
+  p.is_lost = false;
   p.round = std::max(p.round, m.round);
   if (p.heartbeat_answered()) {
     sometimes(probe::append_sent_again);

@@ -40,6 +40,7 @@ void progress::refused(index_t previous, index_t retry) {
 }
 
 void progress::lost() {
+  is_lost = true;
   probe_from(match_.next());
   waiting_ = true;
   repeat_ = true;

@@ -168,7 +168,7 @@ struct core::state {
   void append_configuration(const configuration& next);
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] bool may_reconfigure() const;
-  [[nodiscard]] bool can_carry(const configuration& target) const;
+  [[nodiscard]] bool can_carry(const configuration& target, std::uint64_t ticks) const;
   [[nodiscard]] configuration first_step_to(configuration target) const;
 
   // core_transfer.cpp

@@ -363,8 +363,9 @@ class log_scanner {
 absl::Status damaged(const std::string& what) {
   return absl::DataLossError(absl::StrCat(
       what,
-      " Restore this member from the others: remove it from the cluster and add it again with an "
-      "empty directory. Do not delete single files by hand: the member could then forget what it "
+      " Restore this member from the others: move the directory away, and start the member with an "
+      "empty one and --no-new-cluster. Do not delete single files by hand: the member could then "
+      "forget what it "
       "has promised."));
 }
 

@@ -15,6 +15,8 @@
 
 #include "net/transport.hpp"
 
+#include "raft/base/ids.hpp"
+
 #include <absl/functional/function_ref.h>
 
 #include <cstdint>

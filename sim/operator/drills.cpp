@@ -4,6 +4,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <memory>
 #include <vector>
 
 namespace atomix::sim {
@@ -36,6 +37,24 @@ std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_
   return victims;
 }
 
+/// Only a bare majority runs, and the operator removes one of its members by mistake. The leader
+/// has not missed the others yet.
+void remove_needed_member(operator_desk& desk) {
+  cluster& c = desk.members;
+  const auto leader = c.leader();
+  std::vector<std::size_t> running;
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    if (c.is_running(i) && i != leader) running.push_back(i);
+  if (!leader || running.empty() || 2 * running.size() + 1 != c.replicas()) return;
+  desk.wait(c.election_timeout() / 2);  // their last answers have arrived
+  if (c.leader() != leader) return;
+  const auto is_answered = std::make_shared<bool>(false);
+  c.actors_of(*leader)->remove_member(
+      c.members()[running.front()].name,
+      [is_answered](const absl::Status&) { *is_answered = true; });
+  desk.wait_until([&] { return *is_answered; }, 4 * c.election_timeout());
+}
+
 }  // namespace
 
 void inspect(operator_desk& desk, const fault& f) {
@@ -60,6 +79,7 @@ void inspect(operator_desk& desk, const fault& f) {
     c.end(victim, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
   }
   desk.tell(f, told, [] { return true; });
+  if (f.detail % 2 == 1) remove_needed_member(desk);
   if (!writes_go_on(desk, 10 * second + 40 * c.election_timeout())) {
     desk.report(
         "status is a promise",

@@ -53,6 +53,7 @@ constexpr zoo_entry zoo_entries[] = {
     {"M43", bug::client_keeps_old_term, 2, "client-keeps-old-term", "a client rejects the lower terms of a restored cluster", "etcd #14303", {}},
     {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
     {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
+    {"M46", bug::removal_trusts_old_answers, 3, "removal-trusts-old-answers", "a removal counts on a member that has just stopped", "etcd #3543", {}},
 };
 // clang-format on
 

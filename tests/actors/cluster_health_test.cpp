@@ -61,6 +61,15 @@ std::string if_it_lasts(const answering_cluster& c) {
   return in_short(judge_health(c.answers, c.answers, stuck_after));
 }
 
+TEST(ClusterHealth, very_slow_disks_and_deleted_directories_are_problems) {
+  answering_cluster c;
+  c.at(2).activity.recent_sync_ms = 700;
+  EXPECT_EQ(in_short(judge_health(c.answers)), "survives 1");
+  c.at(2).activity.recent_sync_ms = 2'000;
+  c.at(3).directory_is_gone = true;
+  EXPECT_EQ(in_short(judge_health(c.answers)), "slow_disk n2, directory_gone n3, survives 0");
+}
+
 TEST(ClusterHealth, AnIdleClusterNeedsOneSample) {
   for (const std::uint64_t size : {1U, 2U, 3U, 4U, 5U})
     EXPECT_EQ(at_once(answering_cluster{size}), absl::StrCat("survives ", (size - 1) / 2));

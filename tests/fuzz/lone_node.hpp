@@ -48,6 +48,7 @@ inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uin
       [](const actors::peer_down&) {},
       [](const actors::peer_greeted&) {},
       [](const actors::expelled&) {},
+      [](const actors::number_renewed&) {},
       [](const actors::removal&) {},
       [](const actors::hand_over& order) { order.done(absl::OkStatus()); },
       [](const actors::snapshot_ready&) {},

@@ -135,7 +135,9 @@ TEST(flipped_bit, is_refused_or_cuts_the_last_batch) {
       ASSERT_TRUE(absl::IsDataLoss(o.writer.status())) << o.writer.status();
       ASSERT_NE(o.writer.status().message().find(first_segment), std::string::npos);
       ASSERT_NE(o.writer.status().message().find("offset"), std::string::npos);
-      ASSERT_NE(o.writer.status().message().find("add it again"), std::string::npos);
+      ASSERT_NE(
+          o.writer.status().message().find("start the member with an empty one"),
+          std::string::npos);
       ASSERT_EQ(contents_of(*d)[first_segment], flipped[first_segment]) << "refuse, change nothing";
       continue;
     }

@@ -6,6 +6,7 @@ foreach(theme backups verbs formats group messaging shell lock_run job_control s
     tools.${theme} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON
                               ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()
+set_tests_properties(tools.mistakes PROPERTIES TIMEOUT 240)
 
 # Real servers under faults, about a minute.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

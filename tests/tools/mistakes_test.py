@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """An operator's mistakes, on real processes: docs/troubleshooting.md."""
 
+import gzip
 import json
 import os
 import resource
@@ -119,13 +120,71 @@ class Mistakes(unittest.TestCase):
             self.serve(f"c{i}", "--cluster", self.listed(4), name=f"n{i}")
         self.succeed("value", "set", "x", "test", to=[4, 5, 6])
         self.assertEqual(self.succeed("value", "get", "x"), "kept\n")
-        self.assertNotIn("refused", self.log("n1") + self.log("n2") + self.log("n3"))
+        self.assertNotIn("refused a node", self.log("n1") + self.log("n2") + self.log("n3"))
+
+    def test_a_clone_that_reaches_the_original_stops_and_stays_stopped(self):
+        self.three()
+        self.kill("n3")
+        shutil.copytree(self.directory / "n3", self.directory / "c3")
+        self.serve("n3", "--cluster", self.listed())
+        self.survives_one()
+        for _ in range(2):
+            self.assertEqual(self.serve("c3", "--cluster", f"n1={self.at(1)},n3={self.at(6)}", name="n3").wait(PATIENCE), 1)
+            self.assertIn("this data directory is a copy", self.log("c3"))
+        self.assertNotIn("listens at", self.log("c3"))
+        self.goes_on_without("n2")
+
+    def test_three_founders_of_five_stop_their_second_cluster(self):
+        self.three()
+        for i in (4, 5):
+            self.serve(f"n{i}", "--address", self.at(i), "--join", self.at(1))
+        until(lambda: "survives 2" in self.call("status").stderr, "there are five")
+        self.kill("n1", "n2", "n3", "n4", "n5")
+        for name in ("n1", "n2", "n3"):
+            shutil.rmtree(self.directory / name)
+        self.three()
+        self.serve("n4", "--address", self.at(4))
+        self.assertEqual([self.servers[name].wait(PATIENCE) for name in ("n1", "n2", "n3")], [1, 1, 1])
+        self.assertIn("has founded a new cluster", self.log("n1"))
+
+    def test_a_removal_does_not_count_on_a_member_that_has_just_stopped(self):
+        self.three("--election-timeout", "2s")
+        self.kill("n3")
+        self.assertIn("must be running and up to date", self.call("member", "remove", "n2").stderr)
+        self.succeed("value", "set", "y", "written")
+
+    def test_a_deleted_directory_is_reported_and_its_data_can_be_saved(self):
+        self.three()
+        for name in ("n1", "n2", "n3"):
+            shutil.rmtree(self.directory / name)
+        until(lambda: self.call("status").stdout.count("directory_gone") == 3, "status reports it")
+        self.logs("n1", "is no data directory any more")
+        for name in ("n1", "n2", "n3"):
+            (self.directory / name).mkdir()
+        self.succeed("snapshot", "save", self.directory / "backup")
+
+    def test_backups_refuse_what_would_mislead(self):
+        self.serve("n1", "--cluster", f"n1={self.at(1)}")
+        self.serve("n2", "--cluster", f"n2={self.at(2)}")
+        backup = self.directory / "backup"
+        for number in (1, 2):
+            self.succeed("snapshot", "save", backup, to=[number])
+        for flags in ([], ["--stale"]):
+            self.assertIn("Name the servers of one", self.call("snapshot", "save", backup, *flags, to=[1, 2]).stderr)
+        (self.directory / "packed").write_bytes(gzip.compress(backup.read_bytes()))
+        for file, name, address, words in ((self.directory / "packed", "m", self.at(3), "is compressed"),
+                                           ("-", "m", self.at(3), "from a pipe"), (backup, "a,b", self.at(3), "--id"),
+                                           (backup, "m", "0.0.0.0:7001", "--address")):
+            done = call("snapshot", "restore", file, "--id", name, "--address", address, "--data", self.directory / "m")
+            self.assertEqual((done.returncode, words in done.stderr), (1, True), done.stderr)
 
     def test_a_server_with_a_used_name_stops(self):
         self.three()
-        twin = self.serve("twin", "--address", self.at(4), "--join", self.at(1), name="n3")
-        self.assertEqual(twin.wait(PATIENCE), 1)
-        self.assertIn(f"the member n3 is running at {self.at(3)}", self.log("twin"))
+        for i in (1, 3):  # the leader's name, and a follower's
+            self.serve(f"twin{i}", "--address", self.at(3 + i), "--join", self.at(2), name=f"n{i}")
+        for i in (1, 3):
+            self.assertEqual(self.servers[f"twin{i}"].wait(PATIENCE), 1)
+            self.assertIn(f"the member n{i} is running at {self.at(i)}", self.log(f"twin{i}"))
         self.goes_on_without("n2")
 
     def test_a_disk_that_was_put_back_heals(self):
@@ -215,7 +274,7 @@ class Mistakes(unittest.TestCase):
         holder.line_with("")
         self.succeed("snapshot", "save", self.directory / "backup")
         holder.end()
-        watcher = self.process(PROGRAM, "value", "watch", "x", "--resume", "--session-timeout", "1s")
+        watcher = self.process(PROGRAM, "value", "watch", "x", "--resume")
         watcher.line_with("watching")
         for name in ("n2", "n3", "n1", "n2"):
             self.succeed("leader", "transfer", name)

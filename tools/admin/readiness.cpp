@@ -43,6 +43,8 @@ void add_findings(
   for (const auto* findings : {&health.notes, &health.problems}) {
     for (const actors::health_finding& f : *findings) {
       if (f.endpoint != key && f.issue != health_issue::several_clusters) continue;
+      // It still serves. If all members were taken out of service, nothing would.
+      if (f.issue == health_issue::slow_disk || f.issue == health_issue::directory_gone) continue;
       if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
           || f.issue == health_issue::duplicate) {
         cluster.failure = f.sentence;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M45.
+// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M46.
 #include "sim/run/run.hpp"
 
 #include <gtest/gtest.h>
