@@ -26,6 +26,8 @@ disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
     lane.thread = std::thread{[this, &lane] {
       // Whoever answers clients comes first where there are few processors.
       if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
+      // jemalloc sets up a thread at its first allocation, and crashes if there is no memory then.
+      asio::post(loop_, [] {});
       serve(lane);
     }};
   }

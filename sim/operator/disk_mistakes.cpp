@@ -57,7 +57,9 @@ void disk_mistakes::slow_down_all(const fault& f) {
 void disk_mistakes::damage_snapshot(const fault& f) {
   cluster& c = desk_.members;
   const auto can_act = [this, &c] {
-    return desk_.is_settled() && c.leader() && !damaged_.contains(*c.leader());
+    if (!desk_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
+    const auto names = c.disk_of(*c.leader()).list(data_directory);
+    return names.ok() && !raft::snapshots_among(*names).empty();
   };
   desk_.when(can_act, f.start + f.duration, [this, &c, f] {
     const std::size_t leader = *c.leader();

@@ -97,9 +97,11 @@ TEST_F(node_test, asks_nobody_while_it_hears_of_a_leader) {
   start();
   for (int i = 0; i < 50; ++i) {
     hear_heartbeat();
-    pass(390 * millisecond);
+    pass(388 * millisecond);  // with the heartbeat's own, less than 39 ticks
   }
   EXPECT_FALSE(asks_for_votes());
+  pass(20 * millisecond);
+  EXPECT_TRUE(asks_for_votes()) << "it has been running all that time";
 }
 
 TEST_F(node_test, sleeps_through_ticks_that_do_nothing) {

@@ -89,7 +89,8 @@ TEST(record, the_checker_agrees_that_valid_runs_are_linearizable) {
 TEST(record, tells_of_all_that_happened) {
   const run_report report = recorded(1, 20 * second);
   const run_record& r = *report.record;
-  EXPECT_EQ(r.lanes.size(), report.played.cluster.replicas + report.played.cluster.clients);
+  ASSERT_EQ(r.lanes.size(), report.played.cluster.replicas + report.played.cluster.clients + 1);
+  EXPECT_EQ(r.lanes.back().name, "operator");
   EXPECT_GT(r.messages.size(), 1'000U);
   EXPECT_GT(r.disk.size(), 100U);
   // What was saved and not committed in the end is told of, too.
