@@ -12,6 +12,7 @@ atomix_library(
           log_writer.cpp
           membership.cpp
           membership_newcomers.cpp
+          membership_reports.cpp
           node.cpp
           node_members.cpp
           overdue_sessions.cpp

@@ -26,8 +26,6 @@ disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
     lane.thread = std::thread{[this, &lane] {
       // Whoever answers clients comes first where there are few processors.
       if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
-      // jemalloc sets up a thread at its first allocation, and crashes if there is no memory then.
-      asio::post(loop_, [] {});
       serve(lane);
     }};
   }
@@ -94,6 +92,8 @@ void disk_threads::carry_out(job& next) {
 }
 
 void disk_threads::serve(lane_thread& lane) {
+  // jemalloc sets up a thread at its first allocation, and crashes if there is no memory then.
+  asio::post(loop_, [] {});
   const bool rests = &lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)];
   while (auto next = take(lane)) {
     const auto start = std::chrono::steady_clock::now();

@@ -62,9 +62,10 @@ link_entry link_to(peers_self self, const known_member& m) {
   auto found = find_link(s, [&](const peer_link& link) {
     return m.id.is_none() ? link.name == m.name : link.id == m.id;
   });
-  if (found == s.links.end())
+  if (found == s.links.end()) {
     found = find_link(
         s, [&](const peer_link& link) { return link.name == m.name && is_free(s, link); });
+  }
   const std::vector<net::address> addresses = addresses_of(s, m);
   const bool is_new = found == s.links.end();
   if (is_new && addresses.empty()) return found;

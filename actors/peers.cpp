@@ -57,9 +57,10 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
       refusal.code() == static_cast<unsigned>(absl::StatusCode::kAlreadyExists);
   if (refusal.removed())
     return self->send(s.others.node, has_used_name ? expelled{why} : expelled{});
-  if (refusal.is_copy())
+  if (refusal.is_copy()) {
     return stop_for_good(
         self, note::copy, shown(s.known.mine.cluster), copy_text(s.setup.name, s.notes));
+  }
   auto& link = s.links.at(i->second);
   // Otherwise it will not change its mind soon.
   if (refusal.code() != static_cast<unsigned>(absl::StatusCode::kUnavailable))

@@ -12,11 +12,10 @@ namespace {
 
 int show_failure(const call_arguments& a, const absl::Status& why) {
   std::string sentence{why.message()};
-  if (certainty_of(why) == certainty::unknown)
-    absl::StrAppend(
-        &sentence,
-        sentence.ends_with('.') ? "" : ".",
-        " It is unknown whether the call took effect.");
+  if (certainty_of(why) == certainty::unknown) {
+    if (!sentence.ends_with('.')) sentence += '.';
+    sentence += " It is unknown whether the call took effect.";
+  }
   say(sentence);
   return a.failed;
 }

@@ -93,9 +93,10 @@ std::string drawn_uuid(prng& random) {
 int restore(restore_arguments& a) {
   if (const auto address = net::parse_address(a.as.address); !address.ok())
     return fail(absl::StrCat("--address: ", std::string(address.status().message())));
-  if (actors::is_wildcard(a.as.address))
+  if (actors::is_wildcard(a.as.address)) {
     return fail(
         "--address: name the address where other machines reach this member, not all interfaces.");
+  }
   if (a.as.name.empty() || a.as.name.find_first_of(",=") != std::string::npos)
     return fail("--id: a name must not be empty, and must not contain a comma or an equals sign.");
   if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);

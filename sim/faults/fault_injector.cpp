@@ -24,13 +24,7 @@ void fault_injector::play(const fault_plan& plan, std::uint64_t core) {
   core_ = core;
   for (const fault& f : plan.faults) {
     world_.at(f.start, process_id{}, [this, f] {
-      if (healed_) return;
-      const fault now = f.lasting ? aimed(f) : f;
-      world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-        return absl::StrCat(
-            std::string{to_string(f.kind)}, " target=", now.target, " group=", now.group);
-      });
-      begin(now);
+      if (!healed_) note_and_begin(f.lasting ? aimed(f) : f);
     });
   }
 }
@@ -80,6 +74,13 @@ void fault_injector::leave_out(std::size_t replica) {
   if (is_down) return cluster_.end(replica, ending::power_loss);
   for (const auto& [from, to] : pairs_around(replica, hosts()))
     network_.paths().block(from, to);
+}
+
+void fault_injector::note_and_begin(const fault& f) {
+  world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
+    return absl::StrCat(std::string{to_string(f.kind)}, " target=", f.target, " group=", f.group);
+  });
+  begin(f);
 }
 
 void fault_injector::begin(const fault& f) {

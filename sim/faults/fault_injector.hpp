@@ -66,6 +66,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
 
  private:
   [[nodiscard]] fault aimed(fault f) const;
+  void note_and_begin(const fault& f);
   void begin(const fault& f);
   void partition(const fault& f, const host_pairs& pairs);
   void end_replicas(const fault& f, std::uint64_t group, ending how);

@@ -68,7 +68,7 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::removed_member, "removed-member", 20, 4'000},
     {fault_kind::moved_member, "moved-member", 20, 2'000},
     {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
-    {fault_kind::damaged_snapshot, "damaged-snapshot", 500, 6'000},
+    {fault_kind::damaged_snapshot, "damaged-snapshot", 6'000, 20'000},
     {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
     {fault_kind::emptied_founder, "emptied-founder", 500, 4'000},
     {fault_kind::twin, "twin", 500, 9'000},

@@ -14,9 +14,10 @@ namespace {
 bool writes_go_on(operator_desk& desk, sim_duration limit) {
   cluster& c = desk.members;
   index_t known = c.properties().committed();
-  for (std::size_t i = 0; i < c.replicas(); ++i)
+  for (std::size_t i = 0; i < c.replicas(); ++i) {
     if (const auto* running = c.actors_of(i))
       known = std::max(known, running->view().raft.last.index);
+  }
   if (desk.wait_until([&] { return c.properties().committed() > known; }, limit)) return true;
   const auto leader = c.leader();
   return leader && c.actors_of(*leader)->view().raft.last.index <= c.properties().committed();

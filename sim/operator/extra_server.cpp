@@ -41,9 +41,12 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   auto started = actors::replica_actors::start(
       life_->system(), {port_.get(), media_.get(), worker_.get(), seed, log, observer}, setup_);
   media_->complete_syncs();
-  if (started.ok()) actors_ = *std::move(started);
-  if (!started.ok()) end(ending::killed);
-  return started.status();
+  if (!started.ok()) {
+    end(ending::killed);
+    return started.status();
+  }
+  actors_ = *std::move(started);
+  return absl::OkStatus();
 }
 
 void extra_server::end(ending how) {

@@ -40,17 +40,17 @@ void add_findings(
   readiness_check cluster{"cluster", ""};
   readiness_check heard{"heard", ""};
   readiness_check advancing{"advancing", ""};
-  for (const auto* findings : {&health.notes, &health.problems}) {
-    for (const actors::health_finding& f : *findings) {
-      if (f.endpoint != key && f.issue != health_issue::several_clusters) continue;
-      // It still serves. If all members were taken out of service, nothing would.
-      if (f.issue == health_issue::slow_disk || f.issue == health_issue::directory_gone) continue;
-      if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
-          || f.issue == health_issue::duplicate) {
-        cluster.failure = f.sentence;
-      } else {
-        (f.issue == health_issue::cut_off ? heard : advancing).failure = f.sentence;
-      }
+  std::vector<actors::health_finding> findings = health.notes;
+  findings.insert(findings.end(), health.problems.begin(), health.problems.end());
+  for (const actors::health_finding& f : findings) {
+    if (f.endpoint != key && f.issue != health_issue::several_clusters) continue;
+    // It still serves. If all members were taken out of service, nothing would.
+    if (f.issue == health_issue::slow_disk || f.issue == health_issue::directory_gone) continue;
+    if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
+        || f.issue == health_issue::duplicate) {
+      cluster.failure = f.sentence;
+    } else {
+      (f.issue == health_issue::cut_off ? heard : advancing).failure = f.sentence;
     }
   }
   checks.insert(checks.end(), {cluster, heard, advancing});
