@@ -9,6 +9,7 @@ atomix_library(
           gateway.cpp
           gateway_keep_alives.cpp
           gateway_requests.cpp
+          log_replay.cpp
           log_writer.cpp
           membership.cpp
           membership_newcomers.cpp
@@ -50,7 +51,6 @@ atomix_library(
          gateway_status.cpp
          greeting.cpp
          greeting_check.cpp
-         log_replay.cpp
          mailbox_elements.cpp
          member_answers.cpp
          member_notes.cpp

@@ -11,7 +11,8 @@ namespace atomix::actors {
 
 /// The state after `entries`, which follow `snapshot` (null: none). Blocks while threads of its own
 /// work. Requires: snapshots are on after the last entry.
-[[nodiscard]] saved_state replay_log(
+/// Errors: unknown – an exception, as of a machine, or for lack of memory.
+[[nodiscard]] absl::StatusOr<saved_state> replay_log(
     const resources::machine_registry& machines,
     std::shared_ptr<loaded_state> snapshot,
     std::vector<raft::entry> entries);

@@ -92,6 +92,7 @@ void raft_properties::stepped(
     for (known_entry& first : known_.front())
       if (first.only == now.self) first.only = {};
   }
+  check_one_change(after, now);
   saw_status(now, out);
   if (watcher_ != nullptr) watcher_->stepped(now, out);
   promises_.stepped(after, now);
@@ -224,6 +225,17 @@ void raft_properties::saw_leader(node_id id, term_t term) {
   if (leader->second == id) return;
   add("election safety",
       absl::StrCat(nodes_[leader->second].name, " led term ", term.value(), " as well"),
+      node);
+}
+
+/// Thesis 4.1.
+void raft_properties::check_one_change(const raft::core& after, const raft::status& now) {
+  node_facts& node = nodes_[now.self];
+  const index_t before = std::exchange(node.configured, after.configured_by().index);
+  const bool leads = now.role == raft::role_name::leader && node.role == now.role;
+  if (!leads || node.configured == before || before <= now.commit) return;
+  add("one change at a time",
+      absl::StrCat("changes the members while index ", before.value(), " is not committed"),
       node);
 }
 

@@ -102,7 +102,8 @@ class raft_properties final : public actors::core_observer {
     raft::role_name role = raft::role_name::follower;
     term_t term;
     raft::entry_id last;
-    index_t committed;  // in this life
+    index_t configured;  // the entry with its configuration
+    index_t committed;   // in this life
     index_t applied;
     std::map<term_t, node_id> votes;  // that arrived, in all lives
   };
@@ -125,6 +126,7 @@ class raft_properties final : public actors::core_observer {
   /// Counts one more promise; whether the media are read for it.
   [[nodiscard]] bool is_due(std::uint64_t& since_last) const;
   void remark(const raft::status& now, const raft::input& in, const raft::effects& out) const;
+  void check_one_change(const raft::core& after, const raft::status& now);
   void check_known_leader(const raft::status& now);
   void check_complete(const raft::core& leader, const raft::status& now);
   void know(node_id id, const raft::entry& e, term_t before);

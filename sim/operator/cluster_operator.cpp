@@ -19,6 +19,7 @@ void cluster_operator::begin(const fault& f) {
       has_slowed_disks_ = true;
       return disks_.slow_down_all(f);
     case fault_kind::damaged_snapshot:
+      if (f.detail % 2 == 1) return void(late_damage_ = f);
       return disks_.damage_snapshot(f);
     case fault_kind::disk_put_back:
       return disks_.put_back(f);
@@ -55,6 +56,7 @@ void cluster_operator::after_calm() {
     save_backup(*leader);
     desk_.wait_until([this] { return backup_->media() != nullptr; }, 2 * second);
   }
+  if (late_damage_) disks_.damage_snapshot_at_rest(*late_damage_);
   if (has_slowed_disks_) elect_with_slow_disks(desk_);
 }
 

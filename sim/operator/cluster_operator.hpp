@@ -40,6 +40,7 @@ class cluster_operator final : public fault_operator {
   disk_mistakes disks_{desk_};
   stray_servers strays_{desk_};
   std::optional<fault> inspection_;
+  std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;
   std::optional<fault> disaster_;  // the first one counts
   std::unique_ptr<backup_download> backup_;

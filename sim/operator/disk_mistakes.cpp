@@ -54,27 +54,42 @@ void disk_mistakes::slow_down_all(const fault& f) {
   desk_.where.after(f.duration, process_id{}, [set] { set(0); });
 }
 
-void disk_mistakes::damage_snapshot(const fault& f) {
+bool disk_mistakes::can_damage_snapshot() const {
   cluster& c = desk_.members;
-  const auto can_act = [this, &c] {
-    if (!desk_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
-    const auto names = c.disk_of(*c.leader()).list(data_directory);
-    return names.ok() && !raft::snapshots_among(*names).empty();
-  };
-  desk_.when(can_act, f.start + f.duration, [this, &c, f] {
-    const std::size_t leader = *c.leader();
-    if (!flip_bit_in_snapshot(c.disk_of(leader), f.detail)) return;
-    damaged_.insert(leader);
-    const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
-    desk_.tell(
-        f,
-        {{c.host_of_replica(leader)},
-         absl::StrCat("has a damaged snapshot; n", follower + 1, " has an empty disk")},
-        [&c] { return c.can_spare_one(); });
-    c.end(follower, ending::killed);
-    c.empty_disk(follower);
-    c.start_again(follower);
-  });
+  if (!desk_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
+  const auto names = c.disk_of(*c.leader()).list(data_directory);
+  return names.ok() && !raft::snapshots_among(*names).empty();
+}
+
+void disk_mistakes::damage_snapshot_now(const fault& f) {
+  cluster& c = desk_.members;
+  const std::size_t leader = *c.leader();
+  if (!flip_bit_in_snapshot(c.disk_of(leader), f.detail)) return;
+  damaged_.insert(leader);
+  const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
+  desk_.tell(
+      f,
+      {{c.host_of_replica(leader)},
+       absl::StrCat("has a damaged snapshot; n", follower + 1, " has an empty disk")},
+      [&c] { return c.can_spare_one(); });
+  c.end(follower, ending::killed);
+  c.empty_disk(follower);
+  c.start_again(follower);
+}
+
+void disk_mistakes::damage_snapshot(const fault& f) {
+  desk_.when(
+      [this] { return can_damage_snapshot(); },
+      f.start + f.duration,
+      [this, f] { damage_snapshot_now(f); });
+}
+
+void disk_mistakes::damage_snapshot_at_rest(const fault& f) {
+  cluster& c = desk_.members;
+  if (!can_damage_snapshot()) return;
+  damage_snapshot_now(f);
+  if (desk_.wait_until([&c] { return c.can_spare_one(); }, 30 * second)) return;
+  desk_.report("liveness", "a member does not get past the leader's damaged snapshot", "replicas");
 }
 
 /// The leader knows it, and says so in its next heartbeat.

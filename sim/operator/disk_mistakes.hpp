@@ -17,6 +17,8 @@ class disk_mistakes {
 
   void slow_down_all(const fault& f);
   void damage_snapshot(const fault& f);
+  /// After the faults, when no new snapshot is due soon. Lets the world run.
+  void damage_snapshot_at_rest(const fault& f);
   void put_back(const fault& f);
   void empty_founder(const fault& f);
 
@@ -34,6 +36,8 @@ class disk_mistakes {
     bool is_ending = false;
   };
 
+  [[nodiscard]] bool can_damage_snapshot() const;
+  void damage_snapshot_now(const fault& f);
   [[nodiscard]] bool has_acknowledged_more(std::size_t replica, index_t than) const;
   void start_image(const fault& f, std::size_t replica, std::unique_ptr<disk> image);
   void end_image();

@@ -113,6 +113,19 @@ TEST(users_machine, that_throws_ends_the_replica_with_the_reason) {
   EXPECT_EQ(member->wait(), absl::UnknownError("an exception was not caught: no such key"));
 }
 
+TEST(users_machine, that_throws_ends_a_recovery_with_the_reason) {
+  running_cluster servers{1};
+  start_with<maximum_machine>(servers);
+  ASSERT_TRUE(await(servers.connect().get<maximum>("m").offer(7)).ok());
+  servers.stop(0);
+  auto machines = std::make_shared<resources::machine_registry>(resources::builtin_machines());
+  machines->add<throwing_machine>();
+  const auto outcome = recover({servers.options(0).directory, 0, machines}, [](const survivor&) {
+    return absl::OkStatus();
+  });
+  EXPECT_EQ(outcome.status(), absl::UnknownError("an exception was not caught: no such key"));
+}
+
 TEST(users_machine, is_not_dropped_by_a_recovery_that_does_not_have_it) {
   running_cluster servers{1};
   start_with<maximum_machine>(servers);

@@ -168,6 +168,8 @@ const CHECK_WORDS = {
   'time entries': ['A leader wrote an entry that nothing needed.', 'Entries that only carry time are written when a timeout is due.'],
   'valid requests are served': ['A replica refused a client or peer that had done nothing wrong.', 'Valid requests are served.'],
   'framing': ['Bytes that nothing had altered were not understood.', 'Each side can read what the other one sends.'],
+  'one change at a time': ['A leader changed the members before the last change was committed.',
+    'A change of members begins when the one before it is committed.'],
   'one cluster': ['A client reached a second cluster, or a second cluster ran again.',
     'With --no-new-cluster, clients never see two clusters.'],
   'copies stay apart': ['A clone dialled the original cluster, or sent clients there.',
