@@ -39,6 +39,7 @@ namespace atomix::actors {
 struct peer_messages {
   node_id from;
   std::vector<raft::message> messages;
+  node_id to = {};  ///< the number this member had when they arrived; none: any
 };
 struct proposals {
   std::vector<shared_bytes> commands;

@@ -142,13 +142,11 @@ void release(node_self self, const log_saved& done) {
 // What breaks the promises of the cluster must not break this node, too.
 void hear(node_self self, peer_messages& in) {
   const auto& s = self->state;
+  if (!in.to.is_none() && in.to != s.parts.options.self) return;  // for its former number
   for (auto& m : in.messages) {
     const absl::Status sound = raft::check_against(*s.core, m);
-    if (sound.ok()) {
-      step(self, raft::received{in.from, std::move(m)});
-    } else if (s.parts.on_contradiction) {
-      s.parts.on_contradiction(in.from, sound);
-    }
+    if (!sound.ok() && s.parts.on_contradiction) s.parts.on_contradiction(in.from, sound);
+    if (sound.ok()) step(self, raft::received{in.from, std::move(m)});
   }
   if (s.core->view().has_forgotten) begin_renewal(self);
 }

@@ -104,6 +104,7 @@ void on_inbound(peers_self self, inbound& in) {
   const auto i = s.accepted.find(in.connection);
   if (batch.messages.empty() || i == s.accepted.end()) return;
   batch.from = i->second.said.id;
+  batch.to = s.known.mine.id;
   self->send(s.others.node, std::move(batch));
 }
 

@@ -49,6 +49,7 @@ void remove_needed_member(operator_desk& desk) {
   if (!leader || running.empty() || 2 * running.size() + 1 != c.replicas()) return;
   desk.wait(c.election_timeout() / 2);  // their last answers have arrived
   if (c.leader() != leader) return;
+  if (c.properties().committed_under().voters.size() != c.replicas()) return;
   const auto is_answered = std::make_shared<bool>(false);
   c.actors_of(*leader)->remove_member(
       c.members()[running.front()].name,

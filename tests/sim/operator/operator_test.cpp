@@ -69,5 +69,15 @@ TEST(regression, a_removed_member_with_a_log_of_format_1_is_only_refused) {
   expect_clean_seed(582);
 }
 
+// A heartbeat for the old number waited in the mailbox and started a second renewal.
+TEST(regression, a_message_for_an_old_number_is_dropped) {
+  expect_clean_seed(10735);
+}
+
+// One replica had been removed before, so the cluster did not need the member.
+TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
+  expect_clean_seed(12888);
+}
+
 }  // namespace
 }  // namespace atomix::sim::operator_test
