@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 # CLI11 prints descriptions from this column on.
 COLUMN = 36
 OPTION = re.compile(r"(?P<names>-\S+?)(?: (?P<value>[A-Z:]+)(?:=(?P<default>.+?))?(?P<many> \.\.\.)?)?"
-                    r"(?: \(Env:(?P<variable>\w+)\))?")
+                    r"(?: \(Env:(?P<variable>\w+)\))?(?: Needs: (?P<needs>-.+))?")
 
 
 @dataclass(frozen=True)
@@ -85,4 +85,6 @@ def read_option(name: str, text: str) -> Option:
     if match is None:
         raise ValueError(f"not understood in --help: {name!r}")
     part = match.groupdict(default="")
+    if part["needs"]:
+        text = f"{text} (needs {part['needs']})"
     return Option(tuple(part["names"].split(",")), part["value"], part["default"], part["variable"], text)
