@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/actors/version.hpp" ATOMIX_VERSION REGEX " version = ")
+file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/actors/base/version.hpp" ATOMIX_VERSION REGEX " version = ")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" ATOMIX_VERSION "${ATOMIX_VERSION}")
 project(atomix VERSION ${ATOMIX_VERSION} LANGUAGES CXX DESCRIPTION "Fault-tolerant coordination for C++")
 

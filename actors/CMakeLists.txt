@@ -1,84 +1,39 @@
 set(ATOMIX_LIBRARY_PROFILE actors)
+# The simulator plants bugs in these, or counts what they come by.
+set(with_probes
+    applier/applier.cpp
+    applier/applier_capture.cpp
+    applier/applier_queries.cpp
+    applier/apply_plan.cpp
+    assembly/snapshot_backup.cpp
+    gateway/gateway.cpp
+    gateway/gateway_keep_alives.cpp
+    gateway/gateway_requests.cpp
+    health/cluster_health.cpp
+    node/log_writer.cpp
+    node/node.cpp
+    node/node_members.cpp
+    node/overdue_sessions.cpp
+    peers/peer_callers.cpp
+    peers/peer_lists.cpp
+    peers/peers.cpp
+    rules/membership.cpp
+    rules/membership_newcomers.cpp
+    rules/membership_reports.cpp
+    rules/replica_state.cpp
+    session/session_answers.cpp
+    session/session_delivery.cpp
+    session/session_end.cpp
+    session/session_link.cpp
+    session/session_traffic.cpp
+    snapshots/snapshot_fetcher.cpp
+    snapshots/snapshot_keeper.cpp
+    snapshots/snapshot_sender.cpp)
+file(GLOB_RECURSE common CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
+list(REMOVE_ITEM common ${with_probes})
 atomix_library(
   atomix_actors
-  SOURCES applier.cpp
-          applier_capture.cpp
-          applier_queries.cpp
-          apply_plan.cpp
-          cluster_health.cpp
-          gateway.cpp
-          gateway_keep_alives.cpp
-          gateway_requests.cpp
-          log_replay.cpp
-          log_writer.cpp
-          membership.cpp
-          membership_newcomers.cpp
-          membership_reports.cpp
-          node.cpp
-          node_members.cpp
-          overdue_sessions.cpp
-          peer_callers.cpp
-          peer_lists.cpp
-          peers.cpp
-          replica_state.cpp
-          session_answers.cpp
-          session_delivery.cpp
-          session_end.cpp
-          session_link.cpp
-          session_traffic.cpp
-          snapshot_backup.cpp
-          snapshot_fetcher.cpp
-          snapshot_keeper.cpp
-          snapshot_sender.cpp
-  COMMON access_guard.cpp
-         applier_access.cpp
-         applier_install.cpp
-         applier_view.cpp
-         callback_strand.cpp
-         callback_thread.cpp
-         client.cpp
-         client_administration.cpp
-         cluster_health_text.cpp
-         command_view.cpp
-         direct_port.cpp
-         directory_watch.cpp
-         disk_threads.cpp
-         door.cpp
-         free_memory.cpp
-         gateway_access.cpp
-         gateway_limits.cpp
-         gateway_members.cpp
-         gateway_status.cpp
-         greeting.cpp
-         greeting_check.cpp
-         mailbox_elements.cpp
-         member_answers.cpp
-         member_notes.cpp
-         member_question.cpp
-         peer_identity.cpp
-         peer_links.cpp
-         reactor.cpp
-         recovery.cpp
-         repeated_warnings.cpp
-         replica.cpp
-         replica_actors.cpp
-         replica_options.cpp
-         replica_start.cpp
-         request_timer.cpp
-         resource.cpp
-         runtime.cpp
-         session.cpp
-         session_deadlines.cpp
-         session_mailbox.cpp
-         shown_text.cpp
-         snapshot_download.cpp
-         snapshot_transfer.cpp
-         snapshot_window.cpp
-         state_capture.cpp
-         state_news.cpp
-         status_reply.cpp
-         surviving_directory.cpp
-         timer.cpp
-         unheard_leader.cpp
+  SOURCES ${with_probes}
+  COMMON ${common}
   DEPENDS atomix_core atomix_storage atomix_net atomix_resources atomix::caf
   PRIVATE_DEPENDS absl::time atomix::asio)

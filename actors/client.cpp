@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
-#include "actors/name_check.hpp"
-#include "actors/runtime.hpp"
-#include "actors/session.hpp"
-#include "actors/state_news.hpp"
+#include "actors/base/name_check.hpp"
+#include "actors/runtime/runtime.hpp"
+#include "actors/session/session.hpp"
+#include "actors/session/state_notifier.hpp"
 
 #include "net/address.hpp"
+#include "resources/host/session_table.hpp"
 #include "resources/session.pb.h"
-#include "resources/session_table.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -25,7 +25,7 @@ namespace atomix {
 namespace {
 
 constexpr std::chrono::milliseconds close_patience{1500};
-// What the cluster can remember of one session (resources/session_table.hpp).
+// What the cluster can remember of one session (resources/host/session_table.hpp).
 constexpr std::size_t outstanding_limit = resources::session_limits{}.replies_max;
 
 }  // namespace
@@ -138,8 +138,8 @@ absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
     translated->callbacks = p->queues.callbacks;
     translated->notices = p->queues.notices;
   }
-  p->runtime->call([&](caf::actor_system& system, const actors::world& outside) {
-    p->session = actors::start_session(system, outside, *translated);
+  p->runtime->call([&](caf::actor_system& system, const actors::world& world) {
+    p->session = actors::start_session(system, world, *translated);
   });
   const auto patience = options.connect_timeout;
   if (wait_for_session(*p->session, patience) == session_state::connected)
@@ -178,7 +178,7 @@ session_state client::state() const {
 }
 void client::on_state_change(state_listener listener) const {
   const auto news =
-      std::make_shared<actors::state_news>(parts_->session->notices(), std::move(listener));
+      std::make_shared<actors::state_notifier>(parts_->session->notices(), std::move(listener));
   parts_->session->watch_state([news](session_state now) { news->add(now); });
   news->tell_here();
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The public door of a client: a process of its own, stateless, with a session.
+/// \file The public interface of a client: a process of its own, stateless, with a session.
 #pragma once
 
-#include "actors/member_status.hpp"
+#include "actors/base/member_status.hpp"
 
 #include "net/tls_options.hpp"
-#include "resources/future.hpp"
-#include "resources/invoker.hpp"
+#include "resources/handle/future.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls of `client` that ask one server, without a session.
+#include "actors/base/member_question.hpp"
+#include "actors/base/refusal.hpp"
+#include "actors/base/status_reply.hpp"
 #include "actors/client.hpp"
-#include "actors/member_question.hpp"
-#include "actors/runtime.hpp"
-#include "actors/session_answers.hpp"
-#include "actors/status_reply.hpp"
+#include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
 
@@ -27,9 +27,9 @@ absl::StatusOr<wire::Response> ask_for(
   actors::runtime runtime{actors::disk_use::none, nullptr, *credentials};
   const promise<wire::Response> answer;
   std::shared_ptr<void> question;
-  runtime.call([&](caf::actor_system&, const actors::world& outside) {
+  runtime.call([&](caf::actor_system&, const actors::world& world) {
     question = actors::ask_member(
-        *outside.network, *address, std::move(what), [answer](const auto& r) { answer.set(r); });
+        *world.network, *address, std::move(what), [answer](const auto& r) { answer.set(r); });
   });
   const auto result = answer.get_future().get_for(patience);
   runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });

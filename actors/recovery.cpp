@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/recovery.hpp"
 
-#include "actors/replica_start.hpp"
-#include "actors/runtime.hpp"
-#include "actors/snapshot_backup.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/replica_start.hpp"
+#include "actors/runtime/runtime.hpp"
 #include "actors/surviving_directory.hpp"
 
 #include "net/address.hpp"
@@ -20,7 +20,7 @@ namespace {
 std::string random_cluster_uuid() {
   actors::runtime host{actors::disk_use::none, nullptr};
   std::uint64_t seed = 0;
-  host.call([&seed](caf::actor_system&, const actors::world& outside) { seed = outside.seed; });
+  host.call([&seed](caf::actor_system&, const actors::world& world) { seed = world.seed; });
   return actors::fresh_uuid(seed);
 }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
-#include "actors/directory_watch.hpp"
+#include "actors/assembly/directory_watch.hpp"
+#include "actors/assembly/reachability_check.hpp"
+#include "actors/assembly/replica_actors.hpp"
 #include "actors/replica_options.hpp"
-#include "actors/runtime.hpp"
-#include "actors/session.hpp"
-#include "actors/unheard_leader.hpp"
+#include "actors/runtime/runtime.hpp"
+#include "actors/session/session.hpp"
 
 #include "net/tcp_lookup.hpp"
 
@@ -20,7 +21,7 @@ namespace atomix {
 
 struct replica::parts {
   struct watches {
-    std::optional<actors::unheard_leader> leader;
+    std::optional<actors::reachability_check> leader;
     std::optional<actors::directory_watch> directory;
   };
 
@@ -40,7 +41,7 @@ struct replica::parts {
 
   /// Runs `task` on the actors' thread; false if the replica was stopped.
   bool call(const std::function<void(actors::replica_actors&)>& task);
-  [[nodiscard]] actors::unheard_leader::parts what_to_watch(
+  [[nodiscard]] actors::reachability_check::parts what_to_watch(
       const actors::replica_setup& setup) const;
 };
 
@@ -112,7 +113,7 @@ replica::~replica() {  // NOLINT(bugprone-exception-escape): an exception ends t
   if (parts_) stop();
 }
 
-actors::unheard_leader::parts replica::parts::what_to_watch(
+actors::reachability_check::parts replica::parts::what_to_watch(
     const actors::replica_setup& setup) const {
   return {
       .name = setup.name,
@@ -148,8 +149,8 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   p->queues = p->runtime->queues();
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;
-  p->runtime->call([&](caf::actor_system& system, const actors::world& outside) {
-    auto made = actors::replica_actors::start(system, outside, *setup);
+  p->runtime->call([&](caf::actor_system& system, const actors::world& world) {
+    auto made = actors::replica_actors::start(system, world, *setup);
     started = made.status();
     if (!made.ok()) return;
     p->actors = std::move(*made);
@@ -157,12 +158,12 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     p->runtime->on_exception(
         [member = p->actors.get()](const std::exception_ptr& thrown) { member->abort(thrown); });
     p->watch = std::make_shared<parts::watches>();
-    p->watch->leader.emplace(system, outside, p->what_to_watch(*setup));
+    p->watch->leader.emplace(system, world, p->what_to_watch(*setup));
     p->watch->directory.emplace(
-        system, outside, setup->directory, [member = p->actors.get()](bool is_gone) {
+        system, world, setup->directory, [member = p->actors.get()](bool is_gone) {
           member->note_directory(is_gone);
         });
-    if (only_here) warn_of_loopback(*setup, p->actors->listening_on(), outside.log);
+    if (only_here) warn_of_loopback(*setup, p->actors->listening_on(), world.log);
   });
   if (!started.ok()) return started;
   p->runtime->keep(p->actors);
@@ -188,9 +189,9 @@ std::shared_ptr<invoker> replica::session() const {
   options.notices = p.queues.notices;
   std::shared_ptr<actors::session> session;
   // All first uses come by here, one after the other.
-  runtime->call([&](caf::actor_system& system, const actors::world& outside) {
+  runtime->call([&](caf::actor_system& system, const actors::world& world) {
     const std::lock_guard lock{p.mutex};
-    if (!p.session && !p.stopped) p.session = actors::start_session(system, outside, options);
+    if (!p.session && !p.stopped) p.session = actors::start_session(system, world, options);
     session = p.session;
   });
   return session ? session : actors::ended_session();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The public door of a replica: a stateful member of the cluster, with the client's handles.
+/// \file The public interface of a replica: a stateful member of the cluster, with the client's
+/// handles.
 #pragma once
 
 #include "actors/client.hpp"
@@ -37,7 +38,7 @@ struct replica_options {
   std::uint64_t segment_bytes = 64U << 20U;         ///< size of log files, [1 MiB, 1 GiB]
   /// False: the log is not synced. Survives a killed process, loses data in a power cut.
   bool sync = true;
-  /// Types of resources beyond the catalog's, from resources/machine_registry.hpp; the same on
+  /// Types of resources beyond the catalog's, from resources/host/machine_registry.hpp; the same on
   /// every member. Null: the catalog.
   std::shared_ptr<const resources::machine_registry> machines;
   /// Sentences for the operator; empty: standard error, from `info` up.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica_options.hpp"
 
-#include "actors/name_check.hpp"
+#include "actors/base/name_check.hpp"
 
 #include "resources/access/machine.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/replica.hpp"
-#include "actors/replica_actors.hpp"
+#include "actors/rules/replica_setup.hpp"
 
 namespace atomix::actors {
 

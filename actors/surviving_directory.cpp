@@ -3,9 +3,9 @@
 // counts, so the log begins anew behind it at the next start.
 #include "actors/surviving_directory.hpp"
 
-#include "actors/log_replay.hpp"
-#include "actors/replica_start.hpp"
-#include "actors/snapshot_backup.hpp"
+#include "actors/assembly/log_replay.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/replica_start.hpp"
 
 #include "resources/session.pb.h"
 
@@ -72,7 +72,7 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
     return absl::InvalidArgumentError(
         absl::StrCat("The new log must begin after entry ", last().id.index.value(), "."));
   }
-  absl::StatusOr<std::shared_ptr<loaded_state>> snapshot{nullptr};
+  absl::StatusOr<std::shared_ptr<decoded_snapshot>> snapshot{nullptr};
   if (const index_t index = log_.start.id.index; !index.is_none()) {
     const std::string path = absl::StrCat(directory_, "/", raft::snapshot_name(index));
     snapshot = load_state(*files_, path, machines_);

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "actors/recovery.hpp"
-#include "actors/replica_start.hpp"
+#include "actors/rules/replica_start.hpp"
 
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_registry.hpp"
 
 #include "raft/core/entry.hpp"
 #include "raft/storage/file_system.hpp"

@@ -6,10 +6,10 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/client.hpp
-    actors/member_status.hpp
+    actors/base/member_status.hpp
     actors/recovery.hpp
     actors/replica.hpp
-    actors/version.hpp
+    actors/base/version.hpp
     net/tls_options.hpp
     raft/base/check.hpp
     raft/base/ids.hpp
@@ -18,44 +18,44 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
     resources/access/access.hpp
-    resources/answer_limit.hpp
-    resources/callback_queue.hpp
-    resources/codec.hpp
-    resources/consistency.hpp
-    resources/direct_port.hpp
-    resources/frozen_map.hpp
-    resources/future.hpp
-    resources/handle.hpp
-    resources/invoker.hpp
-    resources/large_map.hpp
-    resources/listeners.hpp
-    resources/listening.hpp
-    resources/local_invoker.hpp
-    resources/local_port.hpp
-    resources/lookup_cache.hpp
-    resources/machine.hpp
-    resources/machine_host.hpp
-    resources/machine_registry.hpp
-    resources/reply.hpp
-    resources/session_table.hpp
-    resources/state.hpp
-    resources/state_hash.hpp
-    resources/state_reader.hpp
-    resources/subscription.hpp
-    resources/time_to_live.hpp
-    resources/timers.hpp
-    resources/typed_machine_host.hpp
-    sim/checker/cat.hpp
+    resources/machine/answer_limit.hpp
+    resources/handle/callback_queue.hpp
+    resources/handle/codec.hpp
+    resources/handle/consistency.hpp
+    resources/handle/direct_port.hpp
+    resources/state/frozen_map.hpp
+    resources/handle/future.hpp
+    resources/handle/handle.hpp
+    resources/handle/invoker.hpp
+    resources/state/large_map.hpp
+    resources/machine/listeners.hpp
+    resources/handle/listening.hpp
+    resources/local/local_invoker.hpp
+    resources/local/local_port.hpp
+    resources/state/lookup_cache.hpp
+    resources/machine/machine.hpp
+    resources/host/machine_host.hpp
+    resources/host/machine_registry.hpp
+    resources/handle/reply.hpp
+    resources/host/session_table.hpp
+    resources/state/state.hpp
+    resources/machine/state_hash.hpp
+    resources/state/state_reader.hpp
+    resources/handle/subscription.hpp
+    resources/handle/time_to_live.hpp
+    resources/host/timers.hpp
+    resources/host/typed_machine_host.hpp
+    sim/checker/history/cat.hpp
     sim/checker/check.hpp
-    sim/checker/history.hpp
-    sim/checker/machine_model.hpp
-    sim/checker/machine_walks.hpp
-    sim/checker/machine_words.hpp
-    sim/checker/model.hpp
-    sim/checker/search.hpp
-    sim/checker/shared.hpp
-    sim/checker/stand_ins.hpp
-    sim/checker/value.hpp
+    sim/checker/history/history.hpp
+    sim/checker/models/machine_model.hpp
+    sim/checker/models/machine_walks.hpp
+    sim/checker/models/machine_words.hpp
+    sim/checker/models/model.hpp
+    sim/checker/search/search.hpp
+    sim/checker/history/shared.hpp
+    sim/checker/models/stand_ins.hpp
+    sim/checker/history/value.hpp
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
     sim/testing/experiment.hpp
@@ -70,8 +70,8 @@ foreach(type IN LISTS ATOMIX_RESOURCE_TYPES)
   list(APPEND ATOMIX_PUBLIC_HEADERS ${handle})
 endforeach()
 
-# A copy in which the headers name each other from where they are: "../../resources/handle.hpp", not
-# "resources/handle.hpp", which may be a file of the user's.
+# A copy in which the headers name each other from where they are: "../../resources/handle/handle.hpp", not
+# "resources/handle/handle.hpp", which may be a file of the user's.
 foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${header}")
   cmake_path(GET header PARENT_PATH folder)
@@ -87,32 +87,44 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   endif()
 endforeach()
 
+# Writes <atomix/NAME>, which only includes HEADER.
+set(forwarding_headers "")
+macro(atomix_forward name header)
+  string(REGEX REPLACE "[^/]+$" "" forwarded "${name}")
+  string(REGEX REPLACE "[^/]+" ".." forwarded "${forwarded}")
+  string(APPEND forwarded "${header}")
+  configure_file("${PROJECT_SOURCE_DIR}/cmake/forward.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${name}" @ONLY)
+  list(APPEND forwarding_headers ${name})
+endmacro()
+
+# Earlier releases had these headers one folder higher: resources/future.hpp for resources/handle/future.hpp.
+foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
+  if(header MATCHES "^(actors|resources|sim/checker)/(base|state|machine|host|handle|local|history|models|search)/(.*)")
+    atomix_forward(${CMAKE_MATCH_1}/${CMAKE_MATCH_3} ${header})
+  endif()
+endforeach()
+
 # Umbrella headers, <atomix/lock.hpp> and so on: what users write.
-foreach(door client recovery replica version)
-  set(atomix_door_${door} actors/${door}.hpp)
-endforeach()
-set(atomix_door_local_replica resources/local_invoker.hpp)
-set(atomix_door_testing sim/testing/testing.hpp)
-set(atomix_door_testing_rapidcheck sim/testing/rapidcheck.hpp)
-foreach(resource IN LISTS ATOMIX_RESOURCE_TYPES ITEMS access)
-  set(atomix_door_${resource} resources/${resource}/${resource}.hpp)
-endforeach()
-set(plain_doors codec consistency future handle listeners machine machine_registry reply)
-foreach(plain IN LISTS plain_doors)
-  set(atomix_door_${plain} resources/${plain}.hpp)
-endforeach()
-set(ATOMIX_DOORS access client local_replica recovery replica testing testing_rapidcheck version ${ATOMIX_RESOURCE_TYPES} ${plain_doors})
-foreach(door IN LISTS ATOMIX_DOORS)
-  set(ATOMIX_DOOR_TARGET "${atomix_door_${door}}")
-  configure_file("${PROJECT_SOURCE_DIR}/cmake/door.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${door}.hpp" @ONLY)
+macro(atomix_umbrella name header)
+  atomix_forward(${name}.hpp ${header})
   # For tests here that include examples/: leads to the sources.
-  configure_file("${PROJECT_SOURCE_DIR}/cmake/door.hpp.in" "${PROJECT_BINARY_DIR}/doors/atomix/${door}.hpp" @ONLY)
+  configure_file("${PROJECT_SOURCE_DIR}/cmake/forward.hpp.in" "${PROJECT_BINARY_DIR}/umbrellas/atomix/${name}.hpp" @ONLY)
+endmacro()
+foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
+               resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
+               resources/host/machine_registry resources/machine/listeners resources/machine/machine sim/testing/testing)
+  cmake_path(GET header FILENAME name)
+  atomix_umbrella(${name} ${header}.hpp)
 endforeach()
+foreach(type IN LISTS ATOMIX_RESOURCE_TYPES ITEMS access)
+  atomix_umbrella(${type} resources/${type}/${type}.hpp)
+endforeach()
+atomix_umbrella(local_replica resources/local/local_invoker.hpp)
+atomix_umbrella(testing_rapidcheck sim/testing/rapidcheck.hpp)
 
 # Nothing is left of a header that is no longer one of these.
 file(GLOB_RECURSE old_headers RELATIVE "${ATOMIX_INCLUDE_DIR}/atomix" "${ATOMIX_INCLUDE_DIR}/atomix/*")
-list(TRANSFORM ATOMIX_DOORS APPEND .hpp OUTPUT_VARIABLE door_headers)
-list(REMOVE_ITEM old_headers ${ATOMIX_PUBLIC_HEADERS} ${door_headers})
+list(REMOVE_ITEM old_headers ${ATOMIX_PUBLIC_HEADERS} ${forwarding_headers})
 foreach(header IN LISTS old_headers)
   file(REMOVE "${ATOMIX_INCLUDE_DIR}/atomix/${header}")
 endforeach()
@@ -130,11 +142,11 @@ endfunction()
 
 # atomix::NAME: of LIBRARY, and all that it needs, only what there is to link. CMake refuses a program with two worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
-foreach(door client:atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
-  string(REPLACE ":" ";" door "${door}")
-  list(GET door 0 name)
-  list(GET door 1 library)
-  list(GET door 2 world)
+foreach(public client:atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
+  string(REPLACE ":" ";" public "${public}")
+  list(GET public 0 name)
+  list(GET public 1 library)
+  list(GET public 2 world)
   set(target atomix_public_${name})
   add_library(${target} INTERFACE)
   add_library(atomix::${name} ALIAS ${target})

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/catalog.hpp"
 
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_registry.hpp"
 
 namespace atomix::resources {
 namespace {

@@ -14,6 +14,7 @@ import re
 import subprocess
 import sys
 from collections import namedtuple
+from collections.abc import Iterator
 
 Finding = namedtuple("Finding", "path line rule text")
 Ban = namedtuple("Ban", "rule where allowed pattern instead")
@@ -46,6 +47,36 @@ for place, folder in enumerate(SIMULATOR, 1):
     below = tuple(f"sim/{other}" for other in SIMULATOR[:place])
     LAYERS[f"sim/{folder}"] = (("raft/", "net/", "resources/", "actors/", "sim/checker/", *below), ANY)
 
+# Inside of these folders: subfolder -> the other subfolders that it may use. "" stands for the files at the top,
+# "*" for all subfolders that are not named here. No subfolder may use the top, but for Protobuf messages.
+REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
+SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
+    "actors/": {
+        "base": (), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
+        "messages": ("base", "rules"),
+        **{actor: ("base", "rules", "messages") for actor in REPLICA_ACTORS},
+        "assembly": ("base", "runtime", "rules", "messages", *REPLICA_ACTORS),
+        "": ("base", "runtime", "session", "rules", "assembly"),
+    },
+    "resources/": {
+        "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),
+        "local": ("state", "machine", "host", "handle"),
+        "access": ("state", "machine", "host", "handle"),
+        "*": ("state", "machine", "handle"),
+        "": ("state", "machine", "host", "*"),
+    },
+    "sim/checker/": {
+        "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),
+        "": ("history", "formats", "models", "search"),
+    },
+    "tools/": {
+        "os": (), "cli": ("os",), "competitors": ("bench",),
+        **{folder: ("os", "cli") for folder in ("admin", "jobs", "bench", "sim", "")},
+        "server": ("os", "cli", "admin"), "cluster": ("os", "cli", "admin"),
+        "torture": ("os", "cli", "sim"), "resources": ("os", "cli", "jobs"),
+    },
+}
+
 # Headers of the public face, and what they reach, must not need CAF.
 PUBLIC_HEADERS = ("actors/client.hpp", "actors/replica.hpp", "resources/*.hpp", "resources/*/*.hpp")
 
@@ -66,7 +97,7 @@ BANS = [
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
     Ban("sleep", EVERYWHERE, ("tools/",), r"\bsleep_(for|until)\b|(?<![\w:.>])(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
-    Ban("clock", EVERYWHERE, ("actors/reactor", "net/tcp", "tools/"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "net/tcp", "tools/"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
@@ -80,16 +111,16 @@ NAMES_BANNED = ("util", "utils", "common", "helper", "helpers", "misc", "manager
 WORD_BANNED = "FIX" + "ME"
 
 # Folders whose README.md is their parent's: many of one shape, described once.
-README_OF_PARENT = ("resources/*", "sim/*", "tests/*", "examples/*")
+README_OF_PARENT = ("actors/*", "resources/*", "tools/*", "sim/*", "tests/*", "examples/*")
 
 # (file, rule) -> reason; for the rules `size` and `function-size` the reason starts with the allowed number.
 EXCEPTIONS = {
-    ("actors/runtime.cpp", "random"): "the one seed of a process comes from the operating system, and is logged",
-    ("actors/disk_threads.cpp", "clock"): "slow work leaves the disk to others for as long as it took",
+    ("actors/runtime/runtime.cpp", "random"): "the one seed of a process comes from the operating system, and is logged",
+    ("actors/runtime/disk_threads.cpp", "clock"): "slow work leaves the disk to others for as long as it took",
     ("raft/base/crc32c.cpp", "layers"): "ISA-L computes the checksum; no other file needs to know",
     ("tests/actors/stopwatch.hpp", "clock"): "tests against the real world must end in real time",
-    ("resources/future.hpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/losses.hpp", "threads"): "shared by the thread of the user and that of the session",
+    ("resources/handle/future.hpp", "threads"): "shared by the thread of the user and that of the session",
+    ("resources/handle/loss_notifier.hpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/bus/bus.cpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of callbacks",
@@ -207,6 +238,28 @@ def check_layers(t):
                 yield Finding(path, line, "layers", f"{folder} must not see <{name}>, use {', '.join(others)} instead")
 
 
+def subfolder_of(path: str, top: str) -> str:
+    first, slash, _ = path[len(top):].partition("/")
+    if not slash:
+        return ""
+    return first if first in SUBFOLDERS[top] else "*"
+
+
+def check_subfolders(t: "tree") -> Iterator[Finding]:
+    for top, arrows in SUBFOLDERS.items():
+        for path in (p for p in t.cpp() if p.startswith(top)):
+            here = subfolder_of(path, top)
+            if here not in arrows:
+                yield Finding(path, 1, "layers", "no layer has this folder, put it into SUBFOLDERS")
+                continue
+            for line, _, name in includes(t.text(path)):
+                if not name.startswith(top) or name.endswith(".pb.h") or os.path.dirname(name) == os.path.dirname(path):
+                    continue
+                if subfolder_of(name, top) not in arrows[here]:
+                    allowed = ", ".join(top + folder for folder in arrows[here]) or "its own folder"
+                    yield Finding(path, line, "layers", f'must not see "{name}", use what is in {allowed} instead')
+
+
 def check_public(t):
     """No path of includes leads from a public header to CAF."""
     for path in t.cpp():
@@ -321,7 +374,8 @@ def check_tables(files):
 def check(root, files, exceptions):
     """All findings; those that only warn have a rule that starts with `warn-`."""
     t = tree(root, files)
-    findings = [f for c in (check_layers, check_public, check_bans, check_words, check_docs) for f in c(t)]
+    checks = (check_layers, check_subfolders, check_public, check_bans, check_words, check_docs)
+    findings = [f for c in checks for f in c(t)]
     findings += check_sizes(t, exceptions)
     used = {(f.path, f.rule) for f in findings}
     kept = [f for f in findings if (f.path, f.rule) not in exceptions or f.rule in ("size", "function-size")]

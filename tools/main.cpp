@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The program `atomix`: servers, clients and tools in one.
-#include "actors/version.hpp"
+#include "actors/base/version.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
 
 #include <csignal>
 
-#include "tools/commands.hpp"
-#include "tools/kept_arguments.hpp"
-#include "tools/output.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/kept_arguments.hpp"
+#include "tools/cli/output.hpp"
+#include "tools/cli/strict_arguments.hpp"
 #include "tools/simulator.hpp"
-#include "tools/strict_arguments.hpp"
 
 namespace atomix::tools {
 namespace {

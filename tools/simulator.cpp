@@ -13,7 +13,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "tools/verdict_codes.hpp"
+#include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
 namespace {

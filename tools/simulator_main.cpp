@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The program `atomix-sim`: what `atomix sim`, `atomix check` and `atomix torture` run.
-#include "actors/version.hpp"
+#include "actors/base/version.hpp"
 #include "sim/run/bug_zoo.hpp"
 
 #include "raft/base/planted.hpp"
@@ -9,11 +9,11 @@
 
 #include <string>
 
-#include "tools/commands.hpp"
-#include "tools/output.hpp"
-#include "tools/simulator_commands.hpp"
-#include "tools/strict_arguments.hpp"
-#include "tools/verdict_codes.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/output.hpp"
+#include "tools/cli/simulator_commands.hpp"
+#include "tools/cli/strict_arguments.hpp"
+#include "tools/cli/verdict_codes.hpp"
 
 namespace {
 

@@ -5,8 +5,7 @@
 #pragma once
 
 #ifdef ATOMIX_COMMON
-#error \
-    "This differs in the simulator: move the source from COMMON to SOURCES in its CMakeLists.txt."
+#error "This differs in the simulator: list the source under SOURCES in its CMakeLists.txt."
 #endif
 
 #include <array>

@@ -2,7 +2,7 @@
 #include "resources/access/access.hpp"
 
 #include "resources/access/machine.hpp"
-#include "resources/reply.hpp"
+#include "resources/handle/reply.hpp"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 /// \file The access rules of a cluster, for its administrators: docs/security.md.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -4,8 +4,8 @@
 
 #include "resources/access/access.pb.h"
 #include "resources/access/rules.hpp"
-#include "resources/machine.hpp"
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/machine/machine.hpp"
 
 namespace atomix::resources::access {
 

@@ -2,10 +2,10 @@
 #include "resources/bus/bus.hpp"
 
 #include "resources/bus/machine.hpp"
-#include "resources/direct_port.hpp"
-#include "resources/registration.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
+#include "resources/handle/direct_port.hpp"
+#include "resources/handle/registration.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -2,7 +2,7 @@
 /// \file `atomix::bus`: requests from one client to another that consumes their topic.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "resources/bus/bus.pb.h"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,8 +2,8 @@
 #include "resources/counter/counter.hpp"
 
 #include "resources/counter/machine.hpp"
-#include "resources/listen_operations.hpp"
-#include "resources/reply.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
 
 namespace atomix {
 namespace {

@@ -2,7 +2,7 @@
 /// \file `atomix::counter`: one replicated 64-bit number.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "resources/counter/counter.pb.h"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstdint>
 #include <string_view>

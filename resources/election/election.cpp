@@ -2,9 +2,9 @@
 #include "resources/election/election.hpp"
 
 #include "resources/election/machine.hpp"
-#include "resources/listen_operations.hpp"
-#include "resources/losses.hpp"
-#include "resources/reply.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/loss_notifier.hpp"
+#include "resources/handle/reply.hpp"
 
 #include <cstdint>
 #include <utility>
@@ -51,7 +51,7 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
   index_t epoch;
   std::uint64_t number = 0;  // tells apart the handles of a session
   // Of what was led when the session expired or the election was deleted.
-  std::shared_ptr<resources::losses<index_t>> lost;
+  std::shared_ptr<resources::loss_notifier<index_t>> lost;
   entry entered_with;
   // The session expired while this waited for its turn: it enters again in the next one.
   bool enters_again = false;
@@ -153,7 +153,7 @@ election::election(const std::shared_ptr<invoker>& session, const std::string& n
   const std::weak_ptr<candidacy> weak = candidacy_;
   candidacy_->session = session;
   candidacy_->resource = {name, std::string(type_name)};
-  candidacy_->lost = std::make_shared<resources::losses<index_t>>(session->notices());
+  candidacy_->lost = std::make_shared<resources::loss_notifier<index_t>>(session->notices());
   const listener_id ears = session->listen(name, [weak](index_t, std::string_view event) {
     if (const auto one = weak.lock()) one->hear(event);
   });

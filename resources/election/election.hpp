@@ -2,8 +2,8 @@
 /// \file `atomix::election`: one leader in the whole cluster, with epochs.
 #pragma once
 
-#include "resources/handle.hpp"
-#include "resources/listening.hpp"
+#include "resources/handle/handle.hpp"
+#include "resources/handle/listening.hpp"
 
 #include <functional>
 #include <memory>

@@ -7,8 +7,8 @@
 #pragma once
 
 #include "resources/election/election.pb.h"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstdint>
 #include <map>

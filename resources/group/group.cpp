@@ -2,9 +2,9 @@
 #include "resources/group/group.hpp"
 
 #include "resources/group/presence.hpp"
-#include "resources/listen_operations.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "resources/group/group_partitions.hpp"
-#include "resources/handle.hpp"
-#include "resources/listening.hpp"
+#include "resources/handle/handle.hpp"
+#include "resources/handle/listening.hpp"
 
 #include <chrono>
 #include <cstdint>

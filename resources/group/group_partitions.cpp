@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/group_partitions.hpp"
 
-#include "resources/state_hash.hpp"
+#include "resources/machine/state_hash.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -7,8 +7,8 @@
 #pragma once
 
 #include "resources/group/group.pb.h"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/presence.hpp"
 
-#include "resources/reply.hpp"
+#include "resources/handle/reply.hpp"
 
 #include <utility>
 
@@ -16,7 +16,7 @@ void group::presence::start(const std::shared_ptr<invoker>& by, const std::strin
   const std::weak_ptr<presence> weak = weak_from_this();
   session = by;
   resource = {name, std::string(type_name)};
-  removed = std::make_shared<resources::losses<std::string>>(by->notices());
+  removed = std::make_shared<resources::loss_notifier<std::string>>(by->notices());
   const listener_id ears = by->listen(name, [weak](index_t at, std::string_view event) {
     if (const auto here = weak.lock()) here->hear(at, event);
   });

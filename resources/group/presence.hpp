@@ -5,7 +5,7 @@
 
 #include "resources/group/group.hpp"
 #include "resources/group/machine.hpp"
-#include "resources/losses.hpp"
+#include "resources/handle/loss_notifier.hpp"
 
 #include <functional>
 #include <map>
@@ -35,7 +35,7 @@ struct group::presence : std::enable_shared_from_this<presence> {
   resource_name resource;
   std::uint64_t number = 0;  // tells apart the handles of a session
   // Of members that were removed.
-  std::shared_ptr<resources::losses<std::string>> removed;
+  std::shared_ptr<resources::loss_notifier<std::string>> removed;
 
  private:
   void hear(index_t at, std::string_view event);

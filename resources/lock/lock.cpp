@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/lock/lock.hpp"
 
+#include "resources/handle/loss_notifier.hpp"
+#include "resources/handle/reply.hpp"
 #include "resources/lock/machine.hpp"
-#include "resources/losses.hpp"
-#include "resources/reply.hpp"
 
 #include <map>
 #include <utility>
@@ -34,7 +34,7 @@ struct lock::requests : std::enable_shared_from_this<requests> {
   std::map<index_t, promise<optional_grant>> waiting;
   optional_grant held;
   // Of what was held when the session expired or the lock was deleted.
-  std::shared_ptr<resources::losses<lock_grant>> lost;
+  std::shared_ptr<resources::loss_notifier<lock_grant>> lost;
   listening events;
   listening states;
   // While anything waits the session keeps this: it must hear the grant even if all handles
@@ -122,7 +122,7 @@ lock::lock(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(session, name, type_name), requests_(std::make_shared<requests>()) {
   const std::weak_ptr<requests> weak = requests_;
   requests_->session = session;
-  requests_->lost = std::make_shared<resources::losses<lock_grant>>(session->notices());
+  requests_->lost = std::make_shared<resources::loss_notifier<lock_grant>>(session->notices());
   const listener_id ears = session->listen(name, [weak](index_t, std::string_view event) {
     if (const auto self = weak.lock()) self->hear(event);
   });

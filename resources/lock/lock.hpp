@@ -2,8 +2,8 @@
 /// \file `atomix::lock`: one holder in the whole cluster, fair, with fencing tokens.
 #pragma once
 
-#include "resources/handle.hpp"
-#include "resources/listening.hpp"
+#include "resources/handle/handle.hpp"
+#include "resources/handle/listening.hpp"
 
 #include <chrono>
 #include <cstdint>

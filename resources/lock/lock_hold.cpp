@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/loss_notifier.hpp"
 #include "resources/lock/lock.hpp"
-#include "resources/losses.hpp"
 
 #include <string>
 #include <utility>
@@ -10,8 +10,8 @@ namespace atomix {
 struct lock_hold::body {
   lock held;
   lock_grant grant;
-  std::shared_ptr<resources::losses<lock_grant>> losses =
-      std::make_shared<resources::losses<lock_grant>>();
+  std::shared_ptr<resources::loss_notifier<lock_grant>> losses =
+      std::make_shared<resources::loss_notifier<lock_grant>>();
   listening source;
   listening listener;
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "resources/lock/lock.pb.h"
-#include "resources/machine.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstdint>
 #include <map>

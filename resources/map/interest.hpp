@@ -3,8 +3,8 @@
 /// state.
 #pragma once
 
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <cstdint>
 #include <map>

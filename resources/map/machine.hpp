@@ -3,11 +3,11 @@
 /// without a time to live.
 #pragma once
 
-#include "resources/expiring_keys.hpp"
-#include "resources/large_map.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/expiring_keys.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/map/interest.hpp"
 #include "resources/map/map.pb.h"
+#include "resources/state/large_map.hpp"
 
 #include <cstdint>
 #include <set>

@@ -2,7 +2,7 @@
 /// \file `atomix::map<K, V>`: a replicated map, each operation atomic.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/map/map_base.hpp"
 #include "resources/map/map_cache.hpp"
 

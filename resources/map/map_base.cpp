@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/map_base.hpp"
 
-#include "resources/listen_operations.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/registration.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
 #include "resources/map/machine.hpp"
 #include "resources/map/map_copy.hpp"
-#include "resources/patient_call.hpp"
-#include "resources/registration.hpp"
-#include "resources/reply.hpp"
 
 namespace atomix {
 namespace {

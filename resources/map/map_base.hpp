@@ -2,8 +2,8 @@
 /// \file The part of `atomix::map<K, V>` that does not depend on the types: bytes.
 #pragma once
 
-#include "resources/handle.hpp"
-#include "resources/time_to_live.hpp"
+#include "resources/handle/handle.hpp"
+#include "resources/handle/time_to_live.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,9 +2,9 @@
 /// \file `atomix::map_cache<K, V>`: what `map::cache` returns.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
+#include "resources/handle/subscription.hpp"
 #include "resources/map/map_copy.hpp"
-#include "resources/subscription.hpp"
 
 #include <memory>
 #include <optional>

@@ -3,7 +3,7 @@
 /// the types.
 #pragma once
 
-#include "resources/future.hpp"
+#include "resources/handle/future.hpp"
 
 #include <cstddef>
 #include <cstdint>

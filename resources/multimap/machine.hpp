@@ -5,9 +5,9 @@
 /// Invariant: no key is without a value.
 #pragma once
 
-#include "resources/expiring_keys.hpp"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/expiring_keys.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/multimap/multimap.pb.h"
 
 #include <cstddef>

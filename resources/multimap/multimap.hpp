@@ -2,7 +2,7 @@
 /// \file `atomix::multimap<K, V>`: a replicated map with several values to a key.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/multimap/multimap_base.hpp"
 
 #include <functional>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/multimap/multimap_base.hpp"
 
-#include "resources/listen_operations.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/multimap/machine.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
 
 namespace atomix {
 namespace {

@@ -5,11 +5,11 @@
 /// Invariant: while a request waits, there are no elements.
 #pragma once
 
-#include "resources/backlog_limit.hpp"
-#include "resources/large_map.hpp"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/backlog_limit.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/queue/queue.pb.h"
+#include "resources/state/large_map.hpp"
 
 #include <cstddef>
 #include <cstdint>

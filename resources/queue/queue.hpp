@@ -2,7 +2,7 @@
 /// \file `atomix::queue<T>`: a replicated queue, first in, first out.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/queue/queue_base.hpp"
 
 #include <chrono>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/queue/queue_base.hpp"
 
-#include "resources/late_answers.hpp"
-#include "resources/listen_operations.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/pending_requests.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/queue/machine.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
 
 #include <utility>
 
@@ -18,7 +18,7 @@ using resources::decode_as;
 using resources::encode_op;
 using resources::reading;
 using optional_bytes = std::optional<std::string>;
-using waiting_requests = resources::late_answers<optional_bytes>;
+using waiting_requests = resources::pending_requests<optional_bytes>;
 
 // Of `Found` and `Taken`.
 constexpr auto value_in = [](const auto& reply) {

@@ -2,7 +2,7 @@
 /// \file The part of `atomix::queue<T>` that does not depend on the type: bytes.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -18,7 +18,7 @@ namespace atomix {
 
 namespace resources {
 template <class T>
-class late_answers;
+class pending_requests;
 }  // namespace resources
 
 /// Of one queue, for all clients.
@@ -79,7 +79,7 @@ class queue_base : public handle {
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;
 
  private:
-  std::shared_ptr<resources::late_answers<bytes>> waiting_;
+  std::shared_ptr<resources::pending_requests<bytes>> waiting_;
 };
 
 }  // namespace atomix

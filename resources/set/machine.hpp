@@ -3,11 +3,11 @@
 /// live.
 #pragma once
 
-#include "resources/expiring_keys.hpp"
-#include "resources/large_map.hpp"
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/expiring_keys.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/set/set.pb.h"
+#include "resources/state/large_map.hpp"
 
 #include <string>
 #include <string_view>

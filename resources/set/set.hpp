@@ -2,7 +2,7 @@
 /// \file `atomix::set<T>`: a replicated set, each operation atomic.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/set/set_base.hpp"
 
 #include <functional>

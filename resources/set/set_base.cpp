@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/set/set_base.hpp"
 
-#include "resources/listen_operations.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/set/machine.hpp"
 
 namespace atomix {

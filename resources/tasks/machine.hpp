@@ -6,8 +6,8 @@
 /// is idle (but for closings that are yet to be settled).
 #pragma once
 
-#include "resources/backlog_limit.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/backlog_limit.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/tasks/tasks.pb.h"
 
 #include <cstddef>

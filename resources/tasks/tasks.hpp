@@ -2,7 +2,7 @@
 /// \file `atomix::tasks<T>`: a list of tasks that workers do, each at least once.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/tasks/tasks_base.hpp"
 
 #include <exception>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_base.hpp"
 
-#include "resources/late_answers.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
+#include "resources/handle/pending_requests.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/tasks/machine.hpp"
 
 #include <utility>
@@ -16,7 +16,7 @@ using tasks_machine = resources::tasks::machine;
 using resources::encode_op;
 using resources::parse_reply;
 using resources::reading;
-using running_tasks = resources::late_answers<void>;
+using running_tasks = resources::pending_requests<void>;
 
 constexpr auto task_count = [](const tasks_proto::Count& reply) {
   return reply.tasks();

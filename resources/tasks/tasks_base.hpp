@@ -2,7 +2,7 @@
 /// \file The part of `atomix::tasks<T>` that does not depend on the type: bytes.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 #include "resources/tasks/tasks_worker.hpp"
 
 #include <cstddef>
@@ -17,7 +17,7 @@ namespace atomix {
 
 namespace resources {
 template <class T>
-class late_answers;
+class pending_requests;
 }  // namespace resources
 
 /// Of one list of tasks, for all clients.
@@ -64,7 +64,7 @@ class tasks_base : public handle {
       index_t after, std::size_t limit, freshness level) const;
 
  private:
-  std::shared_ptr<resources::late_answers<void>> running_;
+  std::shared_ptr<resources::pending_requests<void>> running_;
 };
 
 }  // namespace atomix

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_worker.hpp"
 
-#include "resources/patient_call.hpp"
-#include "resources/registration.hpp"
-#include "resources/subscription.hpp"
+#include "resources/handle/registration.hpp"
+#include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/subscription.hpp"
 #include "resources/tasks/machine.hpp"
 
 #include "raft/base/check.hpp"

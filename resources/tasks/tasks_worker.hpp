@@ -2,8 +2,8 @@
 /// \file A worker of `atomix::tasks`: it gets one task at a time.
 #pragma once
 
-#include "resources/future.hpp"
-#include "resources/invoker.hpp"
+#include "resources/handle/future.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include <cstdint>
 #include <functional>

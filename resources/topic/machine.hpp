@@ -3,8 +3,8 @@
 /// The sessions keep what their clients have not received yet.
 #pragma once
 
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/topic/topic.pb.h"
 
 #include <string_view>

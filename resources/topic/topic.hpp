@@ -2,7 +2,7 @@
 /// \file `atomix::topic<T>`: publish and subscribe.
 #pragma once
 
-#include "resources/codec.hpp"
+#include "resources/handle/codec.hpp"
 #include "resources/topic/topic_base.hpp"
 
 #include <functional>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/topic/topic_base.hpp"
 
-#include "resources/listen_operations.hpp"
-#include "resources/reply.hpp"
-#include "resources/resource_names.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/topic/machine.hpp"
 
 #include <utility>

@@ -2,7 +2,7 @@
 /// \file The part of `atomix::topic<T>` that does not depend on the type: bytes.
 #pragma once
 
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 
 #include <cstdint>
 #include <functional>

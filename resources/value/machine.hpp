@@ -2,8 +2,8 @@
 /// \file The machine behind `atomix::value`: bytes that may be unset and may have a time to live.
 #pragma once
 
-#include "resources/listeners.hpp"
-#include "resources/machine.hpp"
+#include "resources/machine/listeners.hpp"
+#include "resources/machine/machine.hpp"
 #include "resources/value/value.pb.h"
 
 #include <optional>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/value/value.hpp"
 
-#include "resources/listen_operations.hpp"
-#include "resources/reply.hpp"
+#include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
 #include "resources/value/machine.hpp"
 
 namespace atomix {

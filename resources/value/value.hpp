@@ -2,9 +2,9 @@
 /// \file `atomix::value<T>`: one replicated value, read and written atomically.
 #pragma once
 
-#include "resources/codec.hpp"
-#include "resources/handle.hpp"
-#include "resources/time_to_live.hpp"
+#include "resources/handle/codec.hpp"
+#include "resources/handle/handle.hpp"
+#include "resources/handle/time_to_live.hpp"
 
 #include <functional>
 #include <memory>

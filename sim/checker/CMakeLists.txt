@@ -1,46 +1,6 @@
 # The checker of histories: needs neither the simulator nor actors.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
 atomix_simulation_library(
   atomix_checker
-  SOURCES
-    brief.cpp
-    check.cpp
-    configurations.cpp
-    counter_model.cpp
-    dialects.cpp
-    distinct_queue.cpp
-    drawing.cpp
-    edn.cpp
-    edn_words.cpp
-    event_pairing.cpp
-    first_failure.cpp
-    flat_history.cpp
-    history.cpp
-    lock_model.cpp
-    log_order.cpp
-    machine_models.cpp
-    machine_words.cpp
-    map_model.cpp
-    map_screen.cpp
-    model.cpp
-    multi_register_model.cpp
-    mutex_model.cpp
-    partition.cpp
-    queue_model.cpp
-    queue_outlook.cpp
-    queue_screen.cpp
-    read_history.cpp
-    register_model.cpp
-    register_screen.cpp
-    search.cpp
-    self_described.cpp
-    set_model.cpp
-    set_outlook.cpp
-    stand_ins.cpp
-    suggestions.cpp
-    timeline.cpp
-    transitions.cpp
-    unordered_queue_model.cpp
-    utf8.cpp
-    value.cpp
-    value_text.cpp
+  SOURCES ${sources}
   DEPENDS atomix_resources absl::flat_hash_map absl::strings absl::status absl::statusor)

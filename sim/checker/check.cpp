@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/check.hpp"
 
-#include "sim/checker/cat.hpp"
-#include "sim/checker/first_failure.hpp"
-#include "sim/checker/log_order.hpp"
-#include "sim/checker/partition.hpp"
+#include "sim/checker/history/cat.hpp"
+#include "sim/checker/search/first_failure.hpp"
+#include "sim/checker/search/log_order.hpp"
+#include "sim/checker/search/partition.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -7,9 +7,9 @@
 ///     if (report->answer == checker::verdict::invalid) std::cerr << report->explanation();
 #pragma once
 
-#include "sim/checker/history.hpp"
-#include "sim/checker/model.hpp"
-#include "sim/checker/search.hpp"
+#include "sim/checker/history/history.hpp"
+#include "sim/checker/models/model.hpp"
+#include "sim/checker/search/search.hpp"
 
 #include <absl/status/statusor.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/drawing.hpp"
 
-#include "sim/checker/brief.hpp"
-#include "sim/checker/cat.hpp"
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/cat.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -3,7 +3,7 @@
 /// as those of the simulator do: different objects in one file.
 #pragma once
 
-#include "sim/checker/history.hpp"
+#include "sim/checker/history/history.hpp"
 
 #include <cstddef>
 #include <string>

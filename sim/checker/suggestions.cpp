@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/suggestions.hpp"
 
-#include "sim/checker/brief.hpp"
-#include "sim/checker/cat.hpp"
-#include "sim/checker/edn.hpp"
+#include "sim/checker/formats/edn.hpp"
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/cat.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -2,7 +2,7 @@
 /// \file Where the clients of a workload are: machines of the simulated cluster, or this process.
 #pragma once
 
-#include "actors/session.hpp"
+#include "actors/session/session.hpp"
 #include "sim/engine/world.hpp"
 
 #include <cstddef>

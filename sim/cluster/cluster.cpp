@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/cluster/cluster.hpp"
 
-#include "actors/greeting.hpp"
+#include "actors/rules/peer_hello.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"

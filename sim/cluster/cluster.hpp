@@ -3,8 +3,8 @@
 /// Starts, kills and restarts them; decides nothing.
 #pragma once
 
-#include "actors/replica_actors.hpp"
-#include "actors/session.hpp"
+#include "actors/assembly/replica_actors.hpp"
+#include "actors/session/session.hpp"
 #include "sim/cluster/client_machines.hpp"
 #include "sim/cluster/cluster_options.hpp"
 #include "sim/cluster/replica_observer.hpp"

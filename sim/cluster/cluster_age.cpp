@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/cluster/cluster_age.hpp"
 
-#include "actors/greeting.hpp"
+#include "actors/rules/peer_hello.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/core/configuration.hpp"

@@ -4,8 +4,8 @@
 
 #include "sim/disk/disk.hpp"
 
-#include "resources/machine_registry.hpp"
-#include "resources/session_table.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/host/session_table.hpp"
 
 #include "raft/base/prng.hpp"
 #include "raft/storage/log.hpp"

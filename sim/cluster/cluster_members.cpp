@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who the replicas are, to begin with, and those that leave, come back as others, or move.
-#include "actors/greeting.hpp"
+#include "actors/rules/peer_hello.hpp"
 #include "sim/cluster/cluster.hpp"
 #include "sim/recording/recorder.hpp"
 

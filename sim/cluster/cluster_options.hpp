@@ -2,11 +2,11 @@
 /// \file What a simulated cluster is made of.
 #pragma once
 
-#include "actors/session.hpp"
+#include "actors/session/session.hpp"
 #include "sim/cluster/cluster_age.hpp"
 #include "sim/engine/time.hpp"
 
-#include "resources/session_table.hpp"
+#include "resources/host/session_table.hpp"
 
 #include "raft/core/core.hpp"
 

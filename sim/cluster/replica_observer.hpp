@@ -3,7 +3,7 @@
 /// it.
 #pragma once
 
-#include "actors/world.hpp"
+#include "actors/base/world.hpp"
 
 #include <functional>
 #include <utility>

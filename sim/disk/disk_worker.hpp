@@ -3,7 +3,7 @@
 /// passes before data is durable and the caller is told.
 #pragma once
 
-#include "actors/world.hpp"
+#include "actors/base/world.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/engine/world.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/engine/coordinator.hpp"
 
-#include "actors/caf_logger.hpp"
+#include "actors/base/caf_logger.hpp"
 
 #include <caf/actor_config.hpp>
 #include <caf/actor_system.hpp>

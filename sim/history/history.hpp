@@ -6,8 +6,8 @@
 
 #include "sim/engine/time.hpp"
 
-#include "resources/consistency.hpp"
-#include "resources/invoker.hpp"
+#include "resources/handle/consistency.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include "raft/base/ids.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/log_order_check.hpp"
 
-#include "actors/greeting.hpp"
+#include "actors/rules/peer_hello.hpp"
 #include "sim/history/fault_free_checks.hpp"
 #include "sim/history/log_time.hpp"
 #include "sim/history/session_end.hpp"

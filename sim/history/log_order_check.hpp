@@ -10,7 +10,7 @@
 /// the index that a client is told must be the one its answer belongs to.
 #pragma once
 
-#include "actors/world.hpp"
+#include "actors/base/world.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/history/fault_free_window.hpp"
 #include "sim/history/history.hpp"

@@ -2,10 +2,10 @@
 /// \file Stands between handles and a session and writes down what passes. Changes nothing.
 #pragma once
 
-#include "actors/session.hpp"
+#include "actors/session/session.hpp"
 #include "sim/history/history.hpp"
 
-#include "resources/invoker.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include <cstddef>
 #include <cstdint>

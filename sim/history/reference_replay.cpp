@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/reference_replay.hpp"
 
-#include "resources/state_hash.hpp"
+#include "resources/machine/state_hash.hpp"
 
 #include "raft/core/configuration.hpp"
 

@@ -7,8 +7,8 @@
 
 #include "sim/resources/specified_machine.hpp"
 
-#include "resources/machine_host.hpp"
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_host.hpp"
+#include "resources/host/machine_registry.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/ids.hpp"

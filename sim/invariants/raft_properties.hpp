@@ -5,7 +5,7 @@
 /// majorities are about.
 #pragma once
 
-#include "actors/world.hpp"
+#include "actors/base/world.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/log_time.hpp"

@@ -55,7 +55,7 @@ class links {
   void block(host_id from, host_id to) { ++direction(from, to).blocks; }
   void unblock(host_id from, host_id to) { --direction(from, to).blocks; }
   void set_power(host_id host, bool on) { up_[host] = on; }
-  [[nodiscard]] bool has_power(host_id host) const { return up_[host]; }
+
   /// Whether bytes get through at this moment.
   [[nodiscard]] bool passes(host_id from, host_id to) const;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/backup_download.hpp"
 
-#include "actors/snapshot_backup.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
 
 #include "raft/base/check.hpp"
 

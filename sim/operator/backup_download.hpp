@@ -2,7 +2,7 @@
 /// \file Saves a snapshot from a member, as a client does.
 #pragma once
 
-#include "actors/member_question.hpp"
+#include "actors/base/member_question.hpp"
 #include "sim/operator/operator_desk.hpp"
 
 #include "net/wire.pb.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/disaster.hpp"
 
-#include "actors/replica_state.hpp"
-#include "actors/snapshot_backup.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/replica_state.hpp"
 #include "actors/surviving_directory.hpp"
 #include "sim/operator/backup_download.hpp"
 #include "sim/operator/extra_server.hpp"

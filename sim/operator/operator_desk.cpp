@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/operator_desk.hpp"
 
-#include "actors/member_question.hpp"
-#include "actors/status_reply.hpp"
+#include "actors/base/member_question.hpp"
+#include "actors/base/status_reply.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "net/wire.pb.h"

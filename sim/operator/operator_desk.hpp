@@ -3,7 +3,7 @@
 /// partition cuts off, and ways to wait.
 #pragma once
 
-#include "actors/cluster_health.hpp"
+#include "actors/health/cluster_health.hpp"
 #include "sim/cluster/cluster.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fault_words.hpp"

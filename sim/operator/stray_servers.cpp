@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/stray_servers.hpp"
 
-#include "actors/replica_start.hpp"
+#include "actors/rules/replica_start.hpp"
 
 #include "raft/core/configuration.hpp"
 

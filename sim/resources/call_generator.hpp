@@ -5,9 +5,9 @@
 
 #include "sim/engine/time.hpp"
 
-#include "resources/consistency.hpp"
-#include "resources/future.hpp"
-#include "resources/handle.hpp"
+#include "resources/handle/consistency.hpp"
+#include "resources/handle/future.hpp"
+#include "resources/handle/handle.hpp"
 
 #include "raft/base/prng.hpp"
 

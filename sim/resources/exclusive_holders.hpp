@@ -6,7 +6,7 @@
 #include "sim/engine/violations.hpp"
 #include "sim/resources/call_generator.hpp"
 
-#include "resources/invoker.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include "raft/base/ids.hpp"
 

@@ -3,7 +3,7 @@
 /// words of operations, answers and events.
 #pragma once
 
-#include "sim/checker/machine_words.hpp"
+#include "sim/checker/models/machine_words.hpp"
 #include "sim/resources/specification.hpp"
 
 #include <google/protobuf/message.h>
@@ -37,9 +37,9 @@ class answer_finder final : public resources::commit_context, public resources::
 };
 
 /// A specification of `Machine`. `CompareAndSet` is told as "compare-and-set", its fields as
-/// `sim/checker/machine_words.hpp` has them, and the model of the checker that understands all this
-/// is the machine itself; unless `has_model` is false, as answers depend on what a history does not
-/// tell.
+/// `sim/checker/models/machine_words.hpp` has them, and the model of the checker that understands
+/// all this is the machine itself; unless `has_model` is false, as answers depend on what a history
+/// does not tell.
 template <class Machine, bool has_model = true>
 class specification_of : public specification {
  public:

@@ -5,7 +5,7 @@
 
 #include "sim/report/record.hpp"
 
-#include "resources/invoker.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -7,7 +7,7 @@
 
 #include "sim/resources/operation_words.hpp"
 
-#include "resources/machine.hpp"
+#include "resources/machine/machine.hpp"
 
 #include "raft/base/ids.hpp"
 

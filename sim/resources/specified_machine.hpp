@@ -4,8 +4,8 @@
 
 #include "sim/resources/specification.hpp"
 
-#include "resources/invoker.hpp"
-#include "resources/machine_host.hpp"
+#include "resources/handle/invoker.hpp"
+#include "resources/host/machine_host.hpp"
 
 #include <cstdint>
 #include <memory>

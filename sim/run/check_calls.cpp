@@ -2,8 +2,8 @@
 #include "sim/run/check_calls.hpp"
 
 #include "sim/checker/check.hpp"
-#include "sim/checker/edn.hpp"
-#include "sim/checker/event_pairing.hpp"
+#include "sim/checker/formats/edn.hpp"
+#include "sim/checker/formats/event_pairing.hpp"
 #include "sim/checker/self_described.hpp"
 #include "sim/report/history.hpp"
 

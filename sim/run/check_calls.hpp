@@ -3,8 +3,8 @@
 /// when it reads the history that is written of them.
 #pragma once
 
-#include "sim/checker/history.hpp"
-#include "sim/checker/search.hpp"
+#include "sim/checker/history/history.hpp"
+#include "sim/checker/search/search.hpp"
 #include "sim/report/record.hpp"
 
 #include <cstddef>

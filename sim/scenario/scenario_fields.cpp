@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/scenario/scenario_fields.hpp"
 
-#include "sim/checker/brief.hpp"
-#include "sim/checker/utf8.hpp"
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/utf8.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/scenario/knobs.hpp"
 

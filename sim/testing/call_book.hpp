@@ -2,7 +2,7 @@
 /// \file The calls that client programs write down for models, by object.
 #pragma once
 
-#include "sim/checker/history.hpp"
+#include "sim/checker/history/history.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/testing/client.hpp"
 #include "sim/testing/experiment.hpp"

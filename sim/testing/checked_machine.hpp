@@ -2,11 +2,11 @@
 /// \file A machine of the user's whose state is looked at while it runs. For `experiment`.
 #pragma once
 
-#include "sim/checker/machine_words.hpp"
-#include "sim/checker/value.hpp"
+#include "sim/checker/history/value.hpp"
+#include "sim/checker/models/machine_words.hpp"
 
-#include "resources/machine.hpp"
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/machine/machine.hpp"
 
 #include "raft/base/ids.hpp"
 

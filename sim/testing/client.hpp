@@ -2,10 +2,10 @@
 /// \file What a client program is given: its client, in the simulated world.
 #pragma once
 
-#include "sim/checker/value.hpp"
+#include "sim/checker/history/value.hpp"
 
-#include "resources/future.hpp"
-#include "resources/invoker.hpp"
+#include "resources/handle/future.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include "raft/base/prng.hpp"
 

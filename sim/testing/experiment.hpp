@@ -3,13 +3,13 @@
 /// must hold whatever the world does to them.
 #pragma once
 
-#include "sim/checker/machine_model.hpp"
-#include "sim/checker/model.hpp"
+#include "sim/checker/models/machine_model.hpp"
+#include "sim/checker/models/model.hpp"
 #include "sim/testing/checked_machine.hpp"
 #include "sim/testing/client.hpp"
 #include "sim/testing/task.hpp"
 
-#include "resources/machine.hpp"
+#include "resources/machine/machine.hpp"
 
 #include <absl/status/status.h>
 

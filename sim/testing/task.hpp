@@ -3,7 +3,7 @@
 /// time. Not for production: a task whose run is over is simply not resumed any more.
 #pragma once
 
-#include "resources/future.hpp"
+#include "resources/handle/future.hpp"
 
 #include <coroutine>
 #include <exception>

@@ -8,7 +8,7 @@
 #include "sim/resources/operation_words.hpp"
 #include "sim/workload/workload.hpp"
 
-#include "resources/machine_registry.hpp"
+#include "resources/host/machine_registry.hpp"
 
 #include <cstddef>
 #include <functional>

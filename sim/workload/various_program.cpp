@@ -2,7 +2,7 @@
 #include "sim/workload/generated_calls.hpp"
 #include "sim/workload/resource_program.hpp"
 
-#include "resources/subscription.hpp"
+#include "resources/handle/subscription.hpp"
 
 #include <array>
 #include <memory>

@@ -10,7 +10,7 @@
 #include "sim/resources/exclusive_holders.hpp"
 #include "sim/workload/planned_call.hpp"
 
-#include "resources/invoker.hpp"
+#include "resources/handle/invoker.hpp"
 
 #include "raft/base/prng.hpp"
 

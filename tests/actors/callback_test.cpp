@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Callbacks that take their time: on their own threads, in order, without harm to the session.
-#include "actors/callback_strand.hpp"
-#include "actors/callback_thread.hpp"
+#include "actors/runtime/callback_strand.hpp"
+#include "actors/runtime/callback_thread.hpp"
 
 #include "tests/actors/running_cluster.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replicas that stop and come back, clients that vanish.
-#include "actors/runtime.hpp"
-#include "actors/session.hpp"
+#include "actors/runtime/runtime.hpp"
+#include "actors/session/session.hpp"
 
 #include "tests/actors/running_cluster.hpp"
 

@@ -2,8 +2,8 @@
 /// \file A node that does nothing but write down what its colleagues tell it.
 #pragma once
 
-#include "actors/interfaces.hpp"
-#include "actors/replica_actors.hpp"
+#include "actors/assembly/replica_actors.hpp"
+#include "actors/messages/interfaces.hpp"
 
 #include "resources/session.pb.h"
 
@@ -26,7 +26,7 @@ inline roster lone_roster(const std::string& name) {
 
 inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard) {
   return {
-      [](const colleagues&) {},
+      [](const replica_refs&) {},
       [](const peer_messages&) {},
       [=](const proposals& p) {
         heard->push_back(absl::StrCat(p.commands.size(), " proposed"));

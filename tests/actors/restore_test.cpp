@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Restore and recovery on the simulated disk: interrupted anywhere, and repeated.
-#include "actors/replica_actors.hpp"
-#include "actors/snapshot_backup.hpp"
+#include "actors/assembly/replica_actors.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
 #include "actors/surviving_directory.hpp"
 #include "sim/disk/disk.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whoever finds the port of a server: other protocols, damaged bytes, clients that break the rules.
-#include "actors/replica_actors.hpp"
+#include "actors/assembly/replica_actors.hpp"
 
 #include "net/frame.hpp"
 #include "net/wire.pb.h"

@@ -3,8 +3,8 @@
 #include "actors/recovery.hpp"
 
 #include "resources/counter/counter.pb.h"
-#include "resources/machine_registry.hpp"
-#include "resources/reply.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/host/machine_registry.hpp"
 
 #include "tests/actors/running_cluster.hpp"
 

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-REMEDY = "raise the version in actors/version.hpp, and add its row to docs/versions.md"
+REMEDY = "raise the version in actors/base/version.hpp, and add its row to docs/versions.md"
 
 
 def found(pattern, files):
@@ -16,7 +16,7 @@ def found(pattern, files):
 
 ROWS = [[cell.strip() for cell in row.split("|")] for row in found(r"^\|( \d+\.\d+\.\d+ \|.*)\|$", "docs/versions.md")]
 VERSIONS, DATA_FORMATS, WIRE_FORMATS, FEATURES, TYPES = zip(*ROWS)
-(VERSION,) = found(r' version = "(.*)"', "actors/version.hpp")
+(VERSION,) = found(r' version = "(.*)"', "actors/base/version.hpp")
 
 
 def names_in(column):

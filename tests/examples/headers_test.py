@@ -40,8 +40,13 @@ class Headers(unittest.TestCase):
             for folder, _, names in os.walk(os.path.join(include, "atomix")) for name in names)
         self.assertIn("atomix/lock.hpp", headers)
         # <atomix/lock.hpp> is one line: with it, what it includes is compiled alone.
-        doors = [header for header in headers if header.count("/") == 1]
-        headers = sorted(set(headers) - {self.behind(os.path.join(include, door)) for door in doors})
+        # So is each path of an earlier release. Of several ways to one header, the first is compiled.
+        ways = {}
+        for header in sorted(headers, key=lambda path: path.count("/")):
+            target = self.behind(include, header)
+            self.assertIn(target, headers)
+            ways.setdefault(target, header)
+        headers = sorted(ways.values())
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
             folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
             ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
@@ -53,9 +58,11 @@ class Headers(unittest.TestCase):
                     self.assertNotIn(library, reached, header)
 
     @staticmethod
-    def behind(door):
-        with open(door, encoding="utf-8") as file:
-            return "atomix/" + re.search(r'#include "(.*)"', file.read())[1]
+    def behind(include, header):
+        """The header to which this one forwards; itself if it does more."""
+        with open(os.path.join(include, header), encoding="utf-8") as file:
+            only = re.fullmatch(r'//.*\n#pragma once\n\n#include "(.*)"\n', file.read())
+        return os.path.normpath(os.path.join(os.path.dirname(header), only[1])) if only else header
 
     @staticmethod
     def precompile(names, folder):

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A command line, one argument a line, for a program with options of every kind that ours has.
-#include "tools/arguments.hpp"
+#include "tools/cli/arguments.hpp"
 
 #include <absl/strings/str_split.h>
 
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "tests/fuzz/target.hpp"
-#include "tools/quantities.hpp"
-#include "tools/strict_arguments.hpp"
+#include "tools/cli/quantities.hpp"
+#include "tools/cli/strict_arguments.hpp"
 
 namespace {
 

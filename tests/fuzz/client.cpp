@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What clients send, up to the resources: the gateway takes it, and the applier what comes of it.
-#include "actors/applier.hpp"
-#include "actors/gateway.hpp"
+#include "actors/applier/applier.hpp"
+#include "actors/gateway/gateway.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
@@ -91,7 +91,7 @@ class server {
   }
 
  private:
-  void tell_all(const actors::colleagues& others) {
+  void tell_all(const actors::replica_refs& others) {
     caf::anon_send(all_.node, others);
     caf::anon_send(all_.gateway, others);
     caf::anon_send(all_.applier, others);
@@ -99,7 +99,7 @@ class server {
 
   stage& stage_;
   deaf_network network_;
-  actors::colleagues all_;
+  actors::replica_refs all_;
 };
 
 }  // namespace

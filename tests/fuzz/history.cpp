@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A file for `atomix check`, read as what it looks like and as everything that it might be.
-#include "sim/checker/read_history.hpp"
+#include "sim/checker/formats/read_history.hpp"
 
 #include "tests/fuzz/target.hpp"
 

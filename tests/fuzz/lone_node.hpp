@@ -2,7 +2,7 @@
 /// \file A node that commits at once whatever is proposed, as if there were no others and no disk.
 #pragma once
 
-#include "actors/interfaces.hpp"
+#include "actors/messages/interfaces.hpp"
 
 #include <utility>
 #include <vector>
@@ -10,7 +10,7 @@
 namespace atomix::fuzz {
 
 struct lone_node_state {
-  actors::colleagues others;
+  actors::replica_refs others;
   index_t last;
 };
 
@@ -33,7 +33,7 @@ inline void commit(
 /// `pause_ms` passes between two entries.
 inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uint64_t pause_ms) {
   return {
-      [=](const actors::colleagues& others) { self->state.others = others; },
+      [=](const actors::replica_refs& others) { self->state.others = others; },
       [](const actors::peer_messages&) {},
       [=](actors::proposals& p) { commit(self, std::move(p.commands), pause_ms); },
       [=](const actors::read_request& r) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The notes of a member, and the file `origin` of a restored data directory.
-#include "actors/member_notes.hpp"
+#include "actors/rules/member_notes.hpp"
 
 #include "raft/storage/origin.hpp"
 

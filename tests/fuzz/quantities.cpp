@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Numbers, durations and sizes, as users write them.
-#include "tools/quantities.hpp"
+#include "tools/cli/quantities.hpp"
 
 #include "tests/fuzz/target.hpp"
 

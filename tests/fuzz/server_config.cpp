@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The configuration file of a server.
-#include "tools/server_config.hpp"
+#include "tools/server/server_config.hpp"
 
 #include <string>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // One value in EDN, as in histories and in the options of commands.
-#include "sim/checker/value.hpp"
+#include "sim/checker/history/value.hpp"
 
-#include "sim/checker/edn.hpp"
+#include "sim/checker/formats/edn.hpp"
 
 #include "tests/fuzz/target.hpp"
 

@@ -2,7 +2,7 @@
 /// \file Logs at random, and replicas that cut them into batches as they like.
 #pragma once
 
-#include "resources/typed_machine_host.hpp"
+#include "resources/host/typed_machine_host.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <rapidcheck.h>

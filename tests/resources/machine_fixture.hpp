@@ -2,7 +2,7 @@
 /// \file Runs one machine through its host, entry by entry, so that its tests read like a table.
 #pragma once
 
-#include "resources/typed_machine_host.hpp"
+#include "resources/host/typed_machine_host.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations survive their encoding, and commands are applied exactly once whatever the client
 // repeats.
-#include "resources/session_table.hpp"
+#include "resources/host/session_table.hpp"
 #include "resources/value/machine.hpp"
 
 #include <gtest/gtest.h>

@@ -20,7 +20,7 @@ PLANTED = [
     ("raft/core/a.cpp", '#include "raft/storage/log.hpp"\n', {"layers"}),
     ("raft/core/a.cpp", "#include <unistd.h>\n", {"layers"}),
     ("raft/storage/a.cpp", '#include "net/frame.hpp"\n', {"layers"}),
-    ("net/a.cpp", '#include "resources/machine.hpp"\n', {"layers"}),
+    ("net/a.cpp", '#include "resources/machine/machine.hpp"\n', {"layers"}),
     ("resources/lock/a.cpp", '#include "raft/core/entry.hpp"\n', {"layers"}),
     ("actors/a.cpp", '#include "sim/engine/world.hpp"\n', {"layers"}),
     ("sim/engine/a.cpp", '#include "tools/bench.hpp"\n', {"layers"}),

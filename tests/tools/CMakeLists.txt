@@ -24,16 +24,16 @@ set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RUN_SERIAL ON)
 
 atomix_test(
   tools_test
-  SOURCES disk_forecast_test.cpp
-          histogram_test.cpp
-          job_front_test.cpp
-          lock_loss_test.cpp
-          quantities_test.cpp
-          "${PROJECT_SOURCE_DIR}/tools/command_work.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/job_front.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/partner.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/process_tree.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/waiting_command.cpp"
+  SOURCES admin/disk_forecast_test.cpp
+          bench/histogram_test.cpp
+          jobs/job_front_test.cpp
+          jobs/lock_loss_test.cpp
+          cli/quantities_test.cpp
+          "${PROJECT_SOURCE_DIR}/tools/jobs/command_work.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/jobs/job_front.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/jobs/watchdog_link.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/os/process_tree.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/jobs/waiting_command.cpp"
   DEPENDS atomix_command_line atomix_net absl::span rapidcheck_gtest)
 
 atomix_test(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/admin/admin_server.hpp"
 
-#include "actors/version.hpp"
+#include "actors/base/version.hpp"
 
 #include "net/address.hpp"
 #include "net/tcp_lookup.hpp"

@@ -2,7 +2,7 @@
 /// \file The cluster's health for `/metrics`. A scrape must not wait for a member that hangs.
 #pragma once
 
-#include "actors/cluster_health.hpp"
+#include "actors/health/cluster_health.hpp"
 
 #include <chrono>
 #include <functional>
@@ -11,7 +11,7 @@
 #include <optional>
 #include <utility>
 
-#include "tools/health_watch.hpp"
+#include "tools/cli/health_watch.hpp"
 
 namespace atomix::tools {
 

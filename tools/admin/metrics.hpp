@@ -2,7 +2,7 @@
 /// \file The metrics of a server, in the text format of Prometheus.
 #pragma once
 
-#include "actors/cluster_health.hpp"
+#include "actors/health/cluster_health.hpp"
 
 #include <optional>
 #include <string>

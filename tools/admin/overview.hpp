@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "tools/health_watch.hpp"
-#include "tools/members.hpp"
-#include "tools/output.hpp"
+#include "tools/cli/health_watch.hpp"
+#include "tools/cli/members.hpp"
+#include "tools/cli/output.hpp"
 
 namespace atomix::tools {
 

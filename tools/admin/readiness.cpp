@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/admin/readiness.hpp"
 
-#include "actors/shown_text.hpp"
+#include "actors/base/escaped_text.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 
-#include "tools/members.hpp"
+#include "tools/cli/members.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -28,7 +28,7 @@ member_answers with_leader(
 std::string why_no_leader(const member_answers& given, const member_status& own) {
   for (const auto& [endpoint, answer] : given)
     if (!answer.ok()) return std::string(answer.status().message());
-  if (!own.trouble.empty()) return actors::shown(own.trouble, actors::sentence_bytes_max);
+  if (!own.trouble.empty()) return actors::escaped(own.trouble, actors::sentence_bytes_max);
   return "there is no leader; a majority must be up, and this member must reach it";
 }
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/health_watch.hpp"
+#include "tools/cli/health_watch.hpp"
 
 namespace atomix::tools {
 

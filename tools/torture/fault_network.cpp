@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/torture/fault_network.hpp"
 
-#include "actors/replica_actors.hpp"
+#include "actors/assembly/replica_actors.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <asio/executor_work_guard.hpp>

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "tools/stopwatch.hpp"
+#include "tools/os/stopwatch.hpp"
 #include "tools/torture/member_logs.hpp"
 
 namespace atomix::tools {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/torture/real_clients.hpp"
 
-#include "actors/reactor.hpp"
+#include "actors/runtime/reactor.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -3,7 +3,7 @@
 /// world whose time is the real one.
 #pragma once
 
-#include "actors/runtime.hpp"
+#include "actors/runtime/runtime.hpp"
 #include "sim/cluster/client_machines.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"

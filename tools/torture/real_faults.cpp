@@ -7,7 +7,7 @@
 #include <csignal>
 #include <utility>
 
-#include "tools/quantities.hpp"
+#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools {
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/local_cluster.hpp"
+#include "tools/cli/local_cluster.hpp"
 #include "tools/torture/fault_network.hpp"
 
 namespace atomix::tools {

@@ -15,8 +15,8 @@
 #include <thread>
 #include <utility>
 
-#include "tools/local_cluster.hpp"
-#include "tools/quantities.hpp"
+#include "tools/cli/local_cluster.hpp"
+#include "tools/cli/quantities.hpp"
 #include "tools/torture/judgement.hpp"
 #include "tools/torture/member_logs.hpp"
 #include "tools/torture/real_clients.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Each way to include a header of atomix, mixed, beside headers of the user's with the same names.
 #include "net/address.hpp"
-#include "resources/handle.hpp"
+#include "resources/handle/handle.hpp"
 #include "resources/lock/lock.hpp"
 #include "resources/value/value.hpp"
 
@@ -13,7 +13,7 @@
 
 #include <cstdio>
 
-#include "tools/output.hpp"
+#include "tools/cli/output.hpp"
 
 static_assert(app::net::of_the_user + app::resources::of_the_user + app::tools::of_the_user == 3);
 

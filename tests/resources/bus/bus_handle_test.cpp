@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Buses as users have them, over a replica in this process.
 #include "resources/bus/bus.hpp"
-#include "resources/local_invoker.hpp"
+#include "resources/local/local_invoker.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups as users have them, over a replica in this process.
 #include "resources/group/group.hpp"
-#include "resources/local_invoker.hpp"
+#include "resources/local/local_invoker.hpp"
 
 #include <gtest/gtest.h>
 

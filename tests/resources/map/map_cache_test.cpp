@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A copy of a map in the memory of a client: filled, updated and emptied.
-#include "resources/local_invoker.hpp"
+#include "resources/local/local_invoker.hpp"
 #include "resources/map/map.hpp"
 
 #include <gtest/gtest.h>

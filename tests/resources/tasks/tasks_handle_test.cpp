@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tasks as users have them, over a replica in this process.
-#include "resources/local_invoker.hpp"
+#include "resources/local/local_invoker.hpp"
 #include "resources/tasks/tasks.hpp"
 
 #include <gtest/gtest.h>

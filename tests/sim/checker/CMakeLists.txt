@@ -1,17 +1,17 @@
 # Tests of sim/checker/.
 atomix_test(
   checker_test
-  SOURCES bad_input_test.cpp
+  SOURCES formats/bad_input_test.cpp
           brute_force.cpp
-          dialects_test.cpp
-          edn_test.cpp
+          formats/dialects_test.cpp
+          formats/edn_test.cpp
           explanation_test.cpp
           long_history_test.cpp
-          machine_history_test.cpp
-          model_test.cpp
+          models/machine_history_test.cpp
+          models/model_test.cpp
           properties_test.cpp
           random_history.cpp
-          read_history_test.cpp
+          formats/read_history_test.cpp
   DEPENDS atomix_checker rapidcheck_gtest
   LABELS sim)
 

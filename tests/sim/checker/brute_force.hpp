@@ -2,8 +2,8 @@
 /// \file The smallest checker that can be right, to compare the real one with: tries all orders.
 #pragma once
 
-#include "sim/checker/history.hpp"
-#include "sim/checker/model.hpp"
+#include "sim/checker/history/history.hpp"
+#include "sim/checker/models/model.hpp"
 
 namespace atomix::checker {
 

@@ -2,7 +2,7 @@
 // What is said about a failure.
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"
-#include "sim/checker/read_history.hpp"
+#include "sim/checker/formats/read_history.hpp"
 
 #include <gtest/gtest.h>
 

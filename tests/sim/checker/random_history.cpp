@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/sim/checker/random_history.hpp"
 
-#include "sim/checker/model.hpp"
+#include "sim/checker/models/model.hpp"
 
 #include <algorithm>
 #include <map>

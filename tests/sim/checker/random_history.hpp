@@ -2,7 +2,7 @@
 /// \file Histories drawn from a seed.
 #pragma once
 
-#include "sim/checker/history.hpp"
+#include "sim/checker/history/history.hpp"
 
 #include "raft/base/prng.hpp"
 

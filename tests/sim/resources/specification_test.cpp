@@ -5,8 +5,8 @@
 #include "sim/resources/specified_machine.hpp"
 
 #include "resources/catalog.hpp"
-#include "resources/machine_registry.hpp"
-#include "resources/typed_machine_host.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/host/typed_machine_host.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>

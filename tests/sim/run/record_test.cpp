@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a run that is written down leaves for its report.
-#include "sim/checker/read_history.hpp"
+#include "sim/checker/formats/read_history.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/report/history.hpp"
 #include "sim/report/text_sink.hpp"

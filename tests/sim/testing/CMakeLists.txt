@@ -20,7 +20,7 @@ atomix_test(
   TIMEOUT 300
   LABELS sim)
 # As users include: <atomix/machine.hpp>.
-target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/doors")
+target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
 
 # What failures print, pasted into a shell.
 add_executable(testing_failures failing_experiments.cpp)

@@ -2,7 +2,7 @@
 // What is held against calls, whatever they were about.
 #include "sim/workload/workload.hpp"
 
-#include "resources/consistency.hpp"
+#include "resources/handle/consistency.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/assembly/acceptor.hpp"
+
+#include "actors/base/refusal.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/strip.h>
+
+#include <utility>
+
+namespace atomix::actors {
+
+acceptor::acceptor(
+    caf::actor_system& system,
+    peers_actor peers,
+    gateway_actor gateway,
+    const world& world,
+    const acceptor_limits& limits)
+    : peers_(std::move(peers)),
+      gateway_(std::move(gateway)),
+      world_(world),
+      limits_(limits),
+      hello_timer_(system, [this] { refuse_silent(); }) {}
+
+void acceptor::close(net::connection_id id) {
+  world_.network->close(id);
+  connections_.erase(id);
+}
+
+void acceptor::shut() {
+  shut_ = true;
+  for (const auto& [until, silent] : std::exchange(awaiting_hello_, {}))
+    close(silent);
+  if (std::exchange(paused_, false)) world_.network->resume_accepting();
+}
+
+void acceptor::complain(const connection& c, const absl::Status& why) const {
+  world_.log(
+      severity::warning,
+      absl::StrCat("refused ", c.remote, ": ", absl::StripPrefix(why.message(), c.remote + ": ")));
+}
+
+void acceptor::refuse(net::connection_id id, const connection& c, const absl::Status& why) {
+  complain(c, why);
+  world_.network->send(id, refusal_frame(why));
+  close(id);
+}
+
+void acceptor::opened(net::connection_id id, const std::string& remote) {
+  if (shut_) return world_.network->close(id);
+  const auto until = hello_timer_.now() + limits_.hello_timeout;
+  connections_[id] = {side::unknown, remote, until};
+  awaiting_hello_.emplace(until, id);
+  hello_timer_.set(until);
+  if (awaiting_hello_.size() < limits_.awaiting_hello_max || paused_) return;
+  paused_ = true;
+  world_.network->pause_accepting();
+}
+
+void acceptor::stop_awaiting_hello(net::connection_id id, const connection& c) {
+  awaiting_hello_.erase({c.until, id});
+  if (!paused_ || awaiting_hello_.size() >= limits_.awaiting_hello_max) return;
+  paused_ = false;
+  world_.network->resume_accepting();
+}
+
+void acceptor::refuse_silent() {
+  const auto now = hello_timer_.now();
+  while (!awaiting_hello_.empty() && awaiting_hello_.begin()->first <= now) {
+    const net::connection_id silent = awaiting_hello_.begin()->second;
+    const connection& c = connections_.at(silent);
+    stop_awaiting_hello(silent, c);
+    refuse(
+        silent,
+        c,
+        absl::DeadlineExceededError(
+            absl::StrCat("no hello came within ", limits_.hello_timeout.count(), " ms")));
+  }
+  if (!awaiting_hello_.empty()) hello_timer_.set(awaiting_hello_.begin()->first);
+}
+
+void acceptor::introduce(net::connection_id id, connection& c, const net::frame& first) {
+  stop_awaiting_hello(id, c);
+  if (first.type == net::frame_type::peer_hello) {
+    c.kind = side::peer;
+  } else if (first.type == net::frame_type::client_hello) {
+    c.kind = side::client;
+    caf::anon_send(gateway_, connection_opened{id, c.remote, world_.network->principal(id)});
+  } else {
+    refuse(id, c, absl::InvalidArgumentError("a hello must come first"));
+  }
+}
+
+void acceptor::received(net::connection_id id, std::vector<net::frame> frames) {
+  const auto i = connections_.find(id);
+  if (i == connections_.end() || frames.empty()) return;
+  if (i->second.kind == side::unknown) introduce(id, i->second, frames.front());
+  // `introduce` may have closed the connection.
+  const auto c = connections_.find(id);
+  if (c == connections_.end()) return;
+  if (c->second.kind == side::peer) {
+    caf::anon_send(peers_, inbound{id, std::move(frames)});
+  } else {
+    caf::anon_send(gateway_, inbound{id, std::move(frames)});
+  }
+}
+
+void acceptor::closed(net::connection_id id, const absl::Status& why) {
+  const auto i = connections_.find(id);
+  if (i == connections_.end()) return;
+  const auto kind = i->second.kind;
+  // It speaks another protocol, or its bytes were damaged.
+  if (kind == side::unknown && !absl::IsUnavailable(why)) complain(i->second, why);
+  if (kind == side::unknown) stop_awaiting_hello(id, i->second);
+  connections_.erase(i);
+  if (kind == side::peer) caf::anon_send(peers_, connection_closed{id, why});
+  if (kind == side::client) caf::anon_send(gateway_, connection_closed{id, why});
+}
+
+void acceptor::cannot_accept(const absl::Status& why) {
+  world_.log(severity::warning, std::string(why.message()));
+}
+
+}  // namespace atomix::actors

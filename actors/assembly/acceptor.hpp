@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Where accepted connections come in: the first frame says whether a node or a client is at
+/// the other end, and from then on everything goes to the actor in charge.
+///
+/// Until then the connection awaits its hello. Each has the same time to say hello, however many
+/// there are: after a restart all clients come back at once. If too many are waited for, no more
+/// are accepted until one has spoken or left; the operating system keeps the others in its queue.
+#pragma once
+
+#include "actors/base/timer.hpp"
+#include "actors/base/world.hpp"
+#include "actors/messages/interfaces.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+struct acceptor_limits {
+  /// Connections without a hello at the same time. Each holds a descriptor and up to 16 KiB of a
+  /// hello that is not complete. Too few: clients on slow links come back one after the other.
+  std::size_t awaiting_hello_max = 4096;
+  /// For a hello to come. Too short: those on a bad link never get in; too long: those who say
+  /// nothing keep others out.
+  std::chrono::milliseconds hello_timeout{5000};
+};
+
+class acceptor final : public net::connection_handler {
+ public:
+  acceptor(
+      caf::actor_system& system,
+      peers_actor peers,
+      gateway_actor gateway,
+      const world& world,
+      const acceptor_limits& limits = {});
+
+  /// Sends what is queued, closes, and tells no actor.
+  void close(net::connection_id id);
+  /// Closes connections that have not sent a hello, and refuses new ones.
+  void shut();
+  [[nodiscard]] queue_level queue() const {
+    return {"connections_before_hello", limits_.awaiting_hello_max, awaiting_hello_.size()};
+  }
+
+  void opened(net::connection_id id, const std::string& remote) override;
+  void received(net::connection_id id, std::vector<net::frame> frames) override;
+  void closed(net::connection_id id, const absl::Status& why) override;
+  void cannot_accept(const absl::Status& why) override;
+
+ private:
+  enum class side { unknown, peer, client };
+  struct connection {
+    side kind = side::unknown;
+    std::string remote;
+    timer::time_point until;  // while unknown
+  };
+
+  void refuse(net::connection_id id, const connection& c, const absl::Status& why);
+  void refuse_silent();
+  void stop_awaiting_hello(net::connection_id id, const connection& c);
+  void complain(const connection& c, const absl::Status& why) const;
+  void introduce(net::connection_id id, connection& c, const net::frame& first);
+
+  peers_actor peers_;
+  gateway_actor gateway_;
+  world world_;
+  acceptor_limits limits_;
+  bool shut_ = false;
+  bool paused_ = false;  // nobody is accepted
+  std::map<net::connection_id, connection> connections_;
+  std::set<std::pair<timer::time_point, net::connection_id>> awaiting_hello_;  // by deadline
+  timer hello_timer_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/assembly/log_replay.hpp"
+
+#include "actors/applier/applier.hpp"
+#include "actors/base/exceptions.hpp"
+#include "actors/runtime/runtime.hpp"
+
+#include "raft/base/check.hpp"
+
+#include <future>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+/// The first one counts. Set on the actors' thread.
+class replay_outcome {
+ public:
+  void set(absl::StatusOr<encoded_snapshot> outcome) {
+    if (!std::exchange(is_set_, true)) promise_.set_value(std::move(outcome));
+  }
+  [[nodiscard]] absl::StatusOr<encoded_snapshot> wait() { return future_.get(); }
+
+ private:
+  std::promise<absl::StatusOr<encoded_snapshot>> promise_;
+  std::future<absl::StatusOr<encoded_snapshot>> future_ = promise_.get_future();
+  bool is_set_ = false;
+};
+
+caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
+  return {[result](const state_encoded& in) {
+    result->set(std::move(*in.state));
+  }};
+}
+
+/// To be called on another thread: it then treats broken invariants as the calling thread does.
+std::function<void()> pass_on_checks() {
+#ifdef ATOMIX_SIMULATION
+  check_listener* const listener = listen_to_checks(nullptr);
+  listen_to_checks(listener);
+  return [listener] {
+    listen_to_checks(listener);
+  };
+#else
+  return [] {
+  };
+#endif
+}
+
+}  // namespace
+
+absl::StatusOr<encoded_snapshot> replay_log(
+    const resources::machine_registry& machines,
+    std::shared_ptr<decoded_snapshot> snapshot,
+    std::vector<raft::entry> entries) {
+  const auto result = std::make_shared<replay_outcome>();
+  const auto take_over_checks = pass_on_checks();
+  runtime host{disk_use::posix, nullptr};  // for its helper threads: no file is used
+  host.call([&](caf::actor_system& system, const world& real) {
+    take_over_checks();
+    world world = real;
+    world.on_exception = [result](const std::exception_ptr& thrown) {
+      result->set(status_of_exception(thrown));
+    };
+    host.on_exception(world.on_exception);
+    // The applier's other colleagues stay null: messages to them are dropped.
+    replica_refs all;
+    all.snapshots = caf::actor_cast<snapshots_actor>(system.spawn(state_receiver, result));
+    all.applier =
+        system.spawn(applier, world, applier_parts{{}, machines, {}, std::move(snapshot)});
+    report_exceptions(all.applier, world.on_exception);
+    caf::anon_send(all.applier, all);
+    caf::anon_send(all.applier, encode_state{entries.back().id.index});
+    caf::anon_send(all.applier, committed_entries{std::move(entries)});
+  });
+  return result->wait();
+}
+
+}  // namespace atomix::actors

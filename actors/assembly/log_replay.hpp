@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Applies a log outside of a cluster, with the applier that replicas use.
+#pragma once
+
+#include "actors/rules/replica_state.hpp"
+
+#include <memory>
+#include <vector>
+
+namespace atomix::actors {
+
+/// The state after `entries`, which follow `snapshot` (null: none). Blocks while threads of its own
+/// work. Requires: snapshots are on after the last entry.
+/// Errors: unknown – an exception, as of a machine, or for lack of memory.
+[[nodiscard]] absl::StatusOr<encoded_snapshot> replay_log(
+    const resources::machine_registry& machines,
+    std::shared_ptr<decoded_snapshot> snapshot,
+    std::vector<raft::entry> entries);
+
+}  // namespace atomix::actors

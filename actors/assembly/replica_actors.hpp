@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Assembles the actors of one replica in a world, real or simulated.
+#pragma once
+
+#include "actors/base/member_status.hpp"
+#include "actors/base/world.hpp"
+#include "actors/rules/replica_setup.hpp"
+
+#include <caf/fwd.hpp>
+
+#include <absl/status/statusor.h>
+
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace atomix::actors {
+
+class replica_actors {
+ public:
+  /// Opens the data directory, listens, spawns the actors. Blocks for as long as recovery takes.
+  /// Errors: those of `raft::log::open` and `net::transport::listen`; invalid_argument for a setup
+  /// that contradicts itself.
+  [[nodiscard]] static absl::StatusOr<std::unique_ptr<replica_actors>> start(
+      caf::actor_system& system, const world& world, const replica_setup& setup);
+
+  replica_actors() = default;
+  replica_actors(const replica_actors&) = delete;
+  replica_actors& operator=(const replica_actors&) = delete;
+  /// Only on the actors' thread, before the system ends or after its actors are gone.
+  virtual ~replica_actors() = default;
+
+  [[nodiscard]] virtual net::address listening_on() const = 0;
+  /// A copy that the node publishes whenever term, leader or role changes.
+  [[nodiscard]] virtual const replica_view& view() const = 0;
+  /// Its number in the cluster. One with an empty data directory gets another.
+  [[nodiscard]] virtual node_id number() const = 0;
+  /// If this replica leads, another one takes over. `done` hears the outcome once, on the actors'
+  /// thread; it does not if they end before.
+  virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;
+  /// If this replica leads, the member called `name` is removed from the cluster. `done` hears the
+  /// outcome as above.
+  virtual void remove_member(
+      const std::string& name, std::function<void(const absl::Status&)> done) = 0;
+  /// `done` hears the status as above.
+  virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
+  /// For its status.
+  virtual void note_directory(bool is_gone) = 0;
+  /// Stops because of an exception, and tells `replica_setup::on_failure`.
+  virtual void abort(const std::exception_ptr& thrown) = 0;
+  /// Ends the actors in order: no new work, connections closed.
+  virtual void stop() = 0;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/assembly/snapshot_backup.hpp"
+
+#include "actors/rules/replica_setup.hpp"
+#include "actors/rules/replica_state.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/storage/log.hpp"
+#include "raft/storage/restored_directory.hpp"
+#include "raft/storage/snapshot_file.hpp"
+#include "raft/storage/text_file.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/time/clock.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+/// What held in the old cluster, and its only member.
+raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
+  old.members = cluster_of_one(
+      std::move(old.members),
+      as.cluster_uuid,
+      id_of(as.uuid),
+      {as.uuid, as.name, as.address},
+      as.begins_behind);
+  old.id.index = old.configured = as.begins_behind;
+  return old;
+}
+
+raft::log_options log_options_of(const restored_member& as) {
+  raft::log_options options;
+  options.directory = as.directory;
+  options.cluster = as.cluster_name;
+  options.node = as.name;
+  options.fresh_uuid = as.uuid;
+  return options;
+}
+
+absl::Status copy_parts(raft::snapshot_reader& from, raft::snapshot_writer& to) {
+  for (;;) {
+    const auto part = from.next();
+    if (!part.ok()) return part.status();
+    if (!part->has_value()) return to.finish();
+    if (auto s = to.add(**part); !s.ok()) return s;
+  }
+}
+
+absl::Status write_first_snapshot(
+    raft::file_system& files, raft::snapshot_reader& from, const restored_member& as) {
+  const std::string draft = absl::StrCat(as.directory, "/restored.snapshot.new");
+  const auto to = raft::snapshot_writer::create(files, draft, beginning_of(from.start(), as), true);
+  if (auto s = to.ok() ? copy_parts(from, **to) : to.status(); !s.ok()) {
+    files.remove(draft).IgnoreError();  // the disk may be full
+    return s;
+  }
+  const std::string path = absl::StrCat(as.directory, "/", raft::snapshot_name(as.begins_behind));
+  return raft::put_in_place(files, as.directory, draft, path, true);
+}
+
+/// The planted bug: the directory can be started before it has the snapshot.
+absl::Status restore_identity_first(
+    raft::file_system& files, raft::snapshot_reader& from, const restored_member& as) {
+  if (const auto names = files.list(as.directory); names.ok() && !names->empty())
+    return absl::AlreadyExistsError(absl::StrCat(as.directory, " is not empty"));
+  raft::opened_log nothing;
+  if (auto s = raft::log::open(files, log_options_of(as), nothing).status(); !s.ok()) return s;
+  return write_first_snapshot(files, from, as);
+}
+
+}  // namespace
+
+raft::configuration cluster_of_one(
+    raft::configuration old,
+    const std::string& uuid,
+    node_id id,
+    const raft::member_facts& member,
+    index_t begins_behind) {
+  old.voters = {id};
+  old.outgoing.clear();
+  old.learners.clear();
+  old.successors.clear();
+  old.cluster = uuid;
+  old.restored_at = begins_behind;
+  old.members = {{id, member}};
+  return old;
+}
+
+index_t first_index_above(std::uint64_t highest_known) {
+  const auto now = std::max<std::int64_t>(absl::ToUnixMicros(absl::Now()), 0);
+  return index_t{std::max(highest_known, static_cast<std::uint64_t>(now)) + 1};
+}
+
+absl::StatusOr<snapshot_summary> inspect_snapshot(
+    raft::file_system& files, const std::string& path) {
+  auto tables = load_tables(files, path);
+  if (!tables.ok()) return tables.status();
+  // The machines' states are read for their checksums only.
+  if (auto whole = raft::check_snapshot(files, path); !whole.ok()) return whole.status();
+  snapshot_summary found;
+  found.start = std::move((*tables)->start);
+  found.bytes = (*tables)->bytes;
+  found.sessions = (*tables)->sessions.size();
+  for (const auto& [name, number] : (*tables)->directory.names())
+    ++found.resources[(*tables)->directory.at(number).type];
+  return found;
+}
+
+absl::Status restore_snapshot(
+    raft::file_system& files, const std::string& path, const restored_member& as) {
+  return restore_snapshot(files, path, files, as);
+}
+
+absl::Status restore_snapshot(
+    raft::file_system& backups,
+    const std::string& path,
+    raft::file_system& files,
+    const restored_member& as) {
+  if (const auto whole = raft::check_snapshot(backups, path); !whole.ok()) return whole.status();
+  auto from = raft::snapshot_reader::open(backups, path);
+  if (!from.ok()) return from.status();
+  if (as.begins_behind <= (*from)->start().id.index) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "the log must begin behind entry ", (*from)->start().id.index.value(), ", the last one"));
+  }
+  if (planted(bug::unfinished_restore_starts)) return restore_identity_first(files, **from, as);
+  return raft::restore_directory(files, log_options_of(as), as.begins_behind, [&] {
+    return write_first_snapshot(files, **from, as);
+  });
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Errors on the wire.
+#pragma once
+
+#include <absl/status/status.h>
+
+#include <cstdint>
+#include <string>
+
+namespace atomix::actors {
+
+/// The caller stops for good if it was removed, or is a copy.
+enum class refusal_kind : std::uint8_t { plain, removed, copy };
+
+/// Encodes why a connection is refused, as a frame.
+[[nodiscard]] std::string refusal_frame(
+    const absl::Status& why, refusal_kind kind = refusal_kind::plain);
+
+/// Of a code and text from the wire. Requires: `code` is not 0.
+[[nodiscard]] absl::Status status_from_wire(std::uint32_t code, const std::string& text);
+
+}  // namespace atomix::actors

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/base/status_reply.hpp"
+
+#include <algorithm>
+
+namespace atomix::actors {
+namespace {
+
+std::string name_of(const wire::StatusReply& r, std::uint64_t id) {
+  for (const auto& m : r.members())
+    if (id != 0 && m.id() == id) return m.name();
+  return "";
+}
+
+latency_histogram latencies_in(const wire::Latencies& from) {
+  latency_histogram read;
+  const auto size = std::min(read.counts.size(), static_cast<std::size_t>(from.counts_size()));
+  std::copy_n(from.counts().begin(), size, read.counts.begin());
+  read.sum_us = from.sum_us();
+  return read;
+}
+
+}  // namespace
+
+member_status read_status(const wire::StatusReply& r) {
+  member_status s;
+  s.cluster = r.cluster();
+  s.name = r.name();
+  s.role = r.role();
+  s.leader = name_of(r, r.leader());
+  s.version = r.version();
+  s.term = r.term();
+  s.commit = r.commit();
+  s.applied = r.applied();
+  s.last = r.last();
+  s.log_time_ms = r.log_time_ms();
+  s.sessions = r.sessions();
+  s.resources = r.resources();
+  for (const auto& m : r.members())
+    s.members.push_back({m.name(), m.address(), m.match(), m.active(), m.learns(), m.id()});
+  s.log_bytes = r.log_bytes();
+  s.snapshot = r.snapshot();
+  s.snapshot_bytes = r.snapshot_bytes();
+  s.snapshot_in_progress = r.snapshot_in_progress();
+  s.activity = {
+      r.leader_for_ms(), r.leader_changes(), latencies_in(r.writes()), latencies_in(r.syncs())};
+  for (const auto& h : r.holders()) {
+    s.holders.push_back(
+        {h.type(),
+         h.name(),
+         h.holder(),
+         h.token(),
+         h.count(),
+         {h.members().begin(), h.members().end()}});
+  }
+  s.id = r.id();
+  s.leader_id = r.leader();
+  s.cluster_uuid = r.cluster_uuid();
+  s.members_change = r.members_change();
+  s.trouble = r.trouble();
+  s.activity.recent_sync_ms = r.recent_sync_ms();
+  s.directory_is_gone = r.directory_is_gone();
+  return s;
+}
+
+}  // namespace atomix::actors

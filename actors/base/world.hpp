@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Everything outside the actors of one process or simulated node, handed to them at spawn.
+/// The clock, and the order in which actors run, come with the `caf::actor_system`.
+#pragma once
+
+#include "net/transport.hpp"
+
+#include "raft/base/ids.hpp"
+#include "raft/core/core.hpp"
+#include "raft/storage/file_system.hpp"
+
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <string>
+#include <utility>
+
+namespace atomix::actors {
+
+enum class disk_lane : std::uint8_t {
+  log,         ///< what promises wait for
+  background,  ///< reading for followers, filling segments ahead
+  snapshots,   ///< takes long, and nobody waits
+};
+inline constexpr std::size_t disk_lanes = 3;
+
+/// Runs what blocks, away from the actors.
+class disk_worker {
+ public:
+  disk_worker() = default;
+  disk_worker(const disk_worker&) = delete;
+  disk_worker& operator=(const disk_worker&) = delete;
+  virtual ~disk_worker() = default;
+
+  /// Runs `work` after all earlier work of its lane, then `done` on the thread of the actors.
+  virtual void run(disk_lane lane, std::function<void()> work, std::function<void()> done) = 0;
+};
+
+enum class severity : std::uint8_t { debug, info, warning, error };
+
+/// Can always be called: without a function it discards the line.
+class log_sink {
+ public:
+  log_sink(std::nullptr_t = nullptr) {}  // NOLINT(google-explicit-constructor)
+  template <std::invocable<severity, const std::string&> Write>
+  log_sink(Write write) : write_(std::move(write)) {}  // NOLINT(google-explicit-constructor)
+
+  void operator()(severity level, const std::string& sentence) const {
+    if (write_) write_(level, sentence);
+  }
+  [[nodiscard]] bool discards() const { return !write_; }
+
+ private:
+  std::function<void(severity, const std::string&)> write_;
+};
+
+/// The state machine of a node at one index.
+struct applied_state {
+  index_t index;
+  std::uint64_t hash = 0;       ///< of everything that replicas must agree on
+  std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
+  std::size_t sessions = 0;     ///< that live
+};
+
+/// Sees every step of a node's core. For the simulator's checks; must not change anything.
+class core_observer {
+ public:
+  core_observer() = default;
+  core_observer(const core_observer&) = delete;
+  core_observer& operator=(const core_observer&) = delete;
+  virtual ~core_observer() = default;
+  /// Before its first step: what it was recovered from.
+  virtual void started(const raft::status& /*now*/) {}
+  virtual void stepped(
+      const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
+  /// Everything up to `now.index` was applied.
+  virtual void applied(node_id node, const applied_state& now) = 0;
+};
+
+/// Outlives the actors. All of it is used on the actors' thread (disk work apart).
+struct world {
+  net::transport* network = nullptr;
+  raft::file_system* files = nullptr;  ///< null for a client
+  disk_worker* disk = nullptr;         ///< null for a client
+  std::uint64_t seed = 0;              ///< the only source of chance
+  log_sink log;
+  core_observer* observer = nullptr;  ///< null in production
+  /// Hears of an exception that has left an actor of a replica. Null for a client.
+  std::function<void(const std::exception_ptr&)> on_exception = nullptr;
+};
+
+}  // namespace atomix::actors

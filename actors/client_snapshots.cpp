@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// `client::save_snapshot`: one connection, many parts under way, each checked as it arrives.
+#include "actors/base/member_question.hpp"
+#include "actors/client.hpp"
+#include "actors/runtime/runtime.hpp"
+
+#include "net/address.hpp"
+
+#include "raft/storage/snapshot_stream.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <deque>
+#include <utility>
+
+namespace atomix {
+namespace {
+
+using part_consumer = std::function<absl::Status(std::string_view part, std::uint64_t size)>;
+
+class snapshot_download {
+ public:
+  snapshot_download(
+      const net::address& server,
+      std::shared_ptr<net::tls_credentials> tls,
+      std::chrono::milliseconds patience)
+      : server_(server.to_string()),
+        patience_(patience),
+        runtime_(actors::disk_use::none, nullptr, std::move(tls)) {
+    runtime_.call([&](caf::actor_system&, const actors::world& world) {
+      connection_ = std::make_unique<actors::member_connection>(*world.network, server);
+      request_.set_client(world.seed | 1U);
+    });
+    request_.set_bytes_max(part_bytes);
+  }
+  snapshot_download(const snapshot_download&) = delete;
+  snapshot_download& operator=(const snapshot_download&) = delete;
+  ~snapshot_download() {
+    runtime_.call([this](caf::actor_system&, const actors::world&) { connection_.reset(); });
+  }
+
+  absl::Status run(std::uint64_t at_least, const part_consumer& take) {
+    request_.set_at_least(at_least);
+    ask();
+    for (;;) {
+      const auto part = next_part();
+      if (!part.ok()) return part.status();
+      const std::uint64_t end = part->offset() + part->data().size();
+      const bool is_last = end >= part->size();
+      absl::Status intact = check_.add(part->data());
+      if (intact.ok() && is_last) intact = check_.finish();
+      if (!intact.ok()) return report_damage(part->index(), intact);
+      ask_ahead(*part);
+      if (auto s = take(part->data(), part->size()); !s.ok() || is_last) return s;
+    }
+  }
+
+ private:
+  // 16 MiB under way allow 100 MB/s at a round trip of 150 ms.
+  static constexpr std::uint32_t part_bytes = 1U << 20U;
+  static constexpr std::size_t parts_under_way = 16;
+
+  void ask() {
+    const promise<wire::Response> answer;
+    answers_.push_back(answer.get_future());
+    wire::Request what;
+    *what.mutable_snapshot() = request_;
+    runtime_.call([&](caf::actor_system&, const actors::world&) {
+      connection_->ask(std::move(what), [answer](const auto& r) { answer.set(r); });
+    });
+  }
+
+  // Every part but the last has the size of the first.
+  void ask_ahead(const wire::SnapshotPart& latest) {
+    request_.set_index(latest.index());
+    const std::uint64_t step = latest.data().size();
+    while (answers_.size() < parts_under_way && request_.offset() + step < latest.size()
+           && latest.offset() + step < latest.size()) {
+      request_.set_offset(request_.offset() + step);
+      ask();
+    }
+  }
+
+  absl::StatusOr<wire::SnapshotPart> next_answer() {
+    if (answers_.empty()) return absl::InternalError("the server sent parts of different sizes");
+    auto answer = answers_.front().get_for(patience_);
+    answers_.pop_front();
+    if (!answer) {
+      return absl::DeadlineExceededError(
+          absl::StrCat(server_, " did not answer within ", patience_.count(), " ms"));
+    }
+    if (!answer->ok()) return answer->status();
+    return std::move(*(*answer)->mutable_snapshot());
+  }
+
+  absl::StatusOr<wire::SnapshotPart> next_part() {
+    auto part = next_answer();
+    if (!part.ok()) return part;
+    if (part->is_damaged()) return absl::DataLossError(part->error());
+    if (!part->error().empty()) return absl::FailedPreconditionError(part->error());
+    const bool is_same = request_.index() == 0 || part->index() == request_.index();
+    if (!is_same || part->offset() != check_.bytes() || part->data().empty())
+      return absl::AbortedError("the server has a newer snapshot by now: begin again");
+    return part;
+  }
+
+  // Waits for the answer: by then the server has replaced a damaged file.
+  absl::Status report_damage(std::uint64_t index, const absl::Status& why) {
+    request_.clear_index();
+    request_.clear_offset();
+    request_.set_without_data(true);
+    request_.set_damaged(index);
+    ask();
+    while (!answers_.empty())
+      if (!next_answer().ok()) break;
+    return absl::DataLossError(
+        absl::StrCat(why.message(), ". The server was asked to check its file and replace it"));
+  }
+
+  const std::string server_;
+  const std::chrono::milliseconds patience_;
+  actors::runtime runtime_;
+  std::unique_ptr<actors::member_connection> connection_;  // used on the runtime's thread
+  wire::SnapshotRequest request_;                          // the last one
+  std::deque<future<wire::Response>> answers_;
+  raft::snapshot_stream_check check_;
+};
+
+}  // namespace
+
+absl::Status client::save_snapshot(
+    const std::string& server,
+    std::uint64_t at_least,
+    std::chrono::milliseconds patience,
+    const part_consumer& take,
+    const tls_options& tls) {
+  const auto address = net::parse_address(server);
+  if (!address.ok()) return address.status();
+  auto credentials = net::tls_credentials::open(tls);
+  if (!credentials.ok()) return credentials.status();
+  return snapshot_download{*address, *std::move(credentials), patience}.run(at_least, take);
+}
+
+}  // namespace atomix

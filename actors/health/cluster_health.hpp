@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Judges a cluster by the answers of its members. `atomix status`, `atomix top`, `/readyz`,
+/// the page and the metrics all use this one function. No clock and no I/O.
+#pragma once
+
+#include "actors/health/member_answers.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::actors {
+
+/// A member that is behind and has not advanced for this long is stuck. An entry may wait for
+/// several syncs in a row, and slow disks take most of a second for each.
+inline constexpr std::chrono::milliseconds stuck_after{4'000};
+/// Members may disagree for this long on the leader and on the members, as after an election.
+inline constexpr std::chrono::milliseconds cut_off_after{1'000};
+/// A keep-alive may wait for three syncs. From this time on, sessions of 5 s, the default, expire.
+inline constexpr std::chrono::milliseconds slow_sync{1'400};
+
+enum class health_issue : std::uint8_t {
+  several_clusters,
+  no_leader,
+  silent,
+  duplicate,
+  not_a_member,
+  cut_off,
+  takes_no_entries,
+  not_committing,
+  not_applying,
+  slow_disk,
+  directory_gone,
+  catching_up,     ///< only in notes
+  members_change,  ///< only in notes
+};
+/// The name of the enumerator: for columns and labels.
+[[nodiscard]] std::string_view name_of_issue(health_issue issue);
+
+struct health_finding {
+  health_issue issue;
+  std::string member;    ///< its name; empty: not known, or it concerns the whole cluster
+  std::string endpoint;  ///< its key in the answers; empty: it has none
+  std::string sentence;  ///< cause and remedy, without control characters
+};
+
+struct cluster_health {
+  std::vector<health_finding> problems;
+  /// What becomes a problem if it lasts. Ask again, and judge both samples.
+  std::vector<health_finding> doubts;
+  /// No problems, but reasons for a lower `survives`.
+  std::vector<health_finding> notes;
+  std::string uuid;  ///< empty: several clusters, or no member has named it
+  /// Writes go on after any this many more members fail. Members in doubt do not count.
+  std::uint64_t survives = 0;
+
+  [[nodiscard]] bool is_good() const { return problems.empty() && doubts.empty(); }
+};
+
+/// A voter counts if it answers, follows the leader in its term, is heard by it, knows the same
+/// voters, and is up to date or has advanced since `earlier`, in its log and in applying.
+///
+/// Requires: `earlier` is empty, or was complete `between` before `now` was asked for. It is
+///           ignored if it has another leader or term.
+/// Ensures:  no doubts if `earlier` is used, has all who answer `now`, and `between >=
+/// stuck_after`.
+[[nodiscard]] cluster_health judge_health(
+    const member_answers& now,
+    const member_answers& earlier = {},
+    std::chrono::milliseconds between = {});
+
+/// Whether both have the same leader in the same term.
+[[nodiscard]] bool are_comparable(const member_answers& now, const member_answers& earlier);
+
+/// "Healthy. The cluster survives 1 more failure. Its UUID is ..."
+[[nodiscard]] std::string verdict_sentences(const cluster_health& health);
+
+}  // namespace atomix::actors

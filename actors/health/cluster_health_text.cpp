@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/health/cluster_health_text.hpp"
+
+#include "actors/base/escaped_text.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <set>
+
+namespace atomix::actors {
+namespace health_rules {
+
+health_finding about(const server& s, health_issue issue, const std::string& predicate) {
+  const std::string& name = s.status->name;
+  return {
+      issue,
+      name,
+      s.endpoint,
+      absl::StrCat(escaped(name), " at ", escaped(s.endpoint), " ", predicate)};
+}
+
+std::string own_words(const member_status& s) {
+  return s.trouble.empty() ? ""
+                           : absl::StrCat(" It says: ", escaped(s.trouble, sentence_bytes_max));
+}
+
+health_finding silence_of(const member_status::peer& entry, const member_answers& given) {
+  const auto asked = given.find(entry.address);
+  const bool is_silent_there = asked != given.end() && !asked->second.ok();
+  std::string text = absl::StrCat("does not answer at ", escaped(entry.address), ". ");
+  if (entry.address.empty()) {
+    text =
+        "cannot be asked, because its address is not known. Start it, or name it with --connect.";
+  } else if (asked != given.end() && asked->second.ok()) {
+    text +=
+        "Another server runs there. If that one replaces it, wait until it has caught up. "
+        "Otherwise correct the addresses, or use: atomix member remove";
+  } else if (entry.active) {
+    text +=
+        "The leader has just heard it. Either it has just ended, or that address does not lead "
+        "to it from here: name one that does with --connect.";
+  } else {
+    text += "Start it, or replace it with: atomix server --join --replace";
+  }
+  return {
+      health_issue::silent,
+      entry.name,
+      is_silent_there ? entry.address : "",
+      absl::StrCat(escaped(entry.name), " ", text)};
+}
+
+health_finding lack_of_leader(const std::vector<server>& servers) {
+  std::string text =
+      "No member leads, as far as the members that answered know. A majority must be up.";
+  std::set<std::string> said;
+  for (const server& s : servers) {
+    if (s.status->trouble.empty() || !said.insert(s.status->trouble).second) continue;
+    text += absl::StrCat(
+        " ", escaped(s.status->name), " says: ", escaped(s.status->trouble, sentence_bytes_max));
+  }
+  return {health_issue::no_leader, "", "", text};
+}
+
+health_finding lack_of_link(const server& s, const server& unheard) {
+  return about(
+      s,
+      health_issue::cut_off,
+      absl::StrCat(
+          "does not hear ",
+          escaped(unheard.status->name),
+          ", so the two cannot elect a new leader together. Check addresses, firewalls and "
+          "certificates between them."));
+}
+
+health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal) {
+  return about(
+      s,
+      health_issue::takes_no_entries,
+      absl::StrCat(
+          "takes no entries: its acknowledged log stays at ",
+          reached,
+          " of ",
+          goal,
+          ". Check its disk and its network, and read its log. If its data directory is damaged "
+          "or was put back, start it with an empty one."));
+}
+
+health_finding stuck_commit(const server& s) {
+  return about(
+      s,
+      health_issue::not_committing,
+      absl::StrCat(
+          "leads, but commits nothing: it stays at entry ",
+          s.status->commit,
+          " of ",
+          s.status->last,
+          ", so writes do not complete. Check the disks of all members."));
+}
+
+health_finding stuck_state(const server& s) {
+  return about(
+      s,
+      health_issue::not_applying,
+      absl::StrCat(
+          "does not apply its log: it stays at entry ",
+          s.status->applied,
+          " of ",
+          s.status->commit,
+          ". Read its log, and restart it."));
+}
+
+}  // namespace health_rules
+
+std::string_view name_of_issue(health_issue issue) {
+  switch (issue) {
+    case health_issue::several_clusters:
+      return "several_clusters";
+    case health_issue::no_leader:
+      return "no_leader";
+    case health_issue::silent:
+      return "silent";
+    case health_issue::duplicate:
+      return "duplicate";
+    case health_issue::not_a_member:
+      return "not_a_member";
+    case health_issue::cut_off:
+      return "cut_off";
+    case health_issue::takes_no_entries:
+      return "takes_no_entries";
+    case health_issue::not_committing:
+      return "not_committing";
+    case health_issue::not_applying:
+      return "not_applying";
+    case health_issue::slow_disk:
+      return "slow_disk";
+    case health_issue::directory_gone:
+      return "directory_gone";
+    case health_issue::catching_up:
+      return "catching_up";
+    case health_issue::members_change:
+      return "members_change";
+  }
+  return {};
+}
+
+std::string verdict_sentences(const cluster_health& health) {
+  return absl::StrCat(
+      health.is_good() ? "Healthy." : "Not healthy.",
+      " The cluster survives ",
+      health.survives,
+      health.survives == 1 ? " more failure." : " more failures.",
+      health.uuid.empty() ? "" : absl::StrCat(" Its UUID is ", escaped(health.uuid), "."));
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The sentences of findings. Used by cluster_health.cpp only.
+#pragma once
+
+#include "actors/health/cluster_health.hpp"
+
+namespace atomix::actors::health_rules {
+
+struct server {
+  std::string endpoint;
+  const member_status* status;
+};
+
+/// "NAME at ENDPOINT PREDICATE"
+[[nodiscard]] health_finding about(
+    const server& s, health_issue issue, const std::string& predicate);
+/// Its `trouble`, to be appended to a sentence.
+[[nodiscard]] std::string own_words(const member_status& s);
+
+[[nodiscard]] health_finding silence_of(
+    const member_status::peer& entry, const member_answers& given);
+[[nodiscard]] health_finding lack_of_leader(const std::vector<server>& servers);
+[[nodiscard]] health_finding lack_of_link(const server& s, const server& unheard);
+[[nodiscard]] health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal);
+[[nodiscard]] health_finding stuck_commit(const server& s);
+[[nodiscard]] health_finding stuck_state(const server& s);
+
+}  // namespace atomix::actors::health_rules

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the actors of a replica say to each other about snapshots. Included by messages.hpp.
+#pragma once
+
+#include "actors/rules/replica_state.hpp"
+
+#include "net/frame.hpp"
+#include "net/transport.hpp"
+
+#include "raft/base/ids.hpp"
+
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace atomix::wire {
+class SnapshotRequest;  // NOLINT(readability-identifier-naming)
+}  // namespace atomix::wire
+
+namespace atomix::actors {
+
+// ---- to the applier
+
+/// The state is wanted as bytes, once this entry is applied.
+struct encode_state {
+  index_t at_least;
+};
+/// From the disk worker.
+struct slice_due {};
+/// From the disk worker: the end of a pause.
+struct part_encoded {
+  std::string label;  ///< empty: nothing was encoded
+  std::string state;
+};
+/// The log has begun anew behind this snapshot, which was checked and is not loaded yet.
+struct state_installed {
+  std::shared_ptr<raft::snapshot_reader> state;
+};
+/// From the disk worker.
+struct load_done {
+  absl::StatusOr<std::shared_ptr<decoded_snapshot>> state;
+};
+/// When the next snapshot is due: once so many bytes of the log were applied in all.
+struct snapshot_plan {
+  std::uint64_t due_at = 0;
+  std::uint64_t reminder = 0;  ///< says so again after so many more
+};
+
+// ---- to the node, and to the log writer
+
+/// There is a new snapshot.
+struct snapshot_ready {
+  raft::entry_id newest;
+  raft::entry_id log_begins;                     ///< entries up to there may go
+  std::shared_ptr<raft::snapshot_reader> state;  ///< not null: this member continues from it
+};
+struct cut_order {
+  raft::entry_id upto;
+  raft::entry_id newest;  ///< see `raft::log::cut`
+};
+
+// ---- to the peers actor, and to the gateway
+
+/// For the member `to`: frames about snapshots.
+struct snapshot_frames {
+  node_id to;
+  std::string bytes;
+};
+/// A part of a snapshot, for a client.
+struct client_frame {
+  net::connection_id client;
+  std::string bytes;
+};
+
+// ---- to who keeps the snapshots
+
+/// The answer to `encode_state`.
+struct state_encoded {
+  std::shared_ptr<encoded_snapshot> state;
+};
+struct snapshot_due {
+  index_t applied;
+  std::uint64_t bytes_applied = 0;  ///< of the log, in all
+  bool leads = false;
+};
+/// From the disk worker: a part of the snapshot is written, or all of it.
+struct snapshot_written {
+  std::shared_ptr<snapshot_writing> what;
+  absl::StatusOr<bool> is_complete;
+};
+/// This member lacks entries that are gone from the leader's log.
+struct snapshot_wanted {
+  node_id from;
+};
+/// A client, or another member, that wants a snapshot.
+struct snapshot_asker {
+  node_id member;             ///< of a client: the number that it has chosen for itself
+  net::connection_id client;  ///< none: it is a member
+};
+struct part_wanted {
+  snapshot_asker by;
+  index_t snapshot;  ///< none: the newest
+  std::uint64_t offset = 0;
+  index_t at_least;
+  std::size_t bytes_max = 0;  ///< 0: an older program asks
+  bool without_data = false;
+  index_t damaged;     ///< this snapshot arrived damaged
+  std::string remote;  ///< of a client, for the log
+};
+[[nodiscard]] part_wanted wanted_by(const snapshot_asker& asker, const wire::SnapshotRequest& r);
+/// Another member asks for a part of a snapshot, or sends one.
+struct snapshot_said {
+  node_id from;
+  net::frame said;
+};
+/// From the disk worker: a part that was asked for.
+struct part_read {
+  snapshot_asker asked_by;
+  std::string frame;
+  index_t snapshot;
+  bool has_failed = false;
+  std::uint64_t completed_bytes = 0;  ///< the size of the file, if this is its last part
+};
+/// From the disk worker: a snapshot of this member was read to its end.
+struct snapshot_checked {
+  index_t snapshot;
+  std::string reporter;  ///< that received it damaged; empty: none
+  absl::Status result;
+};
+/// Time to close files whose receivers have stopped asking.
+struct deliveries_due {};
+/// From the disk worker: a part that was sent.
+struct part_stored {
+  std::uint64_t transfer = 0;
+  absl::Status result;
+};
+/// From the disk worker: a snapshot that was sent is whole, and in place.
+struct snapshot_fetched {
+  raft::entry_id last;
+  absl::StatusOr<std::uint64_t> bytes;
+  std::shared_ptr<raft::snapshot_reader> state;  ///< if it was asked for
+};
+
+// ---- questions
+
+struct snapshot_view {
+  raft::entry_id newest;
+  std::uint64_t bytes = 0;
+  std::uint64_t log_bytes = 0;
+  bool is_busy = false;  ///< a snapshot is being taken or fetched
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How the gateway collects a replica's status from its colleagues. Included by messages.hpp.
+#pragma once
+
+#include "actors/base/member_status.hpp"
+
+#include "net/transport.hpp"
+
+#include "raft/core/core.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <vector>
+
+namespace atomix::actors {
+
+/// To the gateway, from a client or from the process itself.
+struct status_wanted {
+  status_scope scope;
+  net::connection_id connection;                      ///< none: `done` hears it
+  std::function<void(member_status)> done = nullptr;  ///< on the actors' thread
+};
+
+struct view_request {
+  bool with_holders = false;
+  bool with_queues = false;
+};
+struct node_view {
+  raft::status status;
+  std::map<node_id, raft::peer_status> peers;
+  member_activity activity = {};
+  std::vector<queue_level> queues = {};
+  bool directory_is_gone = false;
+};
+struct applier_view {
+  index_t applied;
+  std::uint64_t sessions = 0;
+  std::uint64_t resources = 0;
+  std::vector<resource_holder> holders = {};
+  std::vector<queue_level> queues = {};
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,391 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/node.hpp"
+
+#include "actors/node/node_members.hpp"
+#include "actors/node/overdue_sessions.hpp"
+
+#include "raft/base/fault_point.hpp"
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+#include "raft/core/message_check.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace atomix::actors {
+namespace {
+
+bool is_new_leadership(const leadership& told, const raft::status& now) {
+  return now.state.term != told.term || now.leader != told.leader;
+}
+
+// Once another member leads, or this one goes on.
+void end_hand_over(node_self self) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  const bool leads = now.role == raft::role_name::leader;
+  if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
+  const auto done = std::exchange(s.handing_over, nullptr);
+  if (!leads) return done(absl::OkStatus());
+  done(absl::DeadlineExceededError(absl::StrCat(
+      "no other member took over within an election timeout; ",
+      s.parts.name_of(now.self),
+      " still leads")));
+}
+
+// What a node sends to itself (its own vote) never touches the network.
+void transmit(node_self self, std::vector<raft::outbound> messages) {
+  auto& s = self->state;
+  const auto is_own = [id = s.parts.options.self](const raft::outbound& m) {
+    return m.to == id;
+  };
+  auto own = std::find_if(messages.begin(), messages.end(), is_own);
+  while (own != messages.end()) {
+    step(self, raft::received{own->to, std::move(own->body)});
+    own = messages.erase(own);
+    own = std::find_if(own, messages.end(), is_own);
+  }
+  if (!messages.empty()) self->send(s.actors.peers, outbox{std::move(messages)});
+}
+
+void publish_leadership(node_self self) {
+  auto& s = self->state;
+  s.parts.view->raft = s.core->view();
+  const raft::status& now = s.parts.view->raft;
+  if (!is_new_leadership(s.told, now)) return;
+  s.told = {now.state.term, now.leader};
+  s.timing.leader_changed(now);
+  // The applier first: sessions that attach to a leader's gateway wait for what it applies.
+  self->send(s.actors.applier, s.told);
+  self->send(s.actors.gateway, s.told);
+  if (s.parts.on_leadership) s.parts.on_leadership(s.parts.view->raft);
+  if (s.handing_over) end_hand_over(self);
+}
+
+void flush(node_self self) {
+  auto& s = self->state;
+  auto out = std::exchange(s.gathered, {});
+  transmit(self, std::move(out.urgent));
+  // Promises travel through the log writer even when there is nothing new to save: that is how they
+  // queue behind earlier writes.
+  if (!out.save.empty() || !out.after_save.empty()) {
+    fault_point("node.save_ordered");
+    if (planted(bug::ack_before_sync)) transmit(self, std::exchange(out.after_save, {}));
+    const index_t last = out.save.entries.empty() ? index_t{} : out.save.entries.back().id.index;
+    s.held.push_back({std::move(out.after_save), self->clock().now(), last});
+    self->send(s.actors.log_writer, save_order{std::move(out.save)});
+  }
+  // Leadership goes first: the gateway must not take an answer of this term for one of the last.
+  publish_leadership(self);
+  if (!out.committed.empty())
+    self->send(s.actors.applier, committed_entries{std::move(out.committed)});
+  if (!out.reads.empty()) self->send(s.actors.gateway, read_granted{std::move(out.reads)});
+  for (const auto& what : out.loads)
+    self->send(s.actors.log_writer, load_order{what});
+  if (!out.snapshot_from.is_none())
+    self->send(s.actors.snapshots, snapshot_wanted{out.snapshot_from});
+}
+
+void use_snapshot(node_self self, snapshot_ready& ready) {
+  auto& s = self->state;
+  if (ready.state != nullptr) {
+    flush(self);  // of the old log
+    step(self, raft::snapshot_kept{ready.state->start()});
+    const bool begins_anew = !s.gathered.save.begins_behind.is_none();
+    flush(self);
+    if (begins_anew || planted(bug::old_snapshot_installed))
+      self->send(s.actors.applier, state_installed{std::move(ready.state)});
+  }
+  if (ready.log_begins.index.is_none()) return;
+  // From here on the core asks for nothing that may be gone.
+  step(self, raft::snapshot_kept{{ready.log_begins, {}, {}, {}}});
+  self->send(s.actors.log_writer, cut_order{ready.log_begins, ready.newest});
+}
+
+bool acknowledges_up_to(const std::vector<raft::outbound>& messages, index_t last) {
+  return std::all_of(messages.begin(), messages.end(), [&](const raft::outbound& m) {
+    const auto* reply = std::get_if<raft::append_reply>(&m.body);
+    return reply != nullptr && reply->accepted && reply->index <= last;
+  });
+}
+
+void on_saved(node_self self, const log_saved& done) {
+  auto& s = self->state;
+  fault_point("node.before_promise");
+  s.slow_wakes = 0;
+  if (!s.held.empty()) s.timing.saved(done.last.index, s.held.front().since);
+  if (!done.last.index.is_none() && !std::exchange(s.has_log, true)) s.configured.reset();
+  for (std::size_t i = 0; i < done.orders; ++i) {
+    auto messages = std::move(s.held.front().messages);
+    s.held.pop_front();
+    transmit(self, std::move(messages));
+  }
+  for (pending_save& later : s.held) {
+    if (planted(bug::stale_save_vouches) && acknowledges_up_to(later.messages, done.last.index))
+      transmit(self, std::exchange(later.messages, {}));
+  }
+  fault_point("node.after_promise");
+  step(self, raft::saved{done.last});
+}
+
+// What breaks the promises of the cluster must not break this node, too.
+void on_peer_messages(node_self self, peer_messages& in) {
+  const auto& s = self->state;
+  if (!in.to.is_none() && in.to != s.parts.options.self) return;  // for its former number
+  for (auto& m : in.messages) {
+    const absl::Status sound = raft::check_against(*s.core, m);
+    if (!sound.ok() && s.parts.on_contradiction) s.parts.on_contradiction(in.from, sound);
+    if (sound.ok()) step(self, raft::received{in.from, std::move(m)});
+  }
+  if (s.core->view().has_forgotten) begin_renewal(self);
+}
+
+absl::Status start_hand_over(node_self self, node_id to) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  const auto name = [&](node_id id) {
+    return s.parts.name_of(id);
+  };
+  if (now.role != raft::role_name::leader)
+    return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
+  if (s.handing_over)
+    return absl::FailedPreconditionError("leadership is being handed over already");
+  // One that refuses its vote would keep the successor from being elected.
+  if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        old, " runs an older program that cannot hand over leadership: upgrade it first"));
+  }
+  step(self, raft::transfer{to});
+  if (!s.core->view().successor.is_none()) return absl::OkStatus();
+  return absl::UnavailableError(
+      to.is_none() ? "no other member can take over: none is connected"
+                   : absl::StrCat(name(to), " cannot take over: it is not connected"));
+}
+
+void on_transfer(node_self self, const hand_over& order) {
+  auto& s = self->state;
+  if (order.to == s.parts.options.self && s.core->view().role == raft::role_name::leader)
+    return order.done(absl::OkStatus());
+  if (const absl::Status started = start_hand_over(self, order.to); !started.ok())
+    return order.done(started);
+  s.handing_over = order.done;
+}
+
+void propose(node_self self, proposals& batch) {
+  raft::propose in;
+  in.proposals.reserve(batch.commands.size());
+  for (auto& c : batch.commands)
+    in.proposals.push_back({raft::entry_kind::command, std::move(c)});
+  auto& s = self->state;
+  const index_t before = s.core->view().last.index;
+  step(self, std::move(in));
+  const index_t last = s.core->view().last.index;
+  if (last > before && batch.received != alarm::time_point{})
+    s.timing.proposed(last, batch.commands.size(), batch.received);
+}
+
+void note_applied(node_self self, const applied_upto& a) {
+  auto& s = self->state;
+  s.parts.view->applied = a.index;
+  s.timing.applied(a.index);
+  step(self, raft::applied{a.index, a.deadline});
+  if (a.overdue.empty()) return;
+  proposals closings{closings_of(a.overdue, s.core->unapplied())};
+  if (!closings.commands.empty()) propose(self, closings);
+}
+
+// Before the gateway hears who leads: no client is served by a state that has these sessions.
+void close_old_sessions(node_self self) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  if (now.role != raft::role_name::leader || planted(bug::restore_keeps_sessions)) return;
+  if (s.old_sessions_closed.term != now.state.term) {
+    proposals closings{closings_of(s.parts.old_sessions, {})};
+    propose(self, closings);
+    s.old_sessions_closed = s.core->view().last;
+  } else if (now.commit >= s.old_sessions_closed.index) {
+    s.parts.old_sessions = {};
+  }
+}
+
+// How many ticks may be counted together. A node that was stopped for longer does not know how long
+// others were silent, only that they have not been heard yet: no more than this is held against
+// them.
+std::uint64_t ticks_per_wake(node_self self) {
+  const auto& s = self->state;
+  return std::min<std::uint64_t>(s.core->quiet_ticks(), s.parts.options.heartbeat_ticks - 1) + 1;
+}
+
+std::chrono::milliseconds ticks_to_ms(node_self self, std::uint64_t ticks) {
+  return std::chrono::milliseconds{ticks * self->state.parts.options.tick_ms};
+}
+
+void count_ticks(node_self self, alarm::time_point until) {
+  auto& s = self->state;
+  if (until < s.counted + ticks_to_ms(self, 1)) return;
+  const auto over = static_cast<std::uint64_t>((until - s.counted) / ticks_to_ms(self, 1));
+  const auto count = std::min(over, ticks_per_wake(self));
+  s.counted = count < over ? until : s.counted + ticks_to_ms(self, count);
+  step(self, raft::tick{now_ms(self), count});
+}
+
+void set_alarm(node_self self) {
+  auto& s = self->state;
+  s.next_ticks.set<tick_due>(
+      self, node_actor{self}, s.counted + ticks_to_ms(self, ticks_per_wake(self)));
+}
+
+void end_message(node_self self) {
+  if (!self->state.parts.old_sessions.empty()) close_old_sessions(self);
+  follow_members(self);
+  self->state.this_turn.handled<turn_ends, node_actor>(self, [=] { flush(self); });
+  set_alarm(self);
+}
+
+// Before anything else the core learns what time it is; afterwards the node may sleep until a tick
+// that acts. Between two alarms no more counts than from one to the other: if the actors are slow,
+// what others have said lies unread until they have run.
+template <class Act>
+void after_ticks(node_self self, Act act) {
+  const auto now = self->clock().now();
+  self->state.timing.set_time(now);
+  count_ticks(self, std::min(now, self->state.next_ticks.due()));
+  act();
+  end_message(self);
+}
+
+// The others can commit without this leader's disk, but whoever leads next should have one that
+// works. If all disks are slow, an election only adds an outage.
+void leave_slow_disk(node_self self) {
+  auto& s = self->state;
+  const auto oldest = std::find_if(
+      s.held.begin(), s.held.end(), [](const pending_save& p) { return !p.last.is_none(); });
+  if (oldest == s.held.end()) return;
+  const auto now = self->clock().now();
+  s.disks.look(now, oldest->since, oldest->last, s.core->peers());
+  const auto patience = ticks_to_ms(self, s.parts.options.election_ticks);
+  // A process that was stopped itself wakes once.
+  constexpr unsigned few_wakes = 3;
+  s.slow_wakes = now >= oldest->since + patience ? s.slow_wakes + 1 : 0;
+  if (s.slow_wakes < few_wakes || now < s.may_hand_over || s.handing_over) return;
+  const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
+  const auto faster =
+      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.disks.faster();
+  const auto takes_over = [self](node_id to) {
+    return start_hand_over(self, to).ok();
+  };
+  if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
+  s.may_hand_over = now + 4 * patience;
+  sometimes(probe::slow_disk_hands_over);
+  s.parts.log(
+      severity::warning,
+      absl::StrCat(
+          "the disk has not answered for ", waited.count(), " ms: leadership is handed over."));
+}
+
+void wake(node_self self, const tick_due& ring) {
+  if (!self->state.next_ticks.rings(ring)) return;
+  self->state.timing.set_time(self->clock().now());
+  count_ticks(self, self->clock().now());
+  leave_slow_disk(self);
+  end_message(self);
+}
+
+void end_turn(node_self self) {
+  self->state.this_turn.ended([=] { flush(self); });
+}
+
+void on_peer_down(node_self self, const peer_down& p) {
+  auto& s = self->state;
+  if (p.left) s.members->left(p.peer);
+  if (p.left) s.configured.reset();
+  step(self, raft::peer_lost{p.peer});
+}
+
+node_view view_of_node(const node_state& s) {
+  node_view view{s.core->view(), s.core->peers(), s.timing.activity()};
+  view.directory_is_gone = s.parts.view->directory_is_gone;
+  view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
+  for (const auto& [id, peer] : view.peers)
+    view.queues.back().note(peer.inflight_bytes);
+  if (view.status.role == raft::role_name::leader) {
+    view.peers[view.status.self].match = s.core->durable();
+    return view;
+  }
+  // Without their leader, the others need their connections to each other.
+  for (const known_member& m : s.told_roster.members)
+    view.peers[m.id].active = s.members->is_connected(m.id);
+  return view;
+}
+
+void begin(node_self self, replica_refs& actors) {
+  auto& s = self->state;
+  s.actors = std::move(actors);
+  step(self, raft::tick{now_ms(self)});
+}
+
+}  // namespace
+
+void step(node_self self, const raft::input& in) {
+  auto& s = self->state;
+  auto out = s.core->step(in);
+  s.timing.stepped(in, out);
+  if (s.handing_over && s.core->view().role == raft::role_name::leader) end_hand_over(self);
+  if (s.parts.observer != nullptr) s.parts.observer->stepped(*s.core, in, out);
+  // Most ticks of an idle node.
+  if (out.empty() && !is_new_leadership(s.told, s.core->view())) return;
+  raft::merge(s.gathered, std::move(out));
+  s.this_turn.gather();
+}
+
+void fail(node_self self, const absl::Status& why) {
+  self->state.gathered = {};  // nothing more is saved or said
+  auto on_failure = std::exchange(self->state.parts.on_failure, {});
+  if (on_failure) on_failure(why);
+  self->quit(caf::exit_reason::user_shutdown);
+}
+
+node_actor::behavior_type node(
+    node_self self,
+    const node_parts& parts,
+    const std::shared_ptr<raft::recovered_state>& recovered) {
+  self->state.parts = parts;
+  self->state.timing = request_timer{parts.slow};
+  self->state.counted = self->clock().now();
+  self->state.has_log = !recovered->entries.empty() || !recovered->start.id.index.is_none();
+  self->state.core.emplace(parts.options, std::move(*recovered));
+  self->state.members.emplace(parts.members);
+  parts.view->raft = self->state.core->view();
+  if (parts.observer != nullptr) parts.observer->started(parts.view->raft);
+  return {
+      // CAF looks for the handler from the top: what comes most comes first.
+      [=](peer_messages& in) { after_ticks(self, [&] { on_peer_messages(self, in); }); },
+      [=](const log_saved& done) { after_ticks(self, [&] { on_saved(self, done); }); },
+      [=](const applied_upto& a) { after_ticks(self, [&] { note_applied(self, a); }); },
+      [=](proposals& batch) { after_ticks(self, [&] { propose(self, batch); }); },
+      [=](const tick_due& ring) { wake(self, ring); },
+      [=](const turn_ends&) { after_ticks(self, [&] { end_turn(self); }); },
+      [=](const read_request& r) { after_ticks(self, [&] { step(self, raft::read{r.id}); }); },
+      [=](replica_refs& actors) { after_ticks(self, [&] { begin(self, actors); }); },
+      [=](log_loaded& in) { after_ticks(self, [&] { step(self, std::move(in.entries)); }); },
+      [=](const log_failed& f) { fail(self, f.why); },
+      [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
+      [=](peer_greeted& p) { after_ticks(self, [&] { note_greeting(self, std::move(p)); }); },
+      [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },
+      [=](const expelled& e) { fail(self, absl::FailedPreconditionError(e.why)); },
+      [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
+      [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },
+      [=](snapshot_ready& ready) { after_ticks(self, [&] { use_snapshot(self, ready); }); },
+      [=](const view_request&) {
+        after_ticks(self, [] {});
+        return view_of_node(self->state);
+      },
+  };
+}
+
+}  // namespace atomix::actors

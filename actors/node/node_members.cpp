@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/node_members.hpp"
+
+#include "actors/rules/replica_start.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+bool leads(node_self self) {
+  return self->state.core->view().role == raft::role_name::leader;
+}
+
+bool is_on_list(const std::vector<known_member>& members, const std::string& name) {
+  return std::any_of(
+      members.begin(), members.end(), [&](const known_member& m) { return m.name == name; });
+}
+
+void tell(node_self self) {
+  auto& s = self->state;
+  // A cluster that a power cut could undo must not be known to others: it would be formed twice.
+  const bool is_founded = !s.core->configured_by().index.is_none();
+  if (is_founded && !s.has_log) return;
+  roster now{s.members->introduction(*s.core), s.members->members(*s.core), {}, {}, {}};
+  if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
+  const bool is_settled = s.core->is_settled();
+  if (is_settled) now.settled = s.core->configured_by().index;
+  now.features = is_settled ? s.core->members().features : s.told_roster.features;
+  s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
+  s.parts.view->heard = s.members->heard();
+  if (now == s.told_roster) return;
+  const bool is_known = !s.core->members().cluster.empty();
+  if (is_known && now.members != s.told_roster.members && s.parts.on_members)
+    s.parts.on_members(now.members);
+  s.parts.view->members = now.members;
+  for (const known_member& m : now.members)
+    if (!m.id.is_none()) s.parts.view->names[m.id] = m.name;
+  self->send(s.actors.peers, now);
+  self->send(s.actors.gateway, now);
+  if (s.actors.snapshots) self->send(s.actors.snapshots, now);
+  s.told_roster = std::move(now);
+}
+
+/// The answer, if there is one by now.
+std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
+  auto& s = self->state;
+  if (!leads(self))
+    return absl::UnavailableError("the leader has changed meanwhile: ask the new one");
+  const bool is_there = is_on_list(s.members->members(*s.core), r.name);
+  if (!is_there && s.core->is_settled()) return absl::OkStatus();
+  if (!is_there || !s.core->may_reconfigure()) return std::nullopt;
+  if (absl::Status can = s.members->check_removal(*s.core, r.name); !can.ok()) return can;
+  return std::nullopt;
+}
+
+void answer_removals(node_self self) {
+  auto& s = self->state;
+  for (removal& r : std::exchange(s.removals, {})) {
+    if (const auto outcome = outcome_of(self, r)) {
+      s.members->keep(r.name);
+      r.done(*outcome);
+    } else {
+      s.removals.push_back(std::move(r));
+    }
+  }
+}
+
+/// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to be
+/// taken in again.
+void change_members(node_self self, const raft::input& change) {
+  auto& s = self->state;
+  const auto before = s.core->members().members;
+  step(self, change);
+  for (const auto& [id, facts] : before) {
+    if (s.core->members().members.contains(id) || !s.members->is_newcomer(id)) continue;
+    if (planted(bug::unreachable_newcomer_admitted)) continue;
+    s.members->left(id);
+    self->send(
+        s.actors.peers,
+        turn_away{
+            id, absl::AbortedError(absl::StrCat(facts.name, " was removed from the cluster"))});
+  }
+}
+
+/// False if this member must not go on.
+bool may_go_on(node_self self) {
+  auto& s = self->state;
+  const raft::configuration& c = s.core->members();
+  const bool is_member = s.core->is_member();
+  if (s.is_member && !is_member && s.core->is_settled()) {
+    fail(self, absl::FailedPreconditionError(expelled{}.why));
+    return false;
+  }
+  s.is_member = s.is_member || is_member;
+  const std::string lacking = s.members->lacks(c);
+  if (lacking.empty()) return true;
+  fail(
+      self,
+      absl::FailedPreconditionError(absl::StrCat(
+          "the cluster uses '", lacking, "', which this program does not have: run a newer one")));
+  return false;
+}
+
+}  // namespace
+
+void follow_members(node_self self) {
+  auto& s = self->state;
+  const configuration_state now{
+      s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
+  const bool waits = !s.removals.empty() || s.members->has_newcomer(s.core->members());
+  if (!waits && s.configured == now) return;
+  s.configured = now;
+  if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
+  if (const auto next = s.members->next_step(*s.core)) change_members(self, *next);
+  answer_removals(self);
+  tell(self);
+}
+
+void begin_renewal(node_self self) {
+  auto& s = self->state;
+  if (std::exchange(s.is_renewing, true)) return;
+  s.parts.log(
+      severity::warning,
+      absl::StrCat(
+          s.parts.members.name,
+          " lacks entries that it has acknowledged: its disk was put back to an earlier state, "
+          "or "
+          "has lost writes. It may have forgotten votes too, so it does not vote until it has "
+          "caught up as a new member of the same name."));
+  const std::string uuid = fresh_uuid(s.parts.options.seed + s.parts.options.self.value());
+  s.parts.notes.write_later(
+      *s.parts.disk, note::renewed, {uuid}, [me = node_actor{self}, uuid](const absl::Status& why) {
+        if (!why.ok()) return caf::anon_send(me, log_failed{why});
+        caf::anon_send(me, number_renewed{id_of(uuid), uuid});
+      });
+}
+
+void finish_renewal(node_self self, const number_renewed& now) {
+  auto& s = self->state;
+  s.is_renewing = s.is_member = false;
+  s.configured.reset();
+  s.parts.options.self = now.self;
+  s.parts.view->raft.self = now.self;
+  s.parts.view->names[now.self] = s.parts.members.name;
+  s.members->renew(now.self, now.uuid);
+  // Its replies from before must not count for the new member.
+  s.gathered.urgent.clear();
+  s.gathered.after_save.clear();
+  for (pending_save& save : s.held)
+    save.messages.clear();
+  self->send(s.actors.applier, number_renewed{now});
+  step(self, raft::renumbered{now.self});
+}
+
+void note_greeting(node_self self, peer_greeted greeted) {
+  auto& s = self->state;
+  peer_hello& said = greeted.said;
+  const node_id peer = said.id;
+  if (leads(self)) {
+    const absl::Status welcome = s.members->check_newcomer(*s.core, said);
+    if (!welcome.ok()) self->send(s.actors.peers, turn_away{peer, welcome});
+    if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
+  }
+  s.parts.view->names[peer] = said.name;
+  const bool is_confirmed = s.members->former_addresses().contains(said.address);
+  s.members->greeted(std::move(said));
+  if (greeted.knows_us) s.members->reached_by(peer);
+  // If this fails, the address is avoided again after a restart, until the next greeting.
+  if (is_confirmed) {
+    s.parts.notes.write_later(
+        *s.parts.disk, note::former_addresses, s.members->former_addresses(), [](const auto&) {});
+  }
+  s.configured.reset();
+}
+
+void remove_member(node_self self, const removal& order) {
+  auto& s = self->state;
+  if (!leads(self)) {
+    return order.done(
+        absl::FailedPreconditionError(absl::StrCat(s.parts.members.name, " does not lead")));
+  }
+  if (absl::Status can = s.members->check_removal(*s.core, order.name); !can.ok())
+    return order.done(can);
+  s.members->remove(order.name, s.core->view().now);
+  s.removals.push_back(order);
+}
+
+}  // namespace atomix::actors

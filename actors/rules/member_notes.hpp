@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a member has learned about its own data directory, in small files beside the log. The
+/// format is in docs/log_format.md.
+#pragma once
+
+#include "actors/base/world.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+
+namespace atomix::actors {
+
+enum class note : std::uint8_t {
+  renewed,           ///< the UUID that the member uses instead of its directory's
+  former_addresses,  ///< recorded addresses that may belong to the original of a copy
+  duplicate,         ///< the UUID of the cluster that this one was founded beside, by mistake
+  copy,              ///< the UUID of the cluster in which the original of this directory runs
+};
+
+using note_values = std::set<std::string>;
+
+/// The notes of one data directory. A note that is left from an earlier directory does not count.
+class member_notes {
+ public:
+  member_notes() = default;
+  member_notes(raft::file_system& files, std::string directory, std::string uuid);
+
+  [[nodiscard]] std::string path_of(note which) const;
+  /// Blocks. Empty if there is no such note. Errors: data_loss – the file is damaged.
+  [[nodiscard]] absl::StatusOr<note_values> read(note which) const;
+  /// Blocks. Ensures: all or nothing across a power cut. Requires: no line breaks in `values`.
+  [[nodiscard]] absl::Status write(note which, const note_values& values) const;
+  /// The same, by `disk`. `done` runs on the actors' thread.
+  void write_later(
+      disk_worker& disk,
+      note which,
+      note_values values,
+      std::function<void(const absl::Status&)> done) const;
+
+ private:
+  raft::file_system* files_ = nullptr;
+  std::string directory_;
+  std::string uuid_;
+};
+
+}  // namespace atomix::actors

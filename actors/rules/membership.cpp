@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/rules/membership.hpp"
+
+#include "actors/rules/member_lists.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+std::set<std::string> common(const std::set<std::string>& a, const std::set<std::string>& b) {
+  std::set<std::string> both;
+  std::set_intersection(a.begin(), a.end(), b.begin(), b.end(), std::inserter(both, both.begin()));
+  return both;
+}
+
+/// What the log names as used; how members talk to each other is not part of it.
+std::set<std::string> used(std::set<std::string> features) {
+  features.erase(feature_takes_over);
+  return features;
+}
+
+}  // namespace
+
+void membership::greeted(peer_hello g) {
+  own_.former_addresses.erase(g.address);
+  greeted_[g.id] = std::move(g);
+}
+
+void membership::left(node_id peer) {
+  greeted_.erase(peer);
+  reached_by_.erase(peer);
+  waiting_since_.erase(peer);
+}
+
+void membership::renew(node_id self, std::string uuid) {
+  own_.self = self;
+  own_.uuid = std::move(uuid);
+  own_.replaces.clear();
+  reached_by_.clear();
+}
+
+// --- A new cluster
+
+std::map<std::string, std::string> membership::newcomers() const {
+  std::map<std::string, std::string> seen{{own_.name, own_.uuid}};
+  for (const auto& [id, g] : greeted_)
+    if (g.is_new && g.is_new->is_blank) seen[g.name] = g.uuid;
+  return seen;
+}
+
+std::set<std::string> membership::expected() const {
+  std::set<std::string> names;
+  if (!own_.may_found && !planted(bug::founds_although_forbidden)) return names;
+  for (const known_member& m : own_.listed)
+    names.insert(m.name);
+  return names;
+}
+
+/// The one with the lowest UUID writes the first entry, once all see all. The others copy it.
+std::optional<raft::input> membership::form_cluster() const {
+  for (const auto& [id, g] : greeted_) {
+    const auto first = raft::decode_configuration(g.founding.view());
+    if (first.ok() && first->members.contains(own_.self)) return raft::found{g.founding};
+  }
+  const std::set<std::string> names = expected();
+  const auto seen = newcomers();
+  const bool all_are_here =
+      !own_.joins && names.size() == seen.size() && names.size() == greeted_.size() + 1
+      && std::all_of(
+          seen.begin(), seen.end(), [&](const auto& n) { return names.contains(n.first); });
+  if (!all_are_here) return std::nullopt;
+  const bool all_agree = std::all_of(greeted_.begin(), greeted_.end(), [&](const auto& other) {
+    const auto& n = other.second.is_new;
+    return n && n->expected == names && n->seen == seen;
+  });
+  const bool is_first =
+      std::all_of(seen.begin(), seen.end(), [&](const auto& n) { return own_.uuid <= n.second; });
+  if (!all_agree || !is_first) return std::nullopt;
+  return raft::found{shared_bytes{raft::encode(first_configuration())}};
+}
+
+raft::configuration membership::first_configuration() const {
+  raft::configuration c;
+  c.cluster = own_.new_cluster;
+  c.limits = own_.limits;
+  c.features = used(own_.features);
+  c.voters.insert(own_.self);
+  c.members[own_.self] = {own_.uuid, own_.name, own_.address};
+  for (const auto& [id, g] : greeted_) {
+    c.voters.insert(id);
+    c.members[id] = {g.uuid, g.name, g.address};
+    c.features = common(c.features, g.features);
+  }
+  return c;
+}
+
+// --- Changes
+
+std::optional<raft::input> membership::next_step(const raft::core& core) const {
+  if (core.members().voters.empty()) return form_cluster();
+  if (!core.may_reconfigure()) return std::nullopt;
+  raft::configuration next = core.members();
+  if (next.cluster.empty()) {
+    auto complete = begin_format_2(std::move(next));
+    if (!complete) return std::nullopt;
+    return raft::reconfigure{*std::move(complete)};
+  }
+  refresh(next);
+  drop_needless_successors(core, next);
+  if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
+  for (const auto& [id, g] : greeted_) {
+    raft::configuration with_it = next;
+    if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
+    if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
+    if (!take_in(g, with_it).ok()) continue;
+    if (core.can_carry(with_it)) return raft::reconfigure{std::move(with_it)};
+  }
+  if (next == core.members()) return std::nullopt;
+  return raft::reconfigure{std::move(next)};
+}
+
+/// A member that has just stopped still counts as heard. A change that needs it could be neither
+/// committed nor undone, so only answers from after the request count.
+std::optional<raft::configuration> membership::next_removal(
+    const raft::core& core, const raft::configuration& c) const {
+  const log_time now = core.view().now;
+  for (const auto& [name, asked] : to_remove_) {
+    if (!check_removal(core, name).ok()) continue;
+    raft::configuration without = c;
+    for (const node_id id : members_called(c, name))
+      erase_member(without, id);
+    const std::uint64_t since_ms = now.value() - std::min(now, asked).value();
+    if (core.can_carry(without, since_ms) || planted(bug::removal_trusts_old_answers))
+      return without;
+  }
+  return std::nullopt;
+}
+
+/// Somebody asked for it, or another has come for its place.
+bool membership::is_wanted_without(const std::string& name) const {
+  return to_remove_.contains(name)
+         || std::any_of(greeted_.begin(), greeted_.end(), [&](const auto& other) {
+              const peer_hello& g = other.second;
+              return g.is_new && (g.name == name || g.is_new->replaces == name);
+            });
+}
+
+/// A log of format 1 names no members: all of them are asked who they are. One that never comes may
+/// be left out only if it is to be removed.
+std::optional<raft::configuration> membership::begin_format_2(raft::configuration c) const {
+  if (!own_.features.contains(feature_format_2)) return std::nullopt;
+  c.cluster = own_.new_cluster;
+  c.limits = own_.limits;
+  c.features = used(own_.features);
+  for (const known_member& m : own_.listed) {
+    if (m.id == own_.self) {
+      c.members[m.id] = {own_.uuid, own_.name, own_.address};
+      continue;
+    }
+    const auto there = greeted_.find(m.id);
+    if (there == greeted_.end()) {
+      if (!is_wanted_without(m.name)) return std::nullopt;
+      c.members[m.id] = {{}, m.name, m.address};
+      continue;
+    }
+    const peer_hello& g = there->second;
+    if (!g.features.contains(feature_format_2)) return std::nullopt;
+    c.members[m.id] = {g.uuid, g.name, g.address};
+    c.features = common(c.features, g.features);
+  }
+  return c;
+}
+
+/// New addresses, and what all members can do by now.
+void membership::refresh(raft::configuration& c) const {
+  std::set<std::string> features = used(own_.features);
+  bool all_are_here = true;
+  for (auto& [id, facts] : c.members) {
+    const auto there = greeted_.find(id);
+    if (id == own_.self) {
+      facts.address = own_.address;
+    } else if (there == greeted_.end()) {
+      all_are_here = false;
+    } else {
+      if (!there->second.address.empty()) facts.address = there->second.address;
+      features = common(features, there->second.features);
+    }
+  }
+  if (all_are_here) c.features.insert(features.begin(), features.end());
+}
+
+absl::Status membership::check_removal(const raft::core& core, const std::string& name) const {
+  raft::configuration next = core.members();
+  if (next.cluster.empty()) {
+    const std::string old = who_lacks(feature_format_2);
+    if (!old.empty()) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          old, " runs an older program, with which members cannot change: upgrade it first"));
+    }
+    for (const known_member& m : own_.listed)
+      next.members[m.id].name = m.name;
+  }
+  const std::set<node_id> leaving = members_called(next, name);
+  if (leaving.empty()) {
+    return absl::NotFoundError(
+        absl::StrCat("there is no member '", name, "'; there are ", names_of(next)));
+  }
+  for (const node_id id : leaving)
+    erase_member(next, id);
+  if (next.voters.empty()) {
+    return absl::FailedPreconditionError(
+        absl::StrCat(name, " is the last member: stop it instead"));
+  }
+  if (core.can_carry(next)) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "without ",
+      name,
+      " a majority of the remaining ",
+      next.voters.size(),
+      " members must be running and up to date: ",
+      names_of(next)));
+}
+
+std::set<std::string> membership::heard() const {
+  std::set<std::string> names;
+  for (const auto& [id, g] : greeted_)
+    names.insert(g.name);
+  return names;
+}
+
+bool membership::has_newcomer(const raft::configuration& c) const {
+  return std::any_of(greeted_.begin(), greeted_.end(), [&](const auto& other) {
+    return other.second.is_new && !c.voters.contains(other.first)
+           && !c.learners.contains(other.first);
+  });
+}
+
+}  // namespace atomix::actors

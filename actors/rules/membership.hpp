@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Who belongs to the cluster: forms a new one, takes in newcomers, removes members. Plain
+/// rules, carried out by the node: from what members say of each other and what the log says
+/// follows the next step. Only a leader changes a cluster that exists.
+#pragma once
+
+#include "actors/rules/peer_hello.hpp"
+
+#include "raft/core/core.hpp"
+
+#include <absl/status/status.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+/// A member as its names tell it; its number is known once it has greeted, or from the log.
+struct known_member {
+  node_id id;
+  std::string name;
+  std::string address;  ///< empty: not known
+  bool votes = true;
+  friend bool operator==(const known_member&, const known_member&) = default;
+};
+
+/// What a member starts with.
+struct membership_setup {
+  node_id self;
+  std::string name;
+  std::string uuid;
+  std::string address;
+  std::set<std::string> features;               ///< of this program
+  std::map<std::string, std::uint64_t> limits;  ///< for a new cluster
+  std::string new_cluster;                      ///< UUID for it
+  std::vector<known_member> listed;  ///< as the operator said; with numbers in a log of format 1
+  bool joins = false;
+  bool may_found = true;  ///< a new cluster
+  std::string replaces;
+  /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
+  std::set<std::string> former_addresses;
+  std::uint64_t election_timeout_ms = 0;
+};
+
+class membership {
+ public:
+  explicit membership(membership_setup setup) : own_(std::move(setup)) {}
+
+  /// `g.id` is connected, and says this of itself.
+  void greeted(peer_hello g);
+  /// `peer` has dialled this very member.
+  void reached_by(node_id peer) { reached_by_.insert(peer); }
+  void left(node_id peer);
+  /// This member goes on under another number, as a newcomer.
+  void renew(node_id self, std::string uuid);
+  /// Those from which no member has greeted yet.
+  [[nodiscard]] const std::set<std::string>& former_addresses() const {
+    return own_.former_addresses;
+  }
+  /// It is connected, and does not know itself to be a member.
+  [[nodiscard]] bool is_newcomer(node_id peer) const;
+  [[nodiscard]] bool is_connected(node_id peer) const { return greeted_.contains(peer); }
+  /// Names of those that are connected.
+  [[nodiscard]] std::set<std::string> heard() const;
+  /// One that is connected and not in `c`.
+  [[nodiscard]] bool has_newcomer(const raft::configuration& c) const;
+  /// The member of that name is to leave, once enough of the others have answered after `now`.
+  void remove(const std::string& name, log_time now) { to_remove_.try_emplace(name, now); }
+  void keep(const std::string& name) { to_remove_.erase(name); }
+
+  /// What to do now; none: nothing, or it is not for this node to do.
+  [[nodiscard]] std::optional<raft::input> next_step(const raft::core& core) const;
+  /// Why a newcomer is not taken in by this leader; ok if it will be. Newcomers greet once a
+  /// second. Errors: unavailable – not yet; aborted, already_exists – never, and it must stop.
+  [[nodiscard]] absl::Status check_newcomer(const raft::core& core, const peer_hello& g);
+  /// Why the member called `name` cannot leave now.
+  [[nodiscard]] absl::Status check_removal(const raft::core& core, const std::string& name) const;
+
+  /// What this member says of itself.
+  [[nodiscard]] peer_hello introduction(const raft::core& core) const;
+  /// The members as the log names them, else as the operator did.
+  [[nodiscard]] std::vector<known_member> members(const raft::core& core) const;
+  /// The name of a connected one whose program lacks `feature`; empty: all have it.
+  [[nodiscard]] std::string who_lacks(const std::string& feature) const;
+  /// A feature that the cluster uses and this program does not have; empty: none.
+  [[nodiscard]] std::string lacks(const raft::configuration& c) const;
+  /// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
+  [[nodiscard]] std::string what_is_missing(const raft::core& core) const;
+
+ private:
+  [[nodiscard]] std::map<std::string, std::string> newcomers() const;
+  [[nodiscard]] std::set<std::string> expected() const;
+  [[nodiscard]] std::optional<raft::input> form_cluster() const;
+  [[nodiscard]] raft::configuration first_configuration() const;
+  [[nodiscard]] std::optional<raft::configuration> begin_format_2(raft::configuration c) const;
+  [[nodiscard]] bool is_wanted_without(const std::string& name) const;
+  [[nodiscard]] absl::Status take_in(const peer_hello& g, raft::configuration& c) const;
+  [[nodiscard]] bool can_reach(const peer_hello& g) const;
+  [[nodiscard]] bool is_running(const raft::core& core, node_id member) const;
+  [[nodiscard]] absl::Status check_name(const raft::core& core, const peer_hello& g) const;
+  void drop_needless_successors(const raft::core& core, raft::configuration& c) const;
+  void refresh(raft::configuration& c) const;
+  [[nodiscard]] std::string usable_address(const raft::member_facts& facts) const;
+  [[nodiscard]] std::string why_not_taken_in() const;
+  [[nodiscard]] std::optional<raft::configuration> next_removal(
+      const raft::core& core, const raft::configuration& c) const;
+
+  membership_setup own_;
+  std::map<node_id, peer_hello> greeted_;  // that are connected
+  std::set<node_id> reached_by_;
+  std::map<node_id, log_time> waiting_since_;  // newcomers, as this leader knows them
+  std::map<std::string, log_time> to_remove_;  // and when that was asked for
+};
+
+}  // namespace atomix::actors

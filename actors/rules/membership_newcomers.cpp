@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which newcomers a leader takes in, and in whose place.
+#include "actors/rules/member_lists.hpp"
+#include "actors/rules/membership.hpp"
+
+#include "raft/base/planted.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+/// A newcomer is dialled back within this time, if it can be.
+constexpr std::uint64_t time_to_reach_ms = 2'000;
+/// What a dead member has sent does not arrive later than this.
+constexpr std::uint64_t time_to_fall_silent_ms = 5'000;
+
+/// Whose place the newcomer asks for. After a replacement, its own name has that place.
+const std::string& place_wanted_by(const peer_hello& g, const raft::configuration& c) {
+  const std::string& replaces = g.is_new->replaces;
+  const bool is_done = members_called(c, replaces).empty() && !members_called(c, g.name).empty();
+  return replaces.empty() || is_done ? g.name : replaces;
+}
+
+/// The members of that name, and the learners that are to replace them.
+std::set<node_id> holders_of(const raft::configuration& c, const std::string& place) {
+  std::set<node_id> holders = members_called(c, place);
+  for (const auto& [learner, voter] : c.successors)
+    if (holders.contains(voter)) holders.insert(learner);
+  return holders;
+}
+
+/// The voter among them, or the one that they were to replace. None if there is none.
+node_id voter_of(const raft::configuration& c, const std::set<node_id>& holders) {
+  for (const node_id id : holders) {
+    if (c.voters.contains(id)) return id;
+    if (const auto found = c.successors.find(id); found != c.successors.end()) return found->second;
+  }
+  return {};
+}
+
+absl::Status check_features(const peer_hello& g, const raft::configuration& c) {
+  for (const std::string& feature : c.features) {
+    if (g.features.contains(feature)) continue;
+    return absl::FailedPreconditionError(absl::StrCat(
+        g.name, " runs a program without '", feature, "', which the cluster uses: upgrade it"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status check_place(
+    const peer_hello& g, const raft::configuration& c, const std::string& place) {
+  const std::set<node_id> holders = holders_of(c, place);
+  if (place != g.name && holders.empty()) {
+    return absl::NotFoundError(
+        absl::StrCat("there is no member '", place, "' to replace; there are ", names_of(c)));
+  }
+  const std::set<node_id> namesakes = members_called(c, g.name);
+  if (!std::includes(holders.begin(), holders.end(), namesakes.begin(), namesakes.end())) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("there is a member '", g.name, "' already: choose another name"));
+  }
+  if (!holders.empty() || g.is_new->joins) return absl::OkStatus();
+  // It was taken in, and removed again before it knew.
+  if (!g.is_new->is_blank)
+    return absl::AbortedError(absl::StrCat(g.name, " was removed from the cluster"));
+  return absl::FailedPreconditionError(absl::StrCat(
+      g.name,
+      " is no member of this cluster of ",
+      names_of(c),
+      ": start it with --join to add it"));
+}
+
+}  // namespace
+
+bool membership::is_newcomer(node_id peer) const {
+  const auto found = greeted_.find(peer);
+  return found != greeted_.end() && found->second.is_new;
+}
+
+/// A member that the leader cannot dial would never get an entry. Older programs do not say.
+bool membership::can_reach(const peer_hello& g) const {
+  return !g.features.contains(feature_successors) || g.is_new->reached_by.contains(own_.self)
+         || planted(bug::unreachable_newcomer_admitted);
+}
+
+/// Connected, and has answered this leader lately.
+bool membership::is_running(const raft::core& core, node_id member) const {
+  if (member == own_.self) return true;
+  const auto peers = core.peers();
+  const auto peer = peers.find(member);
+  return greeted_.contains(member) && peer != peers.end() && peer->second.active
+         && !peer->second.match.is_none();
+}
+
+/// A server with a running member's name would take that member's place at its next restart.
+absl::Status membership::check_name(const raft::core& core, const peer_hello& g) const {
+  if (g.is_new->replaces == g.name) return absl::OkStatus();
+  const raft::configuration& c = core.members();
+  for (const node_id id : members_called(c, g.name)) {
+    const std::string& address = c.members.at(id).address;
+    if (address == g.address || !is_running(core, id)) continue;
+    return absl::AlreadyExistsError(absl::StrCat(
+        "the member ",
+        g.name,
+        " is running at ",
+        address,
+        ", so the server at ",
+        g.address,
+        " cannot have that name: give it another --id, or stop the member first"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status membership::check_newcomer(const raft::core& core, const peer_hello& g) {
+  if (!g.is_new || !core.may_reconfigure() || core.members().cluster.empty()
+      || core.members().members.contains(g.id))
+    return absl::OkStatus();
+  const log_time now = core.view().now;
+  const log_time since = waiting_since_.try_emplace(g.id, now).first->second;
+  if (now >= later(since, std::max(time_to_fall_silent_ms, 2 * own_.election_timeout_ms))) {
+    if (absl::Status is_free = check_name(core, g); !is_free.ok()) return is_free;
+  }
+  raft::configuration next = core.members();
+  if (absl::Status taken = take_in(g, next); !taken.ok()) return taken;
+  if (!can_reach(g) && now >= later(since, time_to_reach_ms)) {
+    return absl::UnavailableError(absl::StrCat(
+        g.name,
+        " is not taken in, because ",
+        own_.name,
+        " cannot reach it at ",
+        g.address,
+        ": correct its --address, or let connections to that address through"));
+  }
+  if (core.can_carry(next)) return absl::OkStatus();
+  return absl::UnavailableError(absl::StrCat(
+      "too few members of ", names_of(core.members()), " are running to take in ", g.name));
+}
+
+absl::Status membership::take_in(const peer_hello& g, raft::configuration& c) const {
+  const std::string& place = place_wanted_by(g, c);
+  if (auto s = check_features(g, c); !s.ok()) return s;
+  if (auto s = check_place(g, c, place); !s.ok()) return s;
+  const std::set<node_id> holders = holders_of(c, place);
+  const auto is_there = [this](node_id id) {
+    return id == own_.self || greeted_.contains(id);
+  };
+  if (std::any_of(holders.begin(), holders.end(), is_there)) {
+    return absl::UnavailableError(absl::StrCat(
+        place, " is still connected with another data directory: ", g.name, " has to wait"));
+  }
+  // A voter that lacks the log tolerates no failure: it learns first. Older leaders would promote
+  // it beside the member that it replaces, so with them it takes the place at once.
+  const node_id voter = voter_of(c, holders);
+  const bool learns = voter.is_none() || c.features.contains(feature_successors);
+  for (const node_id id : holders)
+    if (id != voter || !learns) erase_member(c, id);
+  (learns ? c.learners : c.voters).insert(g.id);
+  if (learns && !voter.is_none()) c.successors[g.id] = voter;
+  c.members[g.id] = {g.uuid, g.name, g.address};
+  return absl::OkStatus();
+}
+
+/// A member that is back keeps its place against a server that only has its name.
+void membership::drop_needless_successors(const raft::core& core, raft::configuration& c) const {
+  for (const auto& [learner, voter] : core.members().successors) {
+    const bool is_namesake = c.members[learner].name == c.members[voter].name;
+    if (is_namesake && is_running(core, voter)) erase_member(c, learner);
+  }
+}
+
+}  // namespace atomix::actors

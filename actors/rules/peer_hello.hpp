@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What members say of themselves when they meet, and again whenever it changes.
+#pragma once
+
+#include "raft/base/ids.hpp"
+#include "raft/base/shared_bytes.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace atomix::wire {
+class PeerHello;  // NOLINT(readability-identifier-naming)
+}  // namespace atomix::wire
+
+namespace atomix::actors {
+
+// Features that are no types of resources.
+inline constexpr const char* feature_takes_over = "takes over leadership";
+inline constexpr const char* feature_format_2 = "format 2";
+inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";
+inline constexpr const char* feature_snapshots = "snapshots";
+inline constexpr const char* feature_successors = "learners replace voters";
+/// Types of resources are features, too.
+[[nodiscard]] std::string feature_of_type(const std::string& type);
+/// What the log says instead of `type` while members with older programs may be there: no program
+/// has such a type.
+[[nodiscard]] std::string held_back(const std::string& type);
+
+/// Of one that does not know itself to be a member.
+struct newcomer {
+  std::set<std::string> expected;           ///< with whom it is to form a cluster, itself included
+  std::map<std::string, std::string> seen;  ///< newcomers that have greeted it, and itself: UUIDs
+  bool joins = false;                       ///< a cluster that exists
+  std::string replaces;                     ///< whose place it takes; empty: that of its own name
+  bool is_blank = true;                     ///< its log is empty
+  std::set<node_id> reached_by = {};  ///< that have dialled it; told with `feature_successors`
+  std::string log_of = {};            ///< UUID of the cluster whose entries it holds
+  friend bool operator==(const newcomer&, const newcomer&) = default;
+};
+
+struct peer_hello {
+  node_id id;
+  std::string name;
+  std::string uuid;         ///< of its data directory; empty: an older program
+  std::string cluster;      ///< UUID; empty: a member of none, or of one with a log of format 1
+  bool is_certain = false;  ///< `cluster` cannot be undone, as far as it knows
+  std::string address;
+  std::set<std::string> features;
+  index_t configured;  ///< the entry with the newest configuration in its log
+  std::optional<newcomer> is_new;
+  shared_bytes founding;  ///< the first configuration, as long as it is the only one
+  friend bool operator==(const peer_hello&, const peer_hello&) = default;
+};
+
+/// All but whom it is for, and the cluster's name.
+void write(const peer_hello& g, wire::PeerHello& hello);
+[[nodiscard]] peer_hello read_peer_hello(const wire::PeerHello& hello);
+
+}  // namespace atomix::actors

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a replica is told at its start, and what it publishes of itself.
+#pragma once
+
+#include "actors/rules/membership.hpp"
+
+#include "net/address.hpp"
+#include "net/tls_options.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/host/session_table.hpp"
+
+#include "raft/storage/log.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+struct member {
+  std::string name;
+  net::address address;
+};
+
+/// The number of the data directory with this UUID; in a log of format 1 that of the member called
+/// so.
+[[nodiscard]] node_id id_of(std::string_view text);
+
+/// One of version 4 (RFC 4122), from random numbers.
+[[nodiscard]] std::string uuid_of(std::uint64_t a, std::uint64_t b);
+
+/// What one client's connection may have without an answer: commands, and again queries. Clients of
+/// this library keep within half of it by themselves (`session_options`).
+struct connection_limits {
+  std::size_t calls_max = 131'072;
+  std::size_t bytes_max = 128U << 20U;
+};
+
+struct replica_setup {
+  std::string cluster = "atomix";  ///< nodes and clients of another cluster are refused
+  std::string name;                ///< one of `members`
+  std::vector<member> members;     ///< to begin with; later the log says who they are
+  std::vector<net::address> join;  ///< of members of a cluster that this one is to join
+  std::string replaces;            ///< whose place it takes there; empty: none but its own
+  std::string address;             ///< where others reach it; empty: as `members` say
+  bool no_new_cluster = false;     ///< see `replica_options`
+  net::address listen;             ///< where peers and clients connect
+  std::string directory;           ///< data directory
+  std::string uuid;                ///< for a new one; empty: drawn
+  std::uint64_t segment_bytes = 64U << 20U;
+  raft::durability durability = raft::durability::disk;
+  /// The types of resources this replica knows: the same on every member.
+  resources::machine_registry registry = resources::builtin_machines();
+  /// Features that this member does not tell others of, as if its program were an older one.
+  std::set<std::string> withheld;
+  /// The same on every member, and for good: a log that was applied with others means something
+  /// else.
+  resources::session_limits sessions;
+  connection_limits connection;
+  std::size_t frame_bytes_max = 1U
+                                << 20U;  ///< answers that are sent at once are cut into such parts
+  raft::options timing;                  ///< `self`, `initial` and `seed` are filled in
+  /// A snapshot is taken once the log has grown by so much, and by as much as the last one has.
+  std::uint64_t snapshot_bytes = 64U << 20U;
+  std::optional<tls_mode> tls;                ///< of the transport; none: it has no TLS
+  std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
+  /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
+  /// unknown – an exception; others – its disk failed.
+  std::function<void(const absl::Status& why)> on_failure;
+};
+
+/// What the outside may know at any time.
+struct replica_view {
+  raft::status raft;
+  index_t applied;
+  std::vector<known_member> members;
+  std::map<node_id, std::string> names;  ///< of all that were heard of
+  std::set<std::string> heard;           ///< names of those that are connected
+  std::string missing;  ///< why there is no cluster or leader yet, if empty directories are why
+  bool directory_is_gone = false;
+};
+
+}  // namespace atomix::actors

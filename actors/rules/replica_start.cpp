@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/rules/replica_start.hpp"
+
+#include "raft/base/prng.hpp"
+#include "raft/core/configuration.hpp"
+#include "raft/storage/identity.hpp"
+#include "raft/storage/origin.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <set>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+/// Empty if the log does not name this member.
+std::string recorded_address(const log_of_members& known, node_id self) {
+  if (!known.last) return {};
+  const auto facts = known.last->members.find(self);
+  return facts == known.last->members.end() ? std::string{} : facts->second.address;
+}
+
+/// Empty if the list does not name that member.
+std::string listed_address(const replica_setup& setup, const std::string& name) {
+  for (const auto& m : setup.members)
+    if (m.name == name) return m.address.to_string();
+  return {};
+}
+
+/// Where others reach this member: as it was told, or as the log remembers.
+std::string address_of(const replica_setup& setup, const log_of_members& known, node_id self) {
+  for (const std::string& address :
+       {setup.address, listed_address(setup, setup.name), recorded_address(known, self)})
+    if (!address.empty()) return address;
+  // A member with a new number keeps the address of its old one.
+  const raft::configuration last = known.last.value_or(raft::configuration{});
+  for (const auto& [id, facts] : last.members)
+    if (facts.name == setup.name) return facts.address;
+  return setup.listen.to_string();
+}
+
+absl::Status check_address(const membership_setup& m, bool is_recorded, const log_sink& log) {
+  if (!is_wildcard(m.address)) return absl::OkStatus();
+  const std::string text = absl::StrCat(
+      "other machines cannot reach ",
+      m.name,
+      " at ",
+      m.address,
+      ". Give the address where they can with --address HOST:PORT; --listen may stay as it is.");
+  if (m.joins && !is_recorded) return absl::InvalidArgumentError(text);
+  log(severity::warning, text);
+  return absl::OkStatus();
+}
+
+/// A member that the list puts at another address than the log does has moved, or is a copy. The
+/// original of a copy still runs at the recorded addresses that the list does not confirm.
+absl::StatusOr<note_values> former_addresses(
+    const replica_setup& setup,
+    const log_of_members& known,
+    const membership_setup& m,
+    const member_notes& notes) {
+  const auto noted = notes.read(note::former_addresses);
+  if (!noted.ok()) return noted.status();
+  note_values former = *noted;
+  const std::string recorded = recorded_address(known, m.self);
+  if (!setup.members.empty() && known.last && recorded != m.address) {
+    for (const auto& [id, facts] : known.last->members)
+      former.insert(facts.address);
+  }
+  for (const auto& listed : setup.members)
+    former.erase(listed.address.to_string());
+  former.erase(m.address);
+  if (former == *noted) return former;
+  if (auto s = notes.write(note::former_addresses, former); !s.ok()) return s;
+  return former;
+}
+
+void warn_of_former_addresses(
+    const replica_setup& setup,
+    const log_of_members& known,
+    const membership_setup& m,
+    const log_sink& log) {
+  if (!known.last) return;
+  std::vector<std::string> omitted;
+  for (const auto& [id, facts] : known.last->members) {
+    const bool is_listed = facts.name == m.name || !listed_address(setup, facts.name).empty();
+    if (!is_listed && m.former_addresses.contains(facts.address))
+      omitted.push_back(absl::StrCat(facts.name, "=", facts.address));
+  }
+  if (omitted.empty()) return;
+  log(severity::warning,
+      absl::StrCat(
+          m.name,
+          " was started at another address than its log records, so it may be a copy, and does not "
+          "dial ",
+          absl::StrJoin(omitted, ","),
+          ". If it has only moved, add these members to --cluster."));
+}
+
+absl::Status check_no_duplicate(
+    const replica_setup& setup, const log_of_members& known, const member_notes& notes) {
+  const auto original = notes.read(note::copy);
+  if (!original.ok()) return original.status();
+  if (known.last && original->contains(known.last->cluster))
+    return absl::FailedPreconditionError(copy_text(setup.name, notes) + ".");
+  const auto other = notes.read(note::duplicate);
+  if (!other.ok()) return other.status();
+  // A recovery makes it a cluster of its own.
+  if (other->empty() || !known.last || !known.last->restored_at.is_none()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      second_cluster_text(setup.name, *other->begin(), notes) + ".");
+}
+
+}  // namespace
+
+absl::Status check_members(const replica_setup& setup) {
+  std::set<std::string> names;
+  for (const auto& m : setup.members) {
+    if (!names.insert(m.name).second)
+      return absl::InvalidArgumentError(absl::StrCat("member '", m.name, "' is listed twice"));
+  }
+  if (names.empty() || names.contains(setup.name)) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("'", setup.name, "' is not in the list of members: it must name itself there"));
+}
+
+absl::Status check_start(const world& world, const replica_setup& setup) {
+  if (!setup.members.empty() || !setup.join.empty()) return absl::OkStatus();
+  const auto known = raft::read_identity(*world.files, setup.directory);
+  if (!known.ok()) return known.status();
+  if (known->has_value()) return absl::OkStatus();
+  if (auto s = raft::check_no_restore_began(*world.files, setup.directory); !s.ok()) return s;
+  return absl::InvalidArgumentError(absl::StrCat(
+      "the list of members is empty, and ",
+      setup.directory,
+      " is no data directory yet: a new member needs the list, or members to join"));
+}
+
+std::string fresh_uuid(std::uint64_t seed) {
+  prng random{seed ^ 0x75756964ULL};
+  const auto a = random.next();
+  return uuid_of(a, random.next());
+}
+
+log_of_members configurations_in(const raft::recovered_state& recovered) {
+  log_of_members found;
+  if (!recovered.start.configured.is_none()) found.first = found.last = recovered.start.members;
+  for (const raft::entry& e : recovered.entries) {
+    if (e.kind != raft::entry_kind::configuration) continue;
+    auto c = raft::decode_configuration(e.data.view());
+    if (!c.ok()) continue;
+    if (!found.first) found.first = *c;
+    found.last = *std::move(c);
+  }
+  return found;
+}
+
+absl::StatusOr<member_identity> identity_of(
+    const std::string& name, const std::string& uuid, unsigned made_in, const member_notes& notes) {
+  const auto renewed = notes.read(note::renewed);
+  if (!renewed.ok()) return renewed.status();
+  if (!renewed->empty()) return member_identity{id_of(*renewed->begin()), *renewed->begin()};
+  // In format 1 numbers are made of names, and an empty directory looks like the one before it.
+  return member_identity{id_of(made_in == 1 ? name : uuid), uuid};
+}
+
+bool is_wildcard(const std::string& address) {
+  const auto parsed = net::parse_address(address);
+  return parsed.ok() && parsed->host.find_first_not_of("0.:") == std::string::npos;
+}
+
+std::string copy_text(const std::string& name, const member_notes& notes) {
+  return absl::StrCat(
+      "this data directory is a copy: ",
+      name,
+      " runs elsewhere with the original, and this server has reached its cluster. To make the "
+      "copy "
+      "a cluster of its own, use: atomix recover --copy. To run it among other copies, let "
+      "--cluster "
+      "name only their addresses, and delete ",
+      notes.path_of(note::copy));
+}
+
+std::string second_cluster_text(
+    const std::string& name, const std::string& other_cluster, const member_notes& notes) {
+  return absl::StrCat(
+      name,
+      " has founded a new cluster with an empty data directory, but it is a member of the cluster ",
+      other_cluster,
+      ". To return to that one, move its data directory away and start it with --no-new-cluster. "
+      "If the new cluster is what you want, remove ",
+      name,
+      " from the other one, and delete ",
+      notes.path_of(note::duplicate));
+}
+
+raft::options core_options(
+    const world& world,
+    const replica_setup& setup,
+    const raft::opened_log& found,
+    const log_of_members& known,
+    node_id self) {
+  auto options = setup.timing;
+  options.self = self;
+  options.initial = {};
+  if (found.made_in == 1 && known.first) options.initial.voters = known.first->voters;
+  if (found.made_in == 1 && !known.first) {
+    for (const auto& m : setup.members)
+      options.initial.voters.insert(id_of(m.name));
+  }
+  options.seed = world.seed ^ options.self.value();
+  return options;
+}
+
+absl::StatusOr<membership_setup> members_to_begin_with(
+    const replica_setup& setup,
+    const raft::opened_log& found,
+    const log_of_members& known,
+    const member_notes& notes,
+    const log_sink& log) {
+  if (auto s = check_no_duplicate(setup, known, notes); !s.ok()) return s;
+  const auto identity = identity_of(setup.name, found.uuid, found.made_in, notes);
+  if (!identity.ok()) return identity.status();
+  membership_setup m;
+  m.self = identity->number;
+  m.name = setup.name;
+  m.uuid = identity->uuid;
+  m.address = address_of(setup, known, m.self);
+  m.features = {
+      feature_takes_over,
+      feature_format_2,
+      feature_keep_alives,
+      feature_snapshots,
+      feature_successors};
+  for (const std::string& type : setup.registry.type_names())
+    m.features.insert(feature_of_type(type));
+  for (const std::string& feature : setup.withheld)
+    m.features.erase(feature);
+  m.limits = setup.sessions.by_name();
+  // The same at each attempt: a power cut may undo the first one.
+  m.new_cluster = fresh_uuid(id_of(found.uuid).value());
+  for (const auto& listed : setup.members) {
+    const node_id number = found.made_in == 1 ? id_of(listed.name) : node_id{};
+    m.listed.push_back({number, listed.name, listed.address.to_string()});
+  }
+  m.joins = !setup.join.empty();
+  m.may_found = !setup.no_new_cluster;
+  m.replaces = setup.replaces;
+  m.election_timeout_ms = setup.timing.election_ticks * setup.timing.tick_ms;
+  if (auto s = check_address(m, recorded_address(known, m.self) == m.address, log); !s.ok())
+    return s;
+  auto former = former_addresses(setup, known, m, notes);
+  if (!former.ok()) return former.status();
+  m.former_addresses = *std::move(former);
+  warn_of_former_addresses(setup, known, m, log);
+  return m;
+}
+
+std::string compare_lists(const replica_setup& setup, const log_of_members& known) {
+  if (!known.last || setup.members.empty()) return {};
+  std::set<std::string> listed;
+  for (const auto& m : setup.members)
+    listed.insert(m.name);
+  std::set<std::string> members;
+  for (const auto& [id, facts] : known.last->members)
+    members.insert(facts.name);
+  if (listed == members) return {};
+  return absl::StrCat(
+      "the cluster has the members ",
+      absl::StrJoin(members, ", "),
+      "; the list names ",
+      absl::StrJoin(listed, ", "),
+      ", which changes nothing. To add a member, start it with --join; to remove one, use: atomix "
+      "member remove NAME");
+}
+
+}  // namespace atomix::actors

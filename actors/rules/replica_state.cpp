@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/rules/replica_state.hpp"
+
+#include "resources/state/state.hpp"
+
+#include "raft/base/fault_point.hpp"
+#include "raft/base/probe.hpp"
+#include "raft/storage/text_file.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <optional>
+#include <tuple>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+absl::Status of_another_program(const std::string& path, const std::string& what) {
+  return absl::FailedPreconditionError(absl::StrCat(
+      path,
+      ": this program describes the state of ",
+      what,
+      " in another way than the one that wrote the snapshot. Use that program"));
+}
+
+absl::Status malformed(const std::string& path) {
+  return absl::DataLossError(
+      absl::StrCat(path, ": the blocks of the snapshot are whole, but not what a replica writes"));
+}
+
+class state_loader {
+ public:
+  state_loader(
+      raft::snapshot_reader& from,
+      const resources::machine_registry& registry,
+      decoded_snapshot& into)
+      : from_(from), path_(from.path()), registry_(registry), into_(into) {}
+
+  absl::Status run() {
+    if (auto s = load_tables(); !s.ok()) return s;
+    while (into_.machines.size() < into_.directory.size())
+      if (auto s = load_machine(); !s.ok()) return s;
+    const auto rest = from_.next();
+    if (!rest.ok()) return rest.status();
+    return rest->has_value() ? malformed(path_) : absl::OkStatus();
+  }
+
+  /// Sessions and directory.
+  absl::Status load_tables() {
+    into_.start = from_.start();
+    into_.bytes = from_.bytes();
+    const auto shape = part();
+    if (!shape.ok()) return shape.status();
+    if (*shape != shape_of_tables()) return of_another_program(path_, "sessions");
+    const auto replica = part();
+    if (!replica.ok()) return replica.status();
+    auto all = std::tie(into_.sessions, into_.directory);
+    return resources::load_from(*replica, all) ? absl::OkStatus() : malformed(path_);
+  }
+
+ private:
+  absl::StatusOr<std::string> part() {
+    auto next = from_.next();
+    if (!next.ok()) return next.status();
+    if (!next->has_value()) return malformed(path_);
+    return **std::move(next);
+  }
+
+  absl::Status load_machine() {
+    const auto bytes = part();
+    if (!bytes.ok()) return bytes.status();
+    machine_label label;
+    if (!resources::load_from(*bytes, label) || !into_.directory.has(label.number))
+      return malformed(path_);
+    const std::string& type = into_.directory.at(label.number).type;
+    std::shared_ptr<resources::machine_host> host = registry_.make(type);
+    if (host == nullptr || host->state_shape() != label.shape)
+      return of_another_program(path_, absl::StrCat("resources of type '", type, "'"));
+    if (!into_.machines.emplace(label.number, host).second) return malformed(path_);
+    return read_into(*host);
+  }
+
+  absl::Status read_into(resources::machine_host& host) {
+    absl::Status status = from_.begin_part().status();
+    if (!status.ok()) return status;
+    resources::state_reader pieces{[&] {
+      const auto piece = from_.piece();
+      status.Update(piece.status());
+      return piece.value_or(std::string_view{});
+    }};
+    if (!host.read(pieces)) status.Update(malformed(path_));
+    return status;
+  }
+
+  raft::snapshot_reader& from_;
+  const std::string& path_;
+  const resources::machine_registry& registry_;
+  decoded_snapshot& into_;
+};
+
+}  // namespace
+
+std::string shape_of_tables() {
+  return resources::shape_of<std::tuple<resources::session_table&, resources::directory&>>();
+}
+
+absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(
+    raft::file_system& files, const std::string& path) {
+  const auto reader = raft::snapshot_reader::open(files, path);
+  if (!reader.ok()) return reader.status();
+  auto loaded = std::make_shared<decoded_snapshot>();
+  if (auto s = state_loader{**reader, {}, *loaded}.load_tables(); !s.ok()) return s;
+  return loaded;
+}
+
+absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
+    raft::snapshot_reader& from, const resources::machine_registry& registry) {
+  auto loaded = std::make_shared<decoded_snapshot>();
+  if (auto s = state_loader{from, registry, *loaded}.run(); !s.ok()) return s;
+  sometimes(probe::snapshot_loaded);
+  return loaded;
+}
+
+absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
+    raft::file_system& files,
+    const std::string& path,
+    const resources::machine_registry& registry) {
+  const auto reader = raft::snapshot_reader::open(files, path);
+  if (!reader.ok()) return reader.status();
+  return load_state(**reader, registry);
+}
+
+absl::StatusOr<bool> snapshot_writing::go_on() {
+  const std::string draft = absl::StrCat(directory_, "/taken.snapshot.new");
+  auto is_complete = write_some(draft);
+  if (is_complete.ok()) return is_complete;
+  // On a full disk the log needs the room.
+  writer_.reset();
+  files_.remove(draft).IgnoreError();
+  return is_complete;
+}
+
+absl::Status snapshot_writing::write_piece(std::size_t& room) {
+  std::vector<std::string>& part = state_.parts.front();
+  if (piece_ == 0 && offset_ == 0) {
+    std::uint64_t size = 0;
+    for (const std::string& piece : part)
+      size += piece.size();
+    if (auto s = writer_->begin_part(size); !s.ok()) return s;
+  }
+  const std::string_view bytes = std::string_view(part[piece_]).substr(offset_, room);
+  if (auto s = writer_->append(bytes); !s.ok()) return s;
+  offset_ += bytes.size();
+  room -= bytes.size();
+  if (offset_ < part[piece_].size()) return absl::OkStatus();
+  std::string{}.swap(part[piece_]);
+  offset_ = 0;
+  piece_ = (piece_ + 1) % part.size();
+  if (piece_ == 0) state_.parts.pop_front();
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
+  constexpr std::size_t bytes_at_once = 1U << 20U;
+  if (writer_ == nullptr) {
+    auto writer = raft::snapshot_writer::create(files_, draft, state_.start, durable_);
+    if (!writer.ok()) return writer.status();
+    writer_ = *std::move(writer);
+  }
+  for (std::size_t room = bytes_at_once; !state_.parts.empty();) {
+    if (room == 0) return false;
+    if (auto s = write_piece(room); !s.ok()) return s;
+  }
+  fault_point("snapshot.before_end");
+  if (auto s = writer_->finish(); !s.ok()) return s;
+  fault_point("snapshot.before_rename");
+  const std::string path = absl::StrCat(directory_, "/", raft::snapshot_name(last().index));
+  if (auto s = raft::put_in_place(files_, directory_, draft, path, durable_); !s.ok()) return s;
+  fault_point("snapshot.written");
+  return true;
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file All that the log has done to a replica, as bytes and back: what snapshots hold.
+///
+/// The parts of a snapshot behind the first one: sessions and directory, then for each resource its
+/// number with the shape of its state, and that state.
+#pragma once
+
+#include "resources/host/directory.hpp"
+#include "resources/host/machine_registry.hpp"
+#include "resources/host/session_table.hpp"
+
+#include "raft/core/entry.hpp"
+#include "raft/storage/file_system.hpp"
+#include "raft/storage/snapshot_file.hpp"
+
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+using machine_map = std::map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
+
+/// What stands in front of a machine's state.
+struct machine_label {
+  resources::resource_number number = 0;
+  std::string shape;
+  auto state() { return std::tie(number, shape); }
+};
+/// What stands in front of sessions and directory.
+[[nodiscard]] std::string shape_of_tables();
+
+struct encoded_snapshot {
+  raft::log_start start;
+  std::deque<std::vector<std::string>> parts;  ///< each in pieces
+  std::string silent_type;  ///< of resources that cannot be saved; empty: all can, and are
+};
+
+struct decoded_snapshot {
+  raft::log_start start;
+  resources::session_table sessions;
+  resources::directory directory;
+  machine_map machines;
+  std::uint64_t bytes = 0;  ///< of the file
+};
+/// Errors: data_loss – damaged; failed_precondition – of another program.
+[[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
+    raft::file_system& files, const std::string& path, const resources::machine_registry& registry);
+[[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
+    raft::snapshot_reader& from, const resources::machine_registry& registry);
+
+/// The same without the machines, whatever their types.
+[[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(
+    raft::file_system& files, const std::string& path);
+
+/// A snapshot on its way to the disk, one MiB at a time: others use the disk as well.
+class snapshot_writing {
+ public:
+  snapshot_writing(
+      raft::file_system& files, std::string directory, encoded_snapshot state, bool durable)
+      : files_(files),
+        directory_(std::move(directory)),
+        state_(std::move(state)),
+        durable_(durable) {}
+
+  /// True: it is complete, durable and in place. Errors: nothing has changed.
+  [[nodiscard]] absl::StatusOr<bool> go_on();
+  [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
+  [[nodiscard]] std::uint64_t bytes() const { return writer_ ? writer_->bytes() : 0; }
+
+ private:
+  [[nodiscard]] absl::StatusOr<bool> write_some(const std::string& draft);
+  [[nodiscard]] absl::Status write_piece(std::size_t& room);
+
+  raft::file_system& files_;
+  const std::string directory_;
+  encoded_snapshot state_;  // without the parts that are written
+  const bool durable_;
+  std::unique_ptr<raft::snapshot_writer> writer_;
+  std::size_t piece_ = 0;   // of the first part
+  std::size_t offset_ = 0;  // in that piece
+};
+
+}  // namespace atomix::actors

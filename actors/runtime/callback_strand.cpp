@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/runtime/callback_strand.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+void callback_strand::post(std::function<void()> callback) {
+  std::unique_lock lock{mutex_};
+  if (finished_) {
+    lock.unlock();
+    return callback();
+  }
+  queued_.push_back(std::move(callback));
+  if (finishing_ || std::exchange(scheduled_, true)) return;
+  lock.unlock();
+  schedule();
+}
+
+// Not under the lock: a thread that has ended runs this at once.
+void callback_strand::schedule() {
+  thread_->post([self = shared_from_this()] { self->run(); });
+}
+
+// What comes meanwhile waits for the next turn: other clients have theirs in between.
+void callback_strand::run() {
+  std::unique_lock lock{mutex_};
+  if (finishing_) return;
+  running_ = true;
+  auto taken = std::exchange(queued_, {});
+  lock.unlock();
+  call(std::move(taken));
+  lock.lock();
+  running_ = false;
+  scheduled_ = !queued_.empty();
+  if (finishing_) return idle_.notify_all();
+  const bool again = scheduled_;
+  lock.unlock();
+  if (again) schedule();
+}
+
+void callback_strand::finish() {
+  std::unique_lock lock{mutex_};
+  finishing_ = true;
+  idle_.wait(lock, [this] { return !running_; });
+  while (!queued_.empty()) {
+    auto taken = std::exchange(queued_, {});
+    lock.unlock();
+    call(std::move(taken));
+    lock.lock();
+  }
+  finished_ = true;
+}
+
+void callback_strand::call(callbacks taken) {
+  for (; !taken.empty(); taken.pop_front())
+    taken.front()();
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The callbacks of one client, on a thread that it shares with others.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+namespace atomix::actors {
+
+class callback_strand final : public callback_queue,
+                              public std::enable_shared_from_this<callback_strand> {
+ public:
+  explicit callback_strand(std::shared_ptr<callback_queue> thread) : thread_(std::move(thread)) {}
+
+  /// Once `finish` has returned, the callback runs at once, on the caller's thread.
+  void post(std::function<void()> callback) override;
+  /// Waits for callbacks that run, and runs those that wait itself: others on the thread do not
+  /// hold it up. Requires: not called by a callback.
+  void finish();
+
+ private:
+  using callbacks = std::deque<std::function<void()>>;
+
+  void schedule();
+  void run();
+  static void call(callbacks taken);
+
+  const std::shared_ptr<callback_queue> thread_;
+  std::mutex mutex_;  // guards all below
+  std::condition_variable idle_;
+  callbacks queued_;
+  bool scheduled_ = false;  // `run` is on its way, or runs
+  bool running_ = false;
+  bool finishing_ = false;
+  bool finished_ = false;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A thread for callbacks of users, so that none of them holds up a session.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <mutex>
+#include <thread>
+
+namespace atomix::actors {
+
+/// The thread starts with the first callback. Its owner calls `finish` in the end: the last of
+/// those who post may let go of this on that very thread.
+class callback_thread final : public callback_queue {
+ public:
+  callback_thread() = default;
+  /// Once `finish` has returned, the callback runs at once, on the caller's thread.
+  void post(std::function<void()> callback) override;
+  /// Runs what is queued and ends the thread. Requires: not called by a callback.
+  void finish();
+  /// Whether the caller is a callback.
+  [[nodiscard]] bool is_here() const;
+
+ private:
+  void run();
+
+  mutable std::mutex mutex_;  // guards all below
+  std::condition_variable news_;
+  std::deque<std::function<void()>> queued_;
+  bool started_ = false;
+  bool finishing_ = false;
+  bool finished_ = false;
+  std::thread::id runs_on_;
+  std::thread thread_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/runtime/runtime.hpp"
+
+#include "actors/runtime/callback_thread.hpp"
+#include "actors/runtime/disk_threads.hpp"
+#include "actors/runtime/reactor.hpp"
+
+#include "net/tcp.hpp"
+
+#include "raft/storage/posix_file_system.hpp"
+
+#include <caf/all.hpp>
+
+#include <asio/post.hpp>
+
+#include <cstdio>
+#include <random>
+#include <thread>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+struct runtime::parts {
+  asio::io_context loop{1};
+  std::unique_ptr<net::transport> network;
+  std::unique_ptr<raft::file_system> files;
+  std::unique_ptr<disk_threads> disk;
+  caf::actor_system_config config;
+  std::unique_ptr<caf::actor_system> system;
+  reactor* scheduler = nullptr;
+  actors::world world;
+  std::vector<std::shared_ptr<void>> kept;
+  std::promise<void> ready;
+  std::thread thread;
+  // Shared with futures and handles, which may outlive this.
+  const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>();
+  const std::shared_ptr<callback_thread> notices = std::make_shared<callback_thread>();
+
+  std::function<void(const std::exception_ptr&)> on_exception;
+
+  void live();
+  template <class Loop>
+  void run_to_end(Loop run);
+};
+
+namespace {
+
+// The one seed of a process comes from the operating system and is logged, so that a run's draws
+// can be told later.
+std::uint64_t seed_of_process() {
+  std::random_device device;
+  return (std::uint64_t{device()} << 32U) | device();
+}
+
+void report_reload(const log_sink& log, const absl::Status& outcome) {
+  if (outcome.ok()) {
+    log(severity::info, "the TLS files have changed, and are in use now.");
+    return;
+  }
+  const std::string text = std::string(outcome.message()) + ". The old files stay in use.";
+  if (!log.discards()) return log(severity::warning, text);
+  std::fprintf(stderr, "atomix: %s\n", text.c_str());  // clients have no log
+}
+
+}  // namespace
+
+runtime::runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentials> tls)
+    : parts_(std::make_unique<parts>()) {
+  auto& p = *parts_;
+  net::tcp_options tcp;
+  tcp.tls = std::move(tls);
+  tcp.on_reload = [log](const absl::Status& outcome) {
+    report_reload(log, outcome);
+  };
+  p.network = net::make_tcp_transport(p.loop, tcp);
+  if (disk == disk_use::posix) {
+    p.files = raft::posix_file_system();
+    p.disk = std::make_unique<disk_threads>(p.loop);
+  }
+  p.world.network = p.network.get();
+  p.world.files = p.files.get();
+  p.world.disk = p.disk.get();
+  p.world.seed = seed_of_process();
+  p.world.log = std::move(log);
+  // CAF's group manager looks at the policy to see that it must not block.
+  p.config.set("scheduler.policy", caf::atom("testing"));
+  p.config.module_factories.push_back([&p](caf::actor_system& s) -> caf::actor_system::module* {
+    return p.scheduler = new reactor(s, p.loop);
+  });
+  p.thread = std::thread{[&p] {
+    p.live();
+  }};
+  p.ready.get_future().wait();
+}
+
+template <class Loop>
+void runtime::parts::run_to_end(Loop run) {
+  for (;;) {
+    try {
+      return run();
+    } catch (...) {
+      if (!on_exception) throw;
+      on_exception(std::current_exception());
+    }
+  }
+}
+
+// A thread that made an actor system keeps a reference to its logger, and the system's end waits
+// for that. So one thread, ours, makes and ends it, whichever thread starts and stops the runtime.
+void runtime::parts::live() {
+  system = std::make_unique<caf::actor_system>(config);
+  system->await_actors_before_shutdown(false);
+  if (disk) scheduler->poll_while(disk->urgent_jobs());
+  ready.set_value();
+  run_to_end([this] { scheduler->run(); });
+  if (disk) disk->stop();                      // no completion comes after this
+  run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect
+  scheduler->stop();  // the rest ends while there is a network to take leave of
+  network.reset();
+  kept.clear();
+  system.reset();
+}
+
+runtime::~runtime() {
+  parts_->scheduler->request_stop();
+  parts_->thread.join();
+  parts_->callbacks->finish();
+  parts_->notices->finish();
+}
+
+void runtime::call(const std::function<void(caf::actor_system&, const world&)>& task) {
+  if (is_here()) return task(*parts_->system, parts_->world);
+  // Shared: the waiter may be gone before `set_value` has returned.
+  const auto done = std::make_shared<std::promise<void>>();
+  asio::post(parts_->loop, [&, done] {
+    task(*parts_->system, parts_->world);
+    done->set_value();
+  });
+  done->get_future().wait();
+}
+
+bool runtime::is_here() const {
+  return parts_->thread.get_id() == std::this_thread::get_id();
+}
+
+bool runtime::is_within() const {
+  return is_here() || parts_->callbacks->is_here() || parts_->notices->is_here();
+}
+
+user_queues runtime::queues() const {
+  return {
+      std::make_shared<callback_strand>(parts_->callbacks),
+      std::make_shared<callback_strand>(parts_->notices)};
+}
+
+void runtime::on_exception(std::function<void(const std::exception_ptr&)> listener) {
+  parts_->on_exception = std::move(listener);
+}
+
+void runtime::keep(std::shared_ptr<void> thing) {
+  parts_->kept.push_back(std::move(thing));
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Tells a user of the states of a session without holding up the thread that brings them.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/invoker.hpp"
+
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+namespace atomix::actors {
+
+/// Calls one listener for each state, in order and one at a time. Thread-safe.
+class state_notifier : public std::enable_shared_from_this<state_notifier> {
+ public:
+  state_notifier(std::shared_ptr<callback_queue> notices, state_listener listener)
+      : notices_(std::move(notices)), listener_(std::move(listener)) {}
+
+  /// Does not wait for the listener.
+  void add(session_state now);
+  /// Calls the listener for the states until now, on the caller's thread; those after it are told
+  /// on `notices`. Must be called once.
+  void tell_here();
+
+ private:
+  const std::shared_ptr<callback_queue> notices_;
+  const state_listener listener_;
+  std::mutex mutex_;  // guards what is below
+  std::deque<session_state> untold_;
+  bool telling_ = true;  // or about to, until `tell_here` is done
+};
+
+}  // namespace atomix::actors

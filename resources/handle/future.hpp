@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The result of an asynchronous call: wait for it, chain on it, or `co_await` it.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/consistency.hpp"
+
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include <chrono>
+#include <condition_variable>
+#include <coroutine>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+namespace atomix {
+
+/// `absl::StatusOr<T>`, or `absl::Status` for void.
+template <class T>
+struct result_of {
+  using type = absl::StatusOr<T>;
+};
+template <>
+struct result_of<void> {
+  using type = absl::Status;
+};
+template <class T>
+using result_t = typename result_of<T>::type;
+
+template <class T>
+class promise;
+
+/// Shared by copies. Thread-safe.
+template <class T>
+class future {
+ public:
+  using result = result_t<T>;
+
+  /// Waits for the result; in callbacks, too.
+  [[nodiscard]] result get() const {
+    std::unique_lock lock{shared_->mutex};
+    shared_->ready.wait(lock, [&] { return shared_->value.has_value(); });
+    return *shared_->value;
+  }
+  /// As `get`, but gives up after `patience`: the call itself goes on, its outcome is unknown.
+  [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
+    std::unique_lock lock{shared_->mutex};
+    if (!shared_->ready.wait_for(lock, patience, [&] { return shared_->value.has_value(); }))
+      return std::nullopt;
+    return shared_->value;
+  }
+  [[nodiscard]] bool is_ready() const {
+    const std::lock_guard lock{shared_->mutex};
+    return shared_->value.has_value();
+  }
+  /// Calls `next` with the result, where callbacks run (`callback_queue`), or at once if the result
+  /// is there. Several are called in the order given.
+  void then(std::function<void(result)> next) const {
+    const std::shared_ptr<shared> s = shared_;
+    if (!s->attach(next)) next(*s->value);
+  }
+
+  [[nodiscard]] bool await_ready() const { return is_ready(); }
+  /// False, which resumes at once, if the result came meanwhile. Once attached, another thread may
+  /// already be running the coroutine, and destroy this future: nothing here is touched any more.
+  [[nodiscard]] bool await_suspend(std::coroutine_handle<> handle) const {
+    const std::shared_ptr<shared> s = shared_;
+    std::function<void(result)> resume = [handle](const result&) {
+      handle.resume();
+    };
+    return s->attach(resume);
+  }
+  [[nodiscard]] result await_resume() const { return get(); }
+
+ private:
+  friend class promise<T>;
+  template <class U, class V, class F>
+  friend future<U> transform(const future<V>& source, F change);
+  template <class U, class V, class F>
+  friend future<U> chain(const future<V>& source, F next);
+
+  struct shared : std::enable_shared_from_this<shared> {
+    explicit shared(std::shared_ptr<callback_queue> queue) : callbacks(std::move(queue)) {}
+
+    const std::shared_ptr<callback_queue> callbacks;  // null: on the thread that sets the value
+    std::mutex mutex;
+    std::condition_variable ready;
+    std::optional<result> value;  // never changes once set
+    std::function<void(result)> at_once;
+    std::function<void(result)> next;
+    bool handing_out = false;  // `next` is being called: what comes now is called after it
+
+    // False if the value is there already; then `added` is untouched.
+    bool attach(std::function<void(result)>& added) {
+      const std::lock_guard lock{mutex};
+      if (value && !handing_out) return false;
+      append(next, added);
+      return true;
+    }
+    // For what must not wait behind callbacks, and does not wait itself: on the thread that sets.
+    void attach_at_once(std::function<void(result)> added) {
+      {
+        const std::lock_guard lock{mutex};
+        if (!value) return append(at_once, added);
+      }
+      added(*value);
+    }
+    void set(result r) {
+      std::function<void(result)> now;
+      bool is_awaited = false;
+      {
+        const std::lock_guard lock{mutex};
+        if (value) return;
+        value = std::move(r);
+        now = std::move(at_once);
+        is_awaited = handing_out = next != nullptr;
+      }
+      ready.notify_all();
+      if (now) now(*value);
+      if (is_awaited) run_on(callbacks, [self = this->shared_from_this()] { self->hand_out(); });
+    }
+    void hand_out() {
+      while (true) {
+        std::function<void(result)> attached;
+        {
+          const std::lock_guard lock{mutex};
+          attached = std::exchange(next, nullptr);
+          handing_out = attached != nullptr;
+        }
+        if (!attached) return;
+        attached(*value);
+      }
+    }
+    static void append(std::function<void(result)>& to, std::function<void(result)>& added) {
+      if (!to) {
+        to = std::move(added);
+        return;
+      }
+      to = [first = std::move(to), second = std::move(added)](const result& r) {
+        first(r);
+        second(r);
+      };
+    }
+  };
+  explicit future(std::shared_ptr<shared> s) : shared_(std::move(s)) {}
+  std::shared_ptr<shared> shared_;
+};
+
+/// The other end. Copies share; only the first `set` counts. If all of them go without a `set`, the
+/// call was dropped on its way, and the future tells that its outcome is unknown.
+template <class T>
+class promise {
+ public:
+  using result = result_t<T>;
+  promise() : promise(nullptr) {}
+  /// Continuations run on `callbacks`.
+  explicit promise(std::shared_ptr<callback_queue> callbacks)
+      : held_(std::make_shared<holder>(std::move(callbacks))) {}
+
+  [[nodiscard]] future<T> get_future() const { return future<T>{held_->shared}; }
+  void set(result value) const {
+    // What runs next may destroy the last promise.
+    const auto shared = held_->shared;
+    shared->set(std::move(value));
+  }
+
+ private:
+  using shared_state = typename future<T>::shared;
+  struct holder {
+    std::shared_ptr<shared_state> shared;
+    explicit holder(std::shared_ptr<callback_queue> callbacks)
+        : shared(std::make_shared<shared_state>(std::move(callbacks))) {}
+    holder(const holder&) = delete;
+    holder& operator=(const holder&) = delete;
+    ~holder() {  // NOLINT(bugprone-exception-escape): an exception ends the process
+      if (shared->value) return;  // only promises write it, and this was the last one
+      shared->set(
+          unknown_outcome(absl::CancelledError("The session ended before the answer came.")));
+    }
+  };
+  std::shared_ptr<holder> held_;
+};
+
+/// A future whose result is there.
+template <class T>
+[[nodiscard]] future<T> ready_future(result_t<T> result) {
+  const promise<T> p;
+  p.set(std::move(result));
+  return p.get_future();
+}
+
+/// What `change` makes of the result of `source`: from `result_t<T>` to `result_t<U>`. `change`
+/// must not wait: it may run on the session's thread.
+template <class U, class T, class F>
+[[nodiscard]] future<U> transform(const future<T>& source, F change) {
+  const promise<U> p{source.shared_->callbacks};
+  source.shared_->attach_at_once(
+      // `change` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
+      [p, change = std::move(change)](result_t<T> r) { p.set(change(std::move(r))); });
+  return p.get_future();
+}
+
+/// The result of the call that `next` makes with the result of `source`; its error if it has one.
+/// `next` takes a `T` and returns a `future<U>`. It must not wait.
+template <class U, class T, class F>
+[[nodiscard]] future<U> chain(const future<T>& source, F next) {
+  const promise<U> p{source.shared_->callbacks};
+  source.shared_->attach_at_once([p, next = std::move(next)](const result_t<T>& first) {
+    if (!first.ok()) return p.set(first.status());
+    const future<U> second = next(*first);
+    second.shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
+  });
+  return p.get_future();
+}
+
+}  // namespace atomix

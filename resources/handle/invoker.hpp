@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a handle needs from a session. Implemented by the client's session actor; a test
+/// implements it over a machine in the same process.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/consistency.hpp"
+
+#include "raft/base/ids.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace atomix {
+
+class direct_port;
+
+/// A client's view of its session.
+enum class session_state : std::uint8_t {
+  connecting,  ///< a session is being opened: the first, or the next after one expired
+  connected,
+  suspended,  ///< out of touch; the session may still live, calls wait
+  expired,    ///< the cluster gave the session up; everything bound to it is lost
+  closed,     ///< closed by its owner
+};
+[[nodiscard]] std::string_view to_string(session_state state);
+
+struct resource_name {
+  std::string name;  ///< chosen by the user; not empty
+  std::string type;  ///< `machine::type_name`
+};
+
+/// The operation of a query that names no resource. It is answered when no other session has events
+/// left that were sent before.
+inline constexpr std::string_view until_events_are_handled = "events handled";
+
+/// A reply to a command or query: encoded result, and the log index it belongs to.
+struct outcome {
+  index_t index;
+  std::string result;
+};
+using completion = std::function<void(absl::StatusOr<outcome>)>;
+
+using listener_id = strong<struct listener_tag>;
+/// Encoded event (tag and message) of one resource and the log index of its cause.
+using event_listener = std::function<void(index_t, std::string_view event)>;
+using state_listener = std::function<void(session_state)>;
+
+/// Calls may come from any thread; completions and listeners run on the session's thread, replies
+/// and events in the order of the log. They must not block: what users want to hear goes to
+/// `callbacks` or `notices`.
+class invoker {
+ public:
+  invoker() = default;
+  invoker(const invoker&) = delete;
+  invoker& operator=(const invoker&) = delete;
+  virtual ~invoker() = default;
+
+  /// Exactly once while the session lives, in the order of the calls.
+  virtual void command(const resource_name& resource, std::string operation, completion done) = 0;
+  virtual void query(
+      const resource_name& resource, std::string operation, consistency level, completion done) = 0;
+  virtual listener_id listen(const std::string& resource, event_listener listener) = 0;
+  /// Also tells the present state at once.
+  virtual listener_id watch_state(state_listener listener) = 0;
+  virtual void forget(listener_id listener) = 0;
+
+  /// After a refusal that `is_too_many_at_once`: calls `then` once there is room for some more, or
+  /// with an error if the session ends before.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): a session that waits keeps it.
+  virtual void when_there_is_room(std::function<void(const absl::Status&)> then) {
+    then(absl::OkStatus());
+  }
+
+  /// To other clients; null if there is no such way.
+  [[nodiscard]] virtual std::shared_ptr<direct_port> direct() { return nullptr; }
+
+  /// Where continuations and listeners of users run. Null: on the session's thread.
+  [[nodiscard]] virtual std::shared_ptr<callback_queue> callbacks() const { return nullptr; }
+  /// Where users hear of losses and states: never behind a callback that works.
+  [[nodiscard]] virtual std::shared_ptr<callback_queue> notices() const { return nullptr; }
+};
+
+}  // namespace atomix

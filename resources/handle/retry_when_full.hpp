@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Calls that handles make by themselves: no user could repeat them.
+#pragma once
+
+#include "resources/handle/consistency.hpp"
+#include "resources/handle/invoker.hpp"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace atomix::resources {
+
+/// Makes a call of `session`. While too many others are under way it waits for room, instead of
+/// being refused.
+inline void call_patiently(
+    const std::shared_ptr<invoker>& session,
+    const std::function<void(invoker&, completion)>& call,
+    const completion& done) {
+  call(*session, [weak = std::weak_ptr(session), call, done](absl::StatusOr<outcome> reply) {
+    const auto by = weak.lock();
+    if (by == nullptr || !is_too_many_at_once(reply.status())) return done(std::move(reply));
+    by->when_there_is_room([weak, call, done](const absl::Status& room) {
+      const auto again = weak.lock();
+      if (!room.ok() || again == nullptr) return done(room.ok() ? absl::CancelledError() : room);
+      call_patiently(again, call, done);
+    });
+  });
+}
+
+inline void command_patiently(
+    const std::shared_ptr<invoker>& session,
+    const resource_name& resource,
+    const std::string& operation,
+    const completion& done) {
+  call_patiently(
+      session,
+      [resource, operation](invoker& by, completion ended) {
+        by.command(resource, operation, std::move(ended));
+      },
+      done);
+}
+
+}  // namespace atomix::resources

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A listener of a resource's events for as long as its owner keeps it.
+#pragma once
+
+#include "resources/handle/future.hpp"
+#include "resources/handle/invoker.hpp"
+
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace atomix {
+
+/// The commands by which a machine starts and stops sending events to a listener of a session,
+/// encoded.
+struct listen_operations {
+  std::function<std::string(listener_id)> listen;
+  std::function<std::string(listener_id)> unlisten;
+};
+
+/// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
+/// it listens again there: what happened in between is not told, but `on_missed` is. Deleting the
+/// resource deletes its listeners too.
+///
+/// May be destroyed on any thread; a call of a listener that runs at that moment may still end.
+class subscription {
+ public:
+  subscription() = default;
+  /// Calls `listener` with the encoded events of `resource` from now on.
+  subscription(
+      std::shared_ptr<invoker> session,
+      resource_name resource,
+      listen_operations operations,
+      event_listener listener);
+  subscription(subscription&& other) noexcept = default;
+  subscription& operator=(subscription&& other) noexcept;
+  subscription(const subscription&) = delete;
+  subscription& operator=(const subscription&) = delete;
+  ~subscription() { cancel(); }
+
+  void cancel();
+  [[nodiscard]] bool is_active() const { return body_ != nullptr; }
+  /// Once the cluster has taken note: every change after that is told. Requires: active.
+  [[nodiscard]] future<void> ready() const;
+  /// Calls `listener` when events may have been missed, because the session expired and another one
+  /// took its place. It already listens there: read now what you follow, and nothing is lost. The
+  /// last listener given counts; one that comes too late is called at once. Requires: active.
+  void on_missed(std::function<void()> listener) const;
+
+ private:
+  struct body;
+  std::shared_ptr<body> body_;
+};
+
+}  // namespace atomix

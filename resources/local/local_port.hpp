@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Direct requests between the sessions of a `local_replica`.
+#pragma once
+
+#include "resources/handle/direct_port.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace atomix::resources {
+
+/// What all ports of a replica know.
+struct local_services {
+  std::map<std::string, direct_port::service> by_address;  // and name
+  std::uint64_t last_port = 0;
+};
+
+/// Everything happens before the call returns. Owned by one thread, as its replica.
+class local_port final : public direct_port {
+ public:
+  explicit local_port(std::shared_ptr<local_services> all) : all_(std::move(all)) {}
+
+  void open(const std::string& address, answer done) override;
+  void serve(const std::string& name, service handle) override;
+  void request(
+      const std::string& address,
+      const std::string& name,
+      std::string content,
+      std::chrono::milliseconds patience,
+      answer done) override;
+
+ private:
+  std::shared_ptr<local_services> all_;
+  std::string address_;
+};
+
+}  // namespace atomix::resources

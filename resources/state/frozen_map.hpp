@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a `large_map` held when it was frozen. Only entries that change before they are
+/// written are copied.
+#pragma once
+
+#include "resources/state/state.hpp"
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace atomix::resources::detail {
+
+template <class Map>
+class frozen_map final : public frozen_entries {
+ public:
+  using key_type = typename Map::key_type;
+
+  /// Requires: `entries` is not empty.
+  explicit frozen_map(const Map& entries)
+      : entries_(&entries), next_(entries.begin()->first), last_(entries.rbegin()->first) {}
+
+  void before_change(const typename Map::value_type& entry) {
+    if (!is_unwritten(entry.first)) return;
+    const auto [old, is_first] = originals_.try_emplace(entry.first);
+    if (is_first) old->second = saved(entry);
+  }
+  void after_insert(const key_type& key) {
+    if (is_unwritten(key)) originals_.try_emplace(key);
+  }
+  void moved_to(const Map& entries) { entries_ = &entries; }
+  /// The map gives up its entries, and reports no more changes.
+  void adopt(Map& entries) {
+    adopted_.swap(entries);
+    entries_ = &adopted_;
+  }
+
+  [[nodiscard]] bool write_some(state_writer& to, std::size_t budget) override {
+    if (!next_) return true;
+    constexpr std::size_t entry_cost = 64;  // reaching an entry, in bytes that take as long to copy
+    auto live = entries_->lower_bound(*next_);
+    const auto end = entries_->upper_bound(last_);
+    for (std::size_t spent = 0; live != end || !originals_.empty();) {
+      const auto old = originals_.begin();
+      const bool has_changed = !originals_.empty() && (live == end || !(live->first < old->first));
+      if (spent > budget) {
+        next_ = has_changed ? old->first : live->first;
+        return false;
+      }
+      const std::size_t before = to.size();
+      if (has_changed) {
+        if (live != end && !(old->first < live->first)) ++live;
+        to.append(old->second);
+        originals_.erase(old);
+      } else {
+        walk_state(*live++, to);
+      }
+      spent += to.size() - before + entry_cost;
+    }
+    next_.reset();
+    return true;
+  }
+
+ private:
+  [[nodiscard]] bool is_unwritten(const key_type& key) const {
+    return next_ && !(key < *next_) && !(last_ < key);
+  }
+
+  const Map* entries_;
+  Map adopted_;
+  std::optional<key_type> next_;  // none: all are written
+  key_type last_;
+  std::map<key_type, std::string, std::less<>> originals_;  // encoded; empty: the key is new
+};
+
+}  // namespace atomix::resources::detail

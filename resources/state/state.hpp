@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Replicated state, described once: for comparing replicas, for saving and for loading.
+///
+/// A class names its members, in a fixed order:
+///
+///   auto state() { return std::tie(balance_, accounts_); }
+///
+/// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, pairs, optionals,
+/// containers of the standard library, and classes that have a `state()` too. A member that follows
+/// from others is left out; `void on_loaded()`, if there is one, makes it again after loading.
+/// For many thousands of entries, prefer `large_map` (resources/state/large_map.hpp).
+#pragma once
+
+#include "resources/state/state_reader.hpp"
+
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+namespace atomix::resources {
+
+class state_writer;
+
+/// The entries that a container had at one moment. The container may change or end meanwhile.
+class frozen_entries {
+ public:
+  frozen_entries() = default;
+  frozen_entries(const frozen_entries&) = delete;
+  frozen_entries& operator=(const frozen_entries&) = delete;
+  virtual ~frozen_entries() = default;
+  /// Writes the next entries, about `budget` bytes. True: all are written.
+  [[nodiscard]] virtual bool write_some(state_writer& to, std::size_t budget) = 0;
+};
+
+/// Takes a state piece by piece, in a fixed order.
+class state_walk {
+ public:
+  state_walk() = default;
+  state_walk(const state_walk&) = delete;
+  state_walk& operator=(const state_walk&) = delete;
+  virtual ~state_walk() = default;
+  virtual void number(std::uint64_t value) = 0;
+  virtual void bytes(std::string_view value) = 0;
+  /// Whether it also takes what is `not_compared`.
+  [[nodiscard]] virtual bool takes_all() const { return false; }
+  /// Whether it ignores all that follows.
+  [[nodiscard]] virtual bool has_stopped() const { return false; }
+  /// Where to put frozen entries, which it reads later. Null: it takes the entries now.
+  [[nodiscard]] virtual std::shared_ptr<frozen_entries>* place_for_frozen() { return nullptr; }
+};
+
+/// Members that are saved and loaded, but in which replicas may differ for a while: a part of what
+/// `state` returns, behind those that are compared.
+template <class... Members>
+struct not_compared {
+  explicit not_compared(Members&... members) : all(members...) {}
+  std::tuple<Members&...> all;
+};
+
+namespace detail {
+
+template <class T>
+inline constexpr bool is_tuple = false;
+template <class... T>
+inline constexpr bool is_tuple<std::tuple<T...>> = true;
+template <class T>
+inline constexpr bool is_not_compared = false;
+template <class... T>
+inline constexpr bool is_not_compared<not_compared<T...>> = true;
+
+template <class T>
+concept plain_number = std::integral<T> || std::is_enum_v<T>;
+template <class T>
+concept pair = requires(T value) {
+  value.first;
+  value.second;
+};
+template <class T>
+inline constexpr bool is_optional = false;
+template <class T>
+inline constexpr bool is_optional<std::optional<T>> = true;
+/// Of `raft/base/strong.hpp`.
+template <class T>
+concept strong_number = !is_optional<T> && requires(const T& value) {
+  { value.value() } -> std::same_as<std::uint64_t>;
+};
+template <class T>
+concept container = requires(T& value, typename T::value_type item) {
+  value.clear();
+  value.insert(value.end(), std::move(item));
+};
+
+template <class T>
+concept freezes = requires(const T& value) {
+  { value.freeze() } -> std::same_as<std::shared_ptr<frozen_entries>>;
+};
+
+/// False: `walk` needs the entries now.
+template <class T>
+bool defer_entries(const T& entries, state_walk& walk) {
+  if constexpr (freezes<T>) {
+    auto* const place = entries.empty() ? nullptr : walk.place_for_frozen();
+    if (place != nullptr) *place = entries.freeze();
+    return place != nullptr;
+  }
+  return false;
+}
+
+// Of a map, with a key that can be written.
+template <class T>
+struct element {
+  using type = typename T::value_type;
+};
+template <class T>
+requires requires {
+  typename T::mapped_type;
+}
+struct element<T> {
+  using type = std::pair<typename T::key_type, typename T::mapped_type>;
+};
+
+}  // namespace detail
+
+/// It has a `state()` as described above.
+template <class T>
+concept describes_state = requires(T& it) {
+  it.state();
+  requires detail::is_tuple<decltype(it.state())>;
+};
+
+/// Shows `value` to `walk`.
+template <class T>
+void walk_state(const T& value, state_walk& walk) {
+  if constexpr (describes_state<T>) {
+    // Members are named for loading, too; here they are only read.
+    walk_state(const_cast<T&>(value).state(), walk);  // NOLINT(*-const-cast)
+  } else if constexpr (detail::is_tuple<T>) {
+    std::apply([&walk](const auto&... member) { (walk_state(member, walk), ...); }, value);
+  } else if constexpr (detail::is_not_compared<T>) {
+    if (walk.takes_all()) walk_state(value.all, walk);
+  } else if constexpr (detail::plain_number<T>) {
+    walk.number(static_cast<std::uint64_t>(value));
+  } else if constexpr (std::same_as<T, std::string>) {
+    walk.bytes(value);
+  } else if constexpr (detail::pair<T>) {
+    walk_state(value.first, walk);
+    walk_state(value.second, walk);
+  } else if constexpr (detail::is_optional<T>) {
+    walk.number(value.has_value() ? 1 : 0);
+    if (value.has_value()) walk_state(*value, walk);
+  } else if constexpr (detail::strong_number<T>) {
+    walk.number(value.value());
+  } else {
+    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
+    walk.number(value.size());
+    if (detail::defer_entries(value, walk)) return;
+    for (const auto& item : value) {
+      if (walk.has_stopped()) return;
+      walk_state(item, walk);
+    }
+  }
+}
+
+/// Writes a state down.
+class state_writer final : public state_walk {
+ public:
+  void number(std::uint64_t value) override {
+    for (; value >= 0x80; value >>= 7U)
+      written_ += static_cast<char>(value | 0x80U);
+    written_ += static_cast<char>(value);
+  }
+  void bytes(std::string_view value) override {
+    number(value.size());
+    written_ += value;
+  }
+  [[nodiscard]] bool takes_all() const override { return true; }
+  /// Adds what another writer wrote.
+  void append(std::string_view written) { written_ += written; }
+  [[nodiscard]] std::size_t size() const { return written_.size(); }
+  [[nodiscard]] std::string take() { return std::exchange(written_, {}); }
+
+ private:
+  std::string written_;  // numbers with seven bits a byte, the lowest first
+};
+
+/// Puts what `from` has in place of `value`. Whether it fits is known by `from` in the end.
+template <class T>
+void load_state(T& value, state_reader& from) {
+  if constexpr (describes_state<T>) {
+    auto members = value.state();
+    load_state(members, from);
+    if constexpr (requires { value.on_loaded(); }) {
+      if (from.ok()) value.on_loaded();
+    }
+  } else if constexpr (detail::is_tuple<T>) {
+    std::apply([&from](auto&... member) { (load_state(member, from), ...); }, value);
+  } else if constexpr (detail::is_not_compared<T>) {
+    load_state(value.all, from);
+  } else if constexpr (detail::plain_number<T>) {
+    const std::uint64_t number = from.number();
+    value = static_cast<T>(number);
+    if (static_cast<std::uint64_t>(value) != number) from.fail();
+  } else if constexpr (std::same_as<T, std::string>) {
+    value = from.bytes();
+  } else if constexpr (detail::pair<T>) {
+    load_state(value.first, from);
+    load_state(value.second, from);
+  } else if constexpr (detail::is_optional<T>) {
+    value.reset();
+    if (from.number() == 0) return;
+    typename T::value_type item{};
+    load_state(item, from);
+    value = std::move(item);
+  } else if constexpr (detail::strong_number<T>) {
+    value = T{from.number()};
+  } else {
+    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
+    value.clear();
+    for (std::uint64_t left = from.number(); left > 0 && from.ok(); --left) {
+      typename detail::element<T>::type item{};
+      load_state(item, from);
+      value.insert(value.end(), std::move(item));
+    }
+  }
+}
+
+/// What the state of a T is made of, as text: equal for types that read each other's bytes.
+template <class T>
+void append_shape(std::string& out) {
+  if constexpr (describes_state<T>) {
+    append_shape<decltype(std::declval<T&>().state())>(out);
+  } else if constexpr (detail::is_tuple<T>) {
+    out += '{';
+    [&out]<class... Member>(std::type_identity<std::tuple<Member...>>) {
+      (append_shape<std::remove_cvref_t<Member>>(out), ...);
+    }(std::type_identity<T>{});
+    out += '}';
+  } else if constexpr (detail::is_not_compared<T>) {
+    append_shape<decltype(T::all)>(out);
+  } else if constexpr (detail::plain_number<T> || detail::strong_number<T>) {
+    out += 'n';
+  } else if constexpr (std::same_as<T, std::string>) {
+    out += 's';
+  } else if constexpr (detail::pair<T>) {
+    append_shape<std::remove_cvref_t<decltype(std::declval<T>().first)>>(out);
+    append_shape<std::remove_cvref_t<decltype(std::declval<T>().second)>>(out);
+  } else if constexpr (detail::is_optional<T>) {
+    out += '?';
+    append_shape<typename T::value_type>(out);
+  } else {
+    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
+    out += '*';
+    append_shape<typename detail::element<T>::type>(out);
+  }
+}
+template <class T>
+[[nodiscard]] std::string shape_of() {
+  std::string shape;
+  append_shape<T>(shape);
+  return shape;
+}
+
+/// `value` as bytes, for `load_from`.
+template <class T>
+[[nodiscard]] std::string saved(const T& value) {
+  state_writer writer;
+  walk_state(value, writer);
+  return writer.take();
+}
+
+/// False if `bytes` are malformed: then `value` is of no use any more.
+template <class T>
+[[nodiscard]] bool load_from(std::string_view bytes, T& value) {
+  state_reader reader{bytes};
+  load_state(value, reader);
+  return reader.ended_well();
+}
+
+}  // namespace atomix::resources

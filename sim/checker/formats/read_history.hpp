@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Reads histories from text, in the formats that Jepsen's tools write.
+#pragma once
+
+#include "sim/checker/history/history.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace atomix::checker {
+
+enum class history_format : std::uint8_t {
+  detect,
+  edn,          ///< maps with :process, :type, :f, :value: in a vector, or one after another
+  json,         ///< the same with names for keywords: {"process": 0, "type": "invoke", ...}
+  flat,         ///< JSON, one object an operation: {"p": 0, "f": "read", "call": 0, "ret": 1, ...}
+  console_log,  ///< lines of a log that contain `4  :invoke  :write  3`
+};
+
+struct read_options {
+  history_format format = history_format::detect;
+  /// Values are pairs of a key and a value, of which the first tells the object.
+  bool independent = false;
+  /// This and the next override the rules of the text's origin: `dialects.hpp`.
+  std::optional<nil_result> nil;
+  /// A compare-and-set that failed without a reason saw another value than the one it expected.
+  std::optional<bool> failed_cas_observes = std::nullopt;
+};
+
+/// `source` names the text in messages. What its events mean, and which forms of their own some
+/// tests have: `dialects.hpp`. A text in UTF-16 is understood, too.
+/// Errors: invalid_argument with source, line, cause and remedy.
+[[nodiscard]] absl::StatusOr<history> read_history(
+    std::string_view text, const std::string& source, const read_options& options = {});
+
+}  // namespace atomix::checker

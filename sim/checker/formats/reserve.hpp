@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Long lists read from a text, without the copies that a growing vector makes.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+namespace atomix::checker {
+
+/// Before an item is added to `items`, which `read` of the `whole` characters gave: room for as
+/// many as the rest will give at this rate. Memory that is reserved and never written costs
+/// nothing.
+template <class T>
+void reserve_ahead(std::vector<T>& items, std::size_t read, std::size_t whole) {
+  constexpr std::size_t few = 1024;
+  if (items.size() < items.capacity() || items.size() < few) return;
+  const double rate = static_cast<double>(items.size() + 1) / static_cast<double>(read + 1);
+  const auto expected = static_cast<std::size_t>(rate * static_cast<double>(whole));
+  const std::size_t least = std::max(expected, items.size());
+  items.reserve(least + least / 8);
+}
+
+/// Once no more are added.
+template <class T>
+void give_back_room(std::vector<T>& items) {
+  if (items.size() < items.capacity() / 2) items.shrink_to_fit();
+}
+
+}  // namespace atomix::checker

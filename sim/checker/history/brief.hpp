@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Values and names as messages show them: of a readable length, whatever a history holds.
+#pragma once
+
+#include "sim/checker/history/value.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace atomix::checker {
+
+/// Long ones are cut in the middle, between two characters: `[0 1 2 ... 4999974 characters ... 9]`.
+/// What a terminal would take for a command, or cannot show, becomes a replacement character.
+[[nodiscard]] std::string brief_text(std::string_view text);
+[[nodiscard]] std::string brief(const value& v);
+
+}  // namespace atomix::checker

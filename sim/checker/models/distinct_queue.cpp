@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/checker/models/distinct_queue.hpp"
+
+#include "raft/base/check.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace atomix::checker {
+
+distinct_queue::distinct_queue(const part& p, discipline d)
+    : part_(p), fifo_(d == discipline::first_in_first_out) {
+  for (std::size_t i = 0; i < p.size(); ++i) {
+    events_.push_back(p.at(i).call);
+    if (p.at(i).ret != operation::never) events_.push_back(p.at(i).ret);
+  }
+  std::sort(events_.begin(), events_.end());
+}
+
+// What never happens comes after all events.
+std::size_t distinct_queue::time(std::size_t position) const {
+  return static_cast<std::size_t>(
+      std::lower_bound(events_.begin(), events_.end(), position) - events_.begin());
+}
+
+std::optional<decision> distinct_queue::decide() {
+  std::map<value, passage> ways;
+  bool twice = false;  // taken out
+  for (std::size_t i = 0; i < part_.size(); ++i) {
+    const operation& op = part_.at(i);
+    if (op.f == "enqueue") {
+      passage& way = ways[op.argument];
+      if (way.in != nobody || op.argument.is_nil()) return std::nullopt;
+      way.in = i;
+    } else if (op.known == certainty::unknown) {
+      lost_.push_back(i);
+    } else if (op.result.is_nil()) {
+      empty_.push_back(i);
+    } else {
+      passage& way = ways[op.result];
+      twice = twice || way.out != nobody;
+      way.out = i;
+    }
+  }
+  const auto can_be = [this](const auto& way) {
+    return settle(way.second);
+  };
+  if (twice || !std::all_of(ways.begin(), ways.end(), can_be)) return decision{};
+  sort();
+  if ((fifo_ && overtaken()) || !find_empty_moments()) return decision{};
+  const std::size_t left = how_many_left();
+  if (left == nobody) return decision{};
+  let_leave(left);
+  return decision{.possible = true, .order = order()};
+}
+
+// False if it is out before it is in.
+bool distinct_queue::settle(passage way) {
+  if (way.in == nobody) return false;
+  const operation& in = part_.at(way.in);
+  way.in_call = time(in.call);
+  way.in_ret = time(in.ret);
+  if (way.out == nobody) {
+    if (in.known == certainty::ok) untaken_.push_back(way);
+    return true;
+  }
+  const operation& out = part_.at(way.out);
+  way.out_ret = time(out.ret);
+  way.out_call = std::max(time(out.call), way.in_call);
+  way.in_ret = std::min(way.in_ret, way.out_ret);
+  taken_.push_back(way);
+  return way.in_call < way.out_ret;
+}
+
+void distinct_queue::sort() {
+  std::sort(taken_.begin(), taken_.end(), [](const passage& a, const passage& b) {
+    return a.in_call < b.in_call;
+  });
+  std::sort(untaken_.begin(), untaken_.end(), [](const passage& a, const passage& b) {
+    return a.in_ret < b.in_ret;
+  });
+}
+
+bool distinct_queue::overtaken() const {
+  std::vector<passage> earlier = taken_;
+  std::sort(earlier.begin(), earlier.end(), [](const passage& a, const passage& b) {
+    return a.in_ret < b.in_ret;
+  });
+  std::size_t last_out = 0;  // call, of those that were in before
+  auto next = earlier.begin();
+  return std::any_of(taken_.begin(), taken_.end(), [&](const passage& way) {
+    for (; next != earlier.end() && next->in_ret < way.in_call; ++next)
+      last_out = std::max(last_out, next->out_call);
+    return last_out > way.out_ret;
+  });
+}
+
+// Between two events, everything that had to be in also had to be out.
+bool distinct_queue::find_empty_moments() {
+  if (empty_.empty()) return true;
+  std::vector<std::size_t> changes(events_.size() + 2, 0);  // wrap around below zero
+  for (const passage& way : taken_) {
+    if (way.out_call <= way.in_ret) continue;
+    ++changes[way.in_ret];
+    --changes[way.out_call];
+  }
+  std::vector<std::size_t> next_empty(events_.size() + 1, events_.size());
+  std::size_t inside = 0;
+  std::size_t stayed = 0;
+  std::size_t lost = 0;
+  std::vector<bool> can_be_empty;
+  for (std::size_t event = 0; event < events_.size(); ++event) {
+    inside += changes[event];
+    while (stayed < untaken_.size() && untaken_[stayed].in_ret <= event)
+      ++stayed;
+    while (lost < lost_.size() && time(part_.at(lost_[lost]).call) <= event)
+      ++lost;
+    can_be_empty.push_back(inside == 0 && stayed <= lost);
+  }
+  for (std::size_t event = events_.size(); event-- > 0;)
+    next_empty[event] = can_be_empty[event] ? event : next_empty[event + 1];
+  return std::all_of(empty_.begin(), empty_.end(), [&](std::size_t i) {
+    const std::size_t moment = next_empty[time(part_.at(i).call)];
+    moments_[moment].push_back(i);
+    return moment < time(part_.at(i).ret);
+  });
+}
+
+// Of what nobody got, as much must have left as was in before something that did leave, or before
+// the queue was empty. `nobody` if there are too few dequeues for that.
+std::size_t distinct_queue::how_many_left() const {
+  std::size_t left = 0;
+  std::size_t first_out = events_.size();  // return, of what was put in later
+  auto later = taken_.rbegin();
+  for (std::size_t i = untaken_.size(); i-- > 0;) {
+    for (; fifo_ && later != taken_.rend() && later->in_call > untaken_[i].in_ret; ++later)
+      first_out = std::min(first_out, later->out_ret);
+    const bool before_emptiness =
+        !moments_.empty() && untaken_[i].in_ret <= moments_.rbegin()->first;
+    if (first_out == events_.size() && !before_emptiness) continue;
+    left = std::max(left, i + 1);
+    if (i >= lost_.size() || time(part_.at(lost_[i]).call) > first_out) return nobody;
+  }
+  return left;
+}
+
+void distinct_queue::let_leave(std::size_t count) {
+  for (std::size_t i = 0; i < untaken_.size(); ++i) {
+    passage way = untaken_[i];
+    way.out_call = events_.size() + 1;
+    way.out_ret = events_.size() + 2;
+    if (i < count) {
+      way.out = lost_[i];
+      way.out_call = std::max(time(part_.at(way.out).call), way.in_call);
+      way.out_ret = events_.size();
+    }
+    taken_.push_back(way);
+  }
+}
+
+std::size_t distinct_queue::stage_of(const passage& way) const {
+  return static_cast<std::size_t>(
+      std::distance(moments_.begin(), moments_.lower_bound(way.in_ret)));
+}
+
+// Repeatedly one that no other has to precede. There always is one, as nothing is overtaken.
+std::vector<distinct_queue::passage> distinct_queue::in_order() const {
+  if (!fifo_) return taken_;
+  using entry = std::tuple<std::size_t, std::size_t, std::size_t>;  // stage, time, place
+  std::set<entry> by_call;
+  std::set<entry> by_in;
+  std::set<entry> by_out;
+  for (std::size_t k = 0; k < taken_.size(); ++k) {
+    const std::size_t stage = stage_of(taken_[k]);
+    by_call.emplace(stage, taken_[k].in_call, k);
+    by_in.emplace(stage, taken_[k].in_ret, k);
+    by_out.emplace(stage, taken_[k].out_ret, k);
+  }
+  std::vector<passage> sorted;
+  while (!by_call.empty()) {
+    const auto next = std::find_if(by_call.begin(), by_call.end(), [&](const entry& e) {
+      return taken_[std::get<2>(e)].out_call < std::get<1>(*by_out.begin());
+    });
+    ATOMIX_CHECK(
+        next != by_call.end() && std::get<1>(*next) < std::get<1>(*by_in.begin()),
+        "values that do not overtake each other have an order");
+    const auto [stage, call, k] = *next;
+    const passage& way = taken_[k];
+    sorted.push_back(way);
+    by_call.erase(next);
+    by_in.erase({stage, way.in_ret, k});
+    by_out.erase({stage, way.out_ret, k});
+  }
+  return sorted;
+}
+
+// Everything as early as it can be. Times count in thirds of an event, as moments of emptiness lie
+// after one.
+std::vector<std::size_t> distinct_queue::order() const {
+  std::vector<step> steps;
+  std::vector<std::size_t> starts{0};  // by stage
+  for (const auto& [event, found_nothing] : moments_) {
+    starts.push_back(event * 3 + 2);
+    for (const std::size_t i : found_nothing)
+      steps.push_back({event * 3 + 1, 0, i});
+  }
+  std::size_t in = 0;
+  std::size_t out = 0;
+  for (const passage& way : in_order()) {
+    if (!fifo_) in = out = 0;
+    in = std::max({in, way.in_call * 3, starts[stage_of(way)]});
+    out = std::max({out, way.out_call * 3, in});
+    steps.push_back({in, steps.size(), way.in});
+    if (way.out != nobody) steps.push_back({out, steps.size(), way.out});
+  }
+  std::sort(steps.begin(), steps.end(), [](const step& a, const step& b) {
+    return std::tie(a.time, a.place) < std::tie(b.time, b.place);
+  });
+  std::vector<std::size_t> numbers;
+  numbers.reserve(steps.size());
+  for (const step& s : steps)
+    numbers.push_back(part_.numbers[s.i]);
+  return numbers;
+}
+
+}  // namespace atomix::checker

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A replicated machine as the sequential specification of a history. Its operations are told
+/// in the words of `machine_words.hpp`. A process is a session; `end-session` ends it, with all
+/// that it held.
+///
+/// Only for what does not depend on time, which is not in a history. Places in the log need not be
+/// there: the first result that shows one names it, see `stand_ins.hpp`. Events that the machine
+/// sends are not looked at. What it does is tried on copies: it must be copyable, and what it does
+/// not walk is no part of its state.
+#pragma once
+
+#include "sim/checker/history/cat.hpp"
+#include "sim/checker/models/machine_walks.hpp"
+#include "sim/checker/models/machine_words.hpp"
+#include "sim/checker/models/model.hpp"
+#include "sim/checker/models/stand_ins.hpp"
+
+#include "resources/machine/machine.hpp"
+
+#include "raft/base/ids.hpp"
+
+#include <absl/status/status.h>
+#include <google/protobuf/message.h>
+
+#include <algorithm>
+#include <concepts>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace atomix::checker {
+
+/// What a machine answered; the same for commands and queries.
+struct model_answer {
+  value result;
+  value first;  ///< field of it
+  bool failed = false;
+  bool wants_time = false;
+
+  void take(const google::protobuf::MessageLite& reply) {
+    // All operations here are full messages: `machine_model` asks for their names.
+    const auto& full = dynamic_cast<const google::protobuf::Message&>(reply);
+    result = value_of(full);
+    first = first_of(full);
+  }
+};
+
+class model_commit final : public resources::commit_context {
+ public:
+  model_commit(model_answer& answer, index_t index, session_id caller)
+      : answer_(answer), index_(index), caller_(caller) {}
+  [[nodiscard]] index_t index() const override { return index_; }
+  [[nodiscard]] log_time now() const override {
+    answer_.wants_time = true;
+    return log_time{1};
+  }
+  [[nodiscard]] session_id session() const override { return caller_; }
+  void reply(const google::protobuf::MessageLite& result) override { answer_.take(result); }
+  void fail(const absl::Status&) override { answer_.failed = true; }
+  void publish(session_id, std::string) override {}
+  void schedule(resources::timer_key, log_time) override { answer_.wants_time = true; }
+  void cancel(resources::timer_key) override {}
+
+ private:
+  model_answer& answer_;
+  index_t index_;
+  session_id caller_;
+};
+
+class model_query final : public resources::query_context {
+ public:
+  model_query(model_answer& answer, session_id caller) : answer_(answer), caller_(caller) {}
+  [[nodiscard]] log_time now() const override { return log_time{1}; }
+  [[nodiscard]] session_id session() const override { return caller_; }
+  void reply(const google::protobuf::MessageLite& result) override { answer_.take(result); }
+  void fail(const absl::Status&) override { answer_.failed = true; }
+
+ private:
+  model_answer& answer_;
+  session_id caller_;
+};
+
+/// States are numbers: places in a list of machines that differ in their walks, or in what is known
+/// of the places that they hold.
+template <resources::replicated_machine M>
+requires std::copy_constructible<M>
+class machine_model final : public model {
+ public:
+  explicit machine_model(std::string name) : name_(std::move(name)) { number(M{}, {}); }
+
+  [[nodiscard]] std::string_view name() const override { return name_; }
+
+  [[nodiscard]] absl::Status accepts(const operation& op) const override {
+    if (op.f == end_session) return absl::OkStatus();
+    absl::Status filled = absl::OkStatus();
+    model_answer answer;
+    const auto look = [&](auto& message) {
+      filled = fill(message, op.argument);
+      answer.wants_time = has_time_limit(message);
+    };
+    const auto apply = [&](auto& message) {
+      look(message);
+      if (!filled.ok()) return;
+      model_commit context{answer, stand_ins{}.next_place(), caller_of(op)};
+      M{}.apply(context, message);
+    };
+    if (!with(typename M::commands{}, op, apply) && !with(typename M::queries{}, op, look))
+      return absl::InvalidArgumentError(cat("'", op.f, "' is no operation of a ", name_, "."));
+    if (!answer.wants_time) return filled;
+    return absl::InvalidArgumentError(
+        cat("'", op.f, "' of a ", name_, " depends on time, which a history does not tell."));
+  }
+  [[nodiscard]] value initial() const override { return value{0}; }
+  [[nodiscard]] bool knows_callers() const override { return true; }
+  [[nodiscard]] bool observes(const operation& op) const override {
+    return with(typename M::queries{}, op, [](auto&) {});
+  }
+
+  [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {
+    const auto from = static_cast<std::size_t>(*state.as<std::int64_t>());
+    const auto as_told = attempt(from, op, states_[from].known);
+    const bool tells = op.known == certainty::ok && !is_silent(op);
+    if (as_told && (tells || changed(from, *as_told))) return value{*as_told};
+    // It may mean a place that no result has shown yet: a client heard of it by an event.
+    const std::uint64_t meant = place_meant_by(op);
+    for (std::size_t i = 0; meant != 0 && i < states_[from].places.size(); ++i) {
+      stand_ins known = states_[from].known;
+      if (known.place_told_as(meant) || !known.equate(states_[from].places[i], meant)) continue;
+      const auto next = attempt(from, op, std::move(known));
+      if (next && (tells || changed(from, *next))) return value{*next};
+    }
+    return as_told ? std::optional{value{*as_told}} : std::nullopt;
+  }
+
+  [[nodiscard]] std::string show(const value& state) const override {
+    const auto at = static_cast<std::size_t>(*state.as<std::int64_t>());
+    const std::string answers = answers_of(states_[at], typename M::queries{});
+    const std::string_view words = answers.empty() ? "" : " and answers ";
+    return cat("the ", name_, " holds [", states_[at].text, "]", words, answers);
+  }
+
+ private:
+  static constexpr std::string_view end_session = "end-session";
+
+  struct known_state {
+    M machine;
+    stand_ins known;
+    std::vector<std::uint64_t> places;  // that it holds
+    std::string exact;                  // without what is known
+    std::string text;
+  };
+
+  // To all questions that need no more words.
+  template <class... Queries>
+  static std::string answers_of(const known_state& of, resources::op_list<Queries...>) {
+    std::string text;
+    const auto ask = [&](const auto& question) {
+      if (question.GetDescriptor()->field_count() != 0) return;
+      model_answer answer;
+      model_query context{answer, {}};
+      of.machine.query(context, question);
+      const std::string said = to_text(with_names(answer.result, of.known));
+      append(text, text.empty() ? "" : ", ", word_of(question), " with ", said);
+    };
+    (ask(Queries{}), ...);
+    return text;
+  }
+
+  // Calls `use` with an empty message of the type that `op` names; false if there is none.
+  template <class... Messages, class Use>
+  static bool with(resources::op_list<Messages...>, const operation& op, Use&& use) {
+    const auto try_one = [&]<class Message>(Message message) {
+      if (word_of(message) != op.f) return false;
+      use(message);
+      return true;
+    };
+    return (try_one(Messages{}) || ...);
+  }
+
+  static session_id caller_of(const operation& op) {
+    const auto* process = op.process.as<std::int64_t>();
+    return stand_ins::session(process == nullptr ? 0 : *process);
+  }
+
+  static std::uint64_t place_meant_by(const operation& op) {
+    std::uint64_t place = 0;
+    const auto look = [&](auto& message) {
+      static_cast<void>(fill(message, op.argument));
+      place = place_meant(message);
+    };
+    static_cast<void>(
+        with(typename M::commands{}, op, look) || with(typename M::queries{}, op, look));
+    return place;
+  }
+
+  [[nodiscard]] bool changed(std::size_t from, std::int64_t to) const {
+    return states_[from].exact != states_[static_cast<std::size_t>(to)].exact;
+  }
+
+  // The state after `op`, if its result fits to what is `known`.
+  std::optional<std::int64_t> attempt(std::size_t from, const operation& op, stand_ins known) {
+    M after = states_[from].machine;
+    model_answer answer;
+    const session_id caller = caller_of(op);
+    const auto ready = [&](auto& message) {
+      static_cast<void>(fill(message, op.argument));
+      if (const auto own = known.place_told_as(place_meant(message))) mean_place(message, *own);
+    };
+    const auto ask = [&](auto& message) {
+      ready(message);
+      model_query context{answer, caller};
+      after.query(context, message);
+    };
+    const auto apply = [&](auto& message) {
+      ready(message);
+      model_commit context{answer, known.next_place(), caller};
+      after.apply(context, message);
+    };
+    if (op.f == end_session) {
+      model_commit context{answer, known.next_place(), {}};
+      after.on_session_closed(context, caller);
+      if constexpr (resources::settles<M>) after.settle(context);
+      known.forget(caller);
+    } else if (!with(typename M::queries{}, op, ask) && !with(typename M::commands{}, op, apply)) {
+      return std::nullopt;
+    }
+    if (!fits(op, answer, known)) return std::nullopt;
+    return number(std::move(after), std::move(known));
+  }
+
+  // A command whose client tells no result, or only repeats its argument, says nothing of it.
+  [[nodiscard]] bool is_silent(const operation& op) const {
+    return observes(op) ? unobserved(op.result) : op.result.is_nil() || op.result == op.argument;
+  }
+
+  // A result that is no map is that of the first field.
+  [[nodiscard]] bool fits(const operation& op, const model_answer& answer, stand_ins& known) const {
+    if (op.known != certainty::ok) return true;
+    if (answer.failed) return false;
+    if (is_silent(op)) return true;
+    const bool whole = op.result.as<dictionary>() != nullptr || op.result == answer.result;
+    return shows(op.result, whole ? answer.result : answer.first, known);
+  }
+
+  std::int64_t number(M machine, stand_ins known) {
+    held_places held;
+    resources::walk_machine(machine, held);
+    known.keep(held.places());
+    written_walk walk{held.places(), known};
+    resources::walk_machine(machine, walk);
+    const auto [found, fresh] = numbers_.try_emplace(
+        cat(walk.exact(), known.text(held.places())), static_cast<std::int64_t>(states_.size()));
+    if (fresh) {
+      states_.push_back(
+          {std::move(machine), std::move(known), held.places(), walk.exact(), walk.text()});
+    }
+    return found->second;
+  }
+
+  std::string name_;
+  std::vector<known_state> states_;
+  std::map<std::string, std::int64_t> numbers_;  // by all that tells states apart
+};
+
+}  // namespace atomix::checker

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/checker/models/machine_model.hpp"
+#include "sim/checker/models/models.hpp"
+
+#include "resources/catalog.hpp"
+
+namespace atomix::checker {
+namespace {
+
+template <class... Machines>
+std::vector<machine_model_entry> models_of(resources::type_list<Machines...>) {
+  return {{"machine:" + std::string(Machines::type_name), [](const std::string& name) -> model_ptr {
+             return std::make_unique<machine_model<Machines>>(name);
+           }}...};
+}
+
+}  // namespace
+
+const std::vector<machine_model_entry>& machine_models() {
+  static const std::vector<machine_model_entry> all = models_of(resources::catalog{});
+  return all;
+}
+
+}  // namespace atomix::checker

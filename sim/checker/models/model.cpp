@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/checker/models/model.hpp"
+
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/cat.hpp"
+#include "sim/checker/models/models.hpp"
+
+#include <utility>
+
+namespace atomix::checker {
+namespace {
+
+struct model_entry {
+  std::string_view name;
+  model_ptr (*make)(const std::optional<value>& initial);
+  bool may_start;  // with a value of the user's
+};
+
+constexpr model_entry model_catalog[] = {
+    {"register", [](const auto& initial) { return make_register_model(initial, false); }, true},
+    {"cas-register", [](const auto& initial) { return make_register_model(initial, true); }, true},
+    {"multi-register", make_multi_register_model, true},
+    {"mutex", [](const auto&) { return make_mutex_model(); }, false},
+    {"counter", make_counter_model, true},
+    {"map", make_map_model, true},
+    {"set", make_set_model, true},
+    {"queue", make_queue_model, true},
+    {"unordered-queue", make_unordered_queue_model, true},
+    {"lock", [](const auto&) { return make_lock_model(); }, false},
+    {"election", [](const auto&) { return make_election_model(); }, false},
+};
+
+}  // namespace
+
+std::string model::show(const value& state) const {
+  return cat("the ", name(), " holds ", brief(state));
+}
+
+const std::vector<std::string>& model_names() {
+  static const std::vector<std::string> names = [] {
+    std::vector<std::string> all;
+    for (const model_entry& e : model_catalog)
+      all.emplace_back(e.name);
+    for (const machine_model_entry& e : machine_models())
+      all.push_back(e.name);
+    return all;
+  }();
+  return names;
+}
+
+namespace {
+std::string names_text() {
+  std::string text;
+  for (const std::string& name : model_names())
+    append(text, text.empty() ? "" : ", ", name);
+  return text;
+}
+}  // namespace
+
+absl::StatusOr<model_ptr> make_model(std::string_view name, const std::optional<value>& initial) {
+  const auto cannot_start = [name] {
+    return absl::InvalidArgumentError(
+        cat("a ", name, " begins empty or free, remove the initial value"));
+  };
+  for (const machine_model_entry& e : machine_models()) {
+    if (e.name != name) continue;
+    if (initial) return cannot_start();
+    return e.make(e.name);
+  }
+  for (const model_entry& e : model_catalog) {
+    if (e.name != name) continue;
+    if (initial && !e.may_start) return cannot_start();
+    model_ptr made = e.make(initial);
+    if (made == nullptr)
+      return absl::InvalidArgumentError(cat("a ", name, " cannot start with ", brief(*initial)));
+    return made;
+  }
+  return absl::InvalidArgumentError(
+      cat("there is no model '", brief_text(name), "', use one of ", names_text()));
+}
+
+absl::Status unknown_operation(
+    const operation& op, std::string_view name, std::string_view operations) {
+  return absl::InvalidArgumentError(
+      cat("'",
+          brief_text(op.f),
+          "' is no operation of a ",
+          name,
+          ", which has ",
+          operations,
+          ". Is another --model meant?"));
+}
+
+absl::Status accepts_queued(const operation& op, std::string_view name) {
+  if (op.f == "dequeue") return absl::OkStatus();
+  if (op.f != "enqueue") return unknown_operation(op, name, "enqueue, dequeue and drain");
+  return op.argument.is_nil() ? wrong_argument(op, "something to put in") : absl::OkStatus();
+}
+
+absl::Status wrong_argument(const operation& op, std::string_view what) {
+  return absl::InvalidArgumentError(
+      cat("'", brief_text(op.f), "' needs ", what, ", not ", brief(op.argument), "."));
+}
+
+}  // namespace atomix::checker

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A closed loop of map operations: a fixed number is outstanding, each completion starts the
+/// next. Latencies are those that the caller sees.
+#pragma once
+
+#include "actors/client.hpp"
+
+#include <absl/status/statusor.h>
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "tools/bench/histogram.hpp"
+#include "tools/cli/bench_operation.hpp"
+
+namespace atomix::tools {
+
+enum class load_kind : std::uint8_t {
+  write,
+  read,   ///< linearizable
+  mixed,  ///< half of each
+};
+
+struct load_options {
+  load_kind kind = load_kind::write;
+  std::size_t clients = 8;       ///< sessions
+  std::size_t outstanding = 64;  ///< over all sessions
+  std::size_t value_bytes = 256;
+  std::uint64_t keys = 10'000;
+  std::chrono::milliseconds time{10'000};
+  std::chrono::milliseconds warmup{1000};
+  std::vector<pid_t> pids;  ///< the servers, for their CPU time
+  /// Instead of entries of a map; see `bench_operation.hpp`.
+  bench_operation (*write)(const client& c) = nullptr;
+  bool counters = false;  ///< each key is a counter, not an entry of a map
+  /// Whether a snapshot is in progress; asked ten times a second. Null: not asked.
+  std::function<bool()> in_snapshot;
+};
+
+struct load_result {
+  histogram latencies;    ///< of successes, in nanoseconds
+  histogram in_snapshot;  ///< the same during snapshots; these are not in `latencies`
+  std::uint64_t errors = 0;
+  double seconds = 0;
+  std::uint64_t server_memory_bytes = 0;  ///< resident, of all servers, at the end
+  double server_cpu_seconds = 0;
+};
+
+/// Runs the load over the given sessions (one client each).
+[[nodiscard]] absl::StatusOr<load_result> run_load(
+    const std::vector<client>& clients, const load_options& options);
+
+/// CPU time used so far by these processes of this machine.
+[[nodiscard]] double cpu_seconds(const std::vector<pid_t>& pids);
+
+}  // namespace atomix::tools

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/cli/call.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <future>
+
+#include "tools/cli/quantities.hpp"
+
+namespace atomix::tools {
+namespace {
+
+int show_failure(const call_arguments& a, const absl::Status& why) {
+  std::string sentence{why.message()};
+  if (certainty_of(why) == certainty::unknown) {
+    if (!sentence.ends_with('.')) sentence += '.';
+    sentence += " It is unknown whether the call took effect.";
+  }
+  say(sentence);
+  return a.failed;
+}
+
+int use(
+    const call_arguments& a,
+    const absl::StatusOr<client>& opened,
+    const std::function<int(const client&)>& body) {
+  if (opened.ok()) return check_output(body(*opened), a.failed);
+  fail(opened.status());
+  return a.failed;
+}
+
+}  // namespace
+
+absl::StatusOr<client> open_client(const call_arguments& a) {
+  client_options options;
+  options.servers = split_list(a.servers);
+  options.cluster = a.cluster;
+  options.tls = a.tls;
+  options.connect_timeout = a.timeout;
+  options.session_timeout = a.session_timeout;
+  options.reopen_session = a.reopen;
+  options.callback_threads = a.callback_threads;
+  return client::connect(options);
+}
+
+int with_client(const call_arguments& a, const std::function<int(const client&)>& body) {
+  return use(a, open_client(a), body);
+}
+
+int with_client(
+    const call_arguments& a,
+    const stop_signals& signals,
+    const std::function<int(const client&)>& body) {
+  const signal_source source{
+      [&] { return signals.fd(); },
+      [&] {
+        return signals.take();
+      }};
+  return with_client(a, source, end_by, body);
+}
+
+int with_client(
+    const call_arguments& a,
+    const signal_source& signals,
+    const std::function<void(int)>& end,
+    const std::function<int(const client&)>& body) {
+  const bell opened;
+  auto opening = std::async(std::launch::async, [&] {
+    auto result = open_client(a);
+    opened.ring();
+    return result;
+  });
+  while (!is_readable(opened.fd())) {
+    // Nothing is held yet, and nobody needs to be told.
+    if (const auto signal = signals.take()) end(*signal);
+    wait_for_any({signals.fd(), opened.fd()});
+  }
+  return use(a, opening.get(), body);
+}
+
+absl::Status no_answer(std::chrono::milliseconds waited) {
+  return unknown_outcome(absl::DeadlineExceededError(absl::StrCat(
+      "No answer within ",
+      to_text(waited),
+      ". Is a majority of the members up (`atomix status`)? A longer --timeout waits longer.")));
+}
+
+int show(const call_arguments& a, const absl::Status& done) {
+  if (!done.ok()) return show_failure(a, done);
+  print_record(
+      a.output,
+      {a.output == output_format::json ? field{"ok", true} : field{"ok", std::string("ok")}});
+  return exit_ok;
+}
+
+int show(const call_arguments& a, const absl::StatusOr<bool>& answer) {
+  if (!answer.ok()) return show_failure(a, answer.status());
+  print_record(a.output, {{"result", *answer}});
+  return *answer ? exit_ok : exit_no;
+}
+
+int show(const call_arguments& a, const absl::StatusOr<std::int64_t>& number) {
+  if (!number.ok()) return show_failure(a, number.status());
+  print_record(a.output, {{"value", *number}});
+  return exit_ok;
+}
+
+int show(const call_arguments& a, const absl::StatusOr<std::uint64_t>& number) {
+  if (!number.ok()) return show_failure(a, number.status());
+  print_record(a.output, {{"value", *number}});
+  return exit_ok;
+}
+
+int show(const call_arguments& a, const absl::StatusOr<std::optional<std::string>>& found) {
+  if (!found.ok()) return show_failure(a, found.status());
+  if (!*found) {
+    if (a.output == output_format::json) print_record(a.output, {{"value", {}}});
+    return exit_no;
+  }
+  print_record(a.output, {{"value", **found}});
+  return exit_ok;
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/cli/members.hpp"
+
+#include <algorithm>
+#include <future>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "tools/cli/quantities.hpp"
+
+namespace atomix::tools {
+namespace {
+
+// Asks all `endpoints` at once, so that a dead one costs its time-out only once.
+void ask(
+    const std::vector<std::string>& endpoints,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    member_answers& into) {
+  std::map<std::string, std::future<absl::StatusOr<member_status>>> pending;
+  for (const std::string& endpoint : endpoints) {
+    if (into.contains(endpoint)) continue;
+    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience, &tls] {
+                      return client::status_of(endpoint, patience, tls);
+                    }));
+  }
+  for (auto& [endpoint, answer] : pending)
+    into.emplace(endpoint, answer.get());
+}
+
+// A list is valid for the cluster of the member that gave it.
+bool has_answered(
+    const member_status::peer& entry, const member_status& lister, const member_answers& given) {
+  return std::any_of(given.begin(), given.end(), [&](const auto& each) {
+    return each.second.ok() && actors::is_entry_of(entry, *each.second)
+           && actors::is_same_cluster(lister, *each.second);
+  });
+}
+
+struct listed_addresses {
+  std::set<std::string> all;
+  std::set<std::string> missed;  // of members that have answered nowhere
+};
+
+listed_addresses addresses_listed_in(const member_answers& given) {
+  listed_addresses found;
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok()) continue;
+    for (const member_status::peer& entry : answer->members) {
+      if (entry.address.empty()) continue;
+      found.all.insert(entry.address);
+      if (!has_answered(entry, *answer, given)) found.missed.insert(entry.address);
+    }
+  }
+  return found;
+}
+
+// One answer of each server, and the silence of the members that answered nowhere.
+member_answers one_of_each(const member_answers& given) {
+  const listed_addresses listed = addresses_listed_in(given);
+  member_answers kept;
+  for (const auto& each : given) {
+    const auto is_it = [&](const auto& other) {
+      return other.second.ok() && actors::is_same_server(*other.second, *each.second);
+    };
+    const bool is_repeated =
+        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_it)
+                         : listed.all.contains(each.first) && !listed.missed.contains(each.first);
+    if (!is_repeated) kept.insert(each);
+  }
+  return kept;
+}
+
+// Others may know a member by an address that does not lead to it from here, as behind port
+// mapping. It is asked there only if it has not answered elsewhere.
+member_answers with_the_rest(
+    member_answers given, std::chrono::milliseconds patience, const tls_options& tls) {
+  // A member that was away names the leader, and the leader names those that have joined since.
+  constexpr int rounds = 3;
+  for (int round = 0; round < rounds; ++round) {
+    const std::set<std::string> missed = addresses_listed_in(given).missed;
+    ask({missed.begin(), missed.end()}, patience, tls, given);
+  }
+  return one_of_each(given);
+}
+
+// A server of another cluster may run at the address of a member. It is not what the user named.
+member_answers of_named_clusters(const member_answers& given, const std::string& servers) {
+  const std::vector<std::string> named = split_list(servers);
+  member_answers kept;
+  for (const auto& each : given) {
+    const auto is_its_cluster = [&](const std::string& endpoint) {
+      const auto other = given.find(endpoint);
+      return other != given.end() && other->second.ok()
+             && actors::is_same_cluster(*other->second, *each.second);
+    };
+    if (!each.second.ok() || std::any_of(named.begin(), named.end(), is_its_cluster))
+      kept.insert(each);
+  }
+  return kept;
+}
+
+}  // namespace
+
+member_answers ask_members(
+    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
+  member_answers given;
+  ask(split_list(servers), patience, tls, given);
+  return with_the_rest(std::move(given), patience, tls);
+}
+
+member_answers ask_other_members(
+    const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
+  const member_status::peer* const entry = actors::entry_of(own, own);
+  const bool has_address = entry != nullptr && !entry->address.empty();
+  return with_the_rest({{has_address ? entry->address : this_server, own}}, patience, tls);
+}
+
+std::string name_at(const member_answers& given, const std::string& endpoint) {
+  for (const auto& [asked, answer] : given) {
+    if (!answer.ok()) continue;
+    for (const member_status::peer& peer : answer->members)
+      if (peer.address == endpoint) return peer.name;
+  }
+  return {};
+}
+
+std::vector<std::string> members_without_address(const member_answers& given) {
+  std::vector<std::string> names;
+  const member_status* const leader = leader_in(given);
+  if (leader == nullptr) return names;
+  for (const member_status::peer& peer : leader->members)
+    if (peer.address.empty() && !has_answered(peer, *leader, given)) names.push_back(peer.name);
+  return names;
+}
+
+const member_status* leader_in(const member_answers& given, std::string* endpoint) {
+  const auto found = actors::latest_leader(given);
+  if (found == given.end()) return nullptr;
+  if (endpoint != nullptr) *endpoint = found->first;
+  return &*found->second;
+}
+
+field::datum lag_of(const member_status& member, const member_status* leader) {
+  if (leader == nullptr || !actors::is_same_cluster(member, *leader)) return {};
+  if (member.id == leader->id) return std::uint64_t{0};
+  const member_status::peer* const entry = actors::entry_of(member, *leader);
+  if (entry == nullptr) return {};
+  return leader->last - std::min(leader->last, entry->match);
+}
+
+field::datum lag_of(const std::string& name, const member_status* leader) {
+  if (leader == nullptr) return {};
+  if (leader->name == name) return std::uint64_t{0};
+  for (const member_status::peer& peer : leader->members)
+    if (peer.name == name) return leader->last - std::min(leader->last, peer.match);
+  return {};
+}
+
+absl::Status retry_for(
+    std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (;;) {
+    absl::Status outcome = attempt();
+    if (!absl::IsUnavailable(outcome) || std::chrono::steady_clock::now() >= deadline)
+      return outcome;
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  }
+}
+
+absl::Status refusal_in(const member_answers& given) {
+  absl::Status refusal;
+  for (const auto& [endpoint, answer] : given) {
+    if (answer.ok()) return absl::OkStatus();
+    const absl::Status& why = answer.status();
+    if (!absl::IsUnavailable(why) && !absl::IsDeadlineExceeded(why)) refusal.Update(why);
+  }
+  return refusal;
+}
+
+absl::StatusOr<member_answers> of_one_cluster(
+    const member_answers& given, const std::string& servers) {
+  member_answers named = of_named_clusters(given, servers);
+  const std::string several = actors::several_clusters_in(named);
+  if (several.empty()) return named;
+  return absl::FailedPreconditionError(several + " Name the servers of one with --connect.");
+}
+
+absl::StatusOr<leading_member> find_leader(
+    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
+  // Who hangs must not hold up the operator who wants to replace it.
+  const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
+  for (const std::chrono::milliseconds wait : {hurry, patience}) {
+    std::string endpoint;
+    const auto answers = of_one_cluster(ask_members(servers, wait, tls), servers);
+    if (!answers.ok()) return answers.status();
+    const member_answers& given = *answers;
+    if (const member_status* const leader = leader_in(given, &endpoint))
+      return leading_member{*leader, endpoint};
+    if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
+    if (wait == patience) break;
+  }
+  return absl::UnavailableError(
+      "No member leads, as far as the members that answered know. A majority must be up.");
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix access allow|revoke|list`
+#include "resources/access/access.hpp"
+
+#include <memory>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/strict_arguments.hpp"
+
+namespace atomix::tools::access_command {
+namespace {
+
+struct arguments : call_arguments {
+  access_rule rule;
+};
+
+int allow(const client& c, const arguments& a) {
+  return show(a, await(access_control{c.session()}.allow(a.rule), a.timeout).status());
+}
+
+int revoke(const client& c, const arguments& a) {
+  return finish(a, access_control{c.session()}.revoke(a.rule.principal, a.rule.prefix));
+}
+
+int list(const client& c, const arguments& a) {
+  const auto rules = await(access_control{c.session()}.list(), a.timeout);
+  if (!rules.ok()) return show(a, rules.status());
+  std::vector<record> lines;
+  for (const access_rule& rule : *rules) {
+    const bool needs_quotes = rule.prefix.empty() && a.output == output_format::table;
+    lines.push_back(
+        {{"name", rule.principal},
+         {"level", std::string(to_string(rule.level))},
+         {"prefix", needs_quotes ? "''" : rule.prefix}});
+  }
+  print_table(a.output, {"name", "level", "prefix"}, lines);
+  return exit_ok;
+}
+
+void add_name(CLI::App& verb, access_rule& rule) {
+  verb.add_option("NAME", rule.principal, "Common name of the certificate")->required();
+}
+
+void add_prefix(CLI::App& verb, access_rule& rule) {
+  verb.add_option("PREFIX", rule.prefix, "Of names of resources; '' matches all")->required();
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  CLI::App& noun = add_noun(
+      app,
+      "access",
+      "Access rules, by the names in certificates. Off until the first rule, which must be\n"
+      "your own name, own, and the empty prefix: that makes an administrator");
+  auto a = std::make_shared<arguments>();
+  CLI::App& allowing = add_question(noun, "allow", "Add a rule, or change its level", *a);
+  add_name(allowing, a->rule);
+  add_choice<access_level>(
+      allowing,
+      "LEVEL",
+      a->rule.level,
+      {{"read", access_level::read}, {"write", access_level::write}, {"own", access_level::own}},
+      "read: queries and events; write: commands too; own: deleting too")
+      ->required();
+  add_prefix(allowing, a->rule);
+  on_call<arguments>(allowing, a, exit_code, allow);
+
+  a = std::make_shared<arguments>();
+  a->failed = exit_no_answer;
+  CLI::App& revoking =
+      add_question(noun, "revoke", "Remove a rule; exit code 1 if there is none", *a);
+  add_name(revoking, a->rule);
+  add_prefix(revoking, a->rule);
+  on_call<arguments>(revoking, a, exit_code, revoke);
+
+  a = std::make_shared<arguments>();
+  CLI::App& listing = add_question(noun, "list", "Print all rules", *a);
+  add_no_header(listing, a->output);
+  on_call<arguments>(listing, a, exit_code, list);
+}
+
+}  // namespace atomix::tools::access_command

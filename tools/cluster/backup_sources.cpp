@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/cluster/backup_sources.hpp"
+
+#include "net/address.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "tools/cli/members.hpp"
+
+namespace atomix::tools {
+namespace {
+
+struct answering_member {
+  std::string endpoint;
+  member_status status;
+};
+using answering_members = std::vector<answering_member>;
+
+bool is_address(const std::string& text) {
+  return text.find(':') != std::string::npos && net::parse_address(text).ok();
+}
+
+answering_members those_that_answered(const member_answers& given) {
+  answering_members found;
+  for (const auto& [endpoint, answer] : given)
+    if (answer.ok()) found.push_back({endpoint, *answer});
+  return found;
+}
+
+// A member that hangs costs a second, unless the answers so far are of no use.
+member_answers ask_for_sources(const std::string& servers, const backup_arguments& a) {
+  const auto hurry = std::min(a.timeout, std::chrono::milliseconds{1'000});
+  member_answers given = ask_members(servers, hurry, a.tls);
+  const answering_members found = those_that_answered(given);
+  const bool has_source = std::any_of(found.begin(), found.end(), [&](const auto& m) {
+    return a.from.empty() || is_address(a.from) || m.status.name == a.from;
+  });
+  const bool is_enough = has_source && (a.stale || leader_in(given) != nullptr);
+  const bool is_late = std::any_of(given.begin(), given.end(), [](const auto& each) {
+    return absl::IsDeadlineExceeded(each.second.status());
+  });
+  if (is_enough || !is_late || hurry == a.timeout) return given;
+  return ask_members(servers, a.timeout, a.tls);
+}
+
+absl::Status keep_named(answering_members& found, const std::string& name) {
+  const std::string names = absl::StrJoin(
+      found, ", ", [](std::string* out, const auto& m) { out->append(m.status.name); });
+  std::erase_if(found, [&](const answering_member& m) { return m.status.name != name; });
+  if (!found.empty()) return absl::OkStatus();
+  return absl::NotFoundError(
+      absl::StrCat("--from: no member called '", name, "' answers. These do: ", names, "."));
+}
+
+// Clients wait for the leader, so followers come first, unless they may never get the entry.
+absl::StatusOr<std::vector<backup_source>> current_sources(
+    answering_members found, const member_status* leader) {
+  if (leader == nullptr) {
+    return absl::UnavailableError(
+        "No member leads, as far as the members that answered know. A majority must be up. To save "
+        "what one member has, add --stale.");
+  }
+  const auto peer_of = [leader](const answering_member& m) {
+    return std::find_if(leader->members.begin(), leader->members.end(), [&](const auto& peer) {
+      return actors::is_entry_of(peer, m.status);
+    });
+  };
+  const auto rank = [&](const answering_member& m) {
+    if (m.status.id == leader->id) return std::pair{1, m.status.applied};
+    const auto peer = peer_of(m);
+    const bool follows = peer != leader->members.end() && peer->active && !peer->learns
+                         && m.status.leader == leader->name;
+    return std::pair{follows ? 2 : 0, m.status.applied};
+  };
+  std::stable_sort(
+      found.begin(), found.end(), [&](const auto& a, const auto& b) { return rank(a) > rank(b); });
+  std::vector<backup_source> sources;
+  for (const answering_member& m : found) {
+    if (sources.empty() || rank(m).first > 0)
+      sources.push_back({m.status.name, m.endpoint, leader->commit, m.status.last});
+  }
+  return sources;
+}
+
+absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members& found) {
+  std::vector<backup_source> sources;
+  for (const auto& [endpoint, status] : found)
+    if (status.commit > 0) sources.push_back({status.name, endpoint, status.commit, status.last});
+  std::stable_sort(sources.begin(), sources.end(), [](const auto& a, const auto& b) {
+    return a.at_least > b.at_least;
+  });
+  if (!sources.empty()) return sources;
+  return absl::FailedPreconditionError(absl::StrCat(
+      found.front().status.name,
+      " has had no leader since it started, so it has applied nothing. Stop it, copy its data "
+      "directory, and use: atomix recover --copy"));
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_arguments& a) {
+  const bool has_address = is_address(a.from);
+  answering_members found;
+  if (has_address) {
+    auto chosen = client::status_of(a.from, a.timeout, a.tls);
+    if (!chosen.ok()) return chosen.status();
+    found.push_back({a.from, *std::move(chosen)});
+    if (a.stale) return stale_sources(found);
+  }
+  // The leader must be that of the chosen member's cluster.
+  const std::string& servers = has_address ? a.from : a.servers;
+  const auto answers = of_one_cluster(ask_for_sources(servers, a), servers);
+  if (!answers.ok()) return answers.status();
+  const member_answers& given = *answers;
+  if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
+  if (!has_address) found = those_that_answered(given);
+  if (found.empty()) {
+    return absl::UnavailableError(
+        absl::StrCat("No member answers at ", a.servers, ". Name one that runs with --connect."));
+  }
+  if (!has_address && !a.from.empty()) {
+    if (auto s = keep_named(found, a.from); !s.ok()) return s;
+  }
+  return a.stale ? stale_sources(found) : current_sources(std::move(found), leader_in(given));
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix leader transfer [NAME]`
+#include <memory>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/members.hpp"
+
+namespace atomix::tools::leader_command {
+namespace {
+
+struct arguments : call_arguments {
+  std::string to;
+};
+
+int transfer(const arguments& a) {
+  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  if (!leader.ok()) return fail(leader.status());
+  const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout, a.tls);
+  if (absl::IsUnimplemented(successor.status())) {
+    return fail(
+        leader->status.name
+        + " leads and runs an older program that cannot hand over leadership: upgrade it first");
+  }
+  if (!successor.ok()) return fail(successor.status());
+  print_record(a.output, {{"leader", *successor}});
+  return exit_ok;
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  CLI::App* const noun = app.add_subcommand("leader", "The leading member of the cluster");
+  noun->require_subcommand(1);
+  const auto a = std::make_shared<arguments>();
+  CLI::App* const verb = noun->add_subcommand(
+      "transfer",
+      "Hand leadership over to another member, as before maintenance; print who leads now");
+  verb->add_option("NAME", a->to, "The next leader; without it the best prepared member");
+  add_connect(*verb, *a);
+  add_duration(*verb, "--timeout", a->timeout, "Give up after this long without an answer");
+  add_output(*verb, a->output);
+  verb->callback([a, &exit_code] { exit_code = check_output(transfer(*a)); });
+}
+
+}  // namespace atomix::tools::leader_command

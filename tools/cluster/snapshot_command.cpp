@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix snapshot save FILE`, `inspect FILE` and `restore FILE --data DIR`.
+#include "actors/assembly/replica_actors.hpp"
+#include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/replica_start.hpp"
+#include "actors/runtime/runtime.hpp"
+
+#include "net/address.hpp"
+
+#include "raft/base/prng.hpp"
+#include "raft/storage/posix_file_system.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cluster/backup.hpp"
+#include "tools/cluster/start_commands.hpp"
+
+namespace atomix::tools::snapshot_command {
+namespace {
+
+struct inspect_arguments {
+  std::string file;
+  output_format output = output_format::table;
+};
+
+// A backup is read twice, so a pipe would look damaged.
+absl::Status check_is_plain_file(const std::string& path) {
+  std::error_code ignored;
+  const auto type = std::filesystem::status(path, ignored).type();
+  const bool is_missing = type == std::filesystem::file_type::not_found;
+  if (type == std::filesystem::file_type::fifo || (is_missing && path == "-")) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "A backup cannot be read from a pipe (", path, "): write it to a file, and name that."));
+  }
+  std::string magic(2, '\0');
+  if (type == std::filesystem::file_type::regular) std::ifstream{path}.read(magic.data(), 2);
+  if (magic != "\x1f\x8b") return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat(path, " is compressed: unpack it with gunzip first."));
+}
+
+int inspect(const inspect_arguments& a) {
+  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
+  const auto files = raft::posix_file_system(raft::file_access::read);
+  const auto found = actors::inspect_snapshot(*files, a.file);
+  if (!found.ok()) return fail(found.status());
+  std::uint64_t resources = 0;
+  for (const auto& [type, count] : found->resources)
+    resources += count;
+  std::vector<std::string> members;
+  for (const auto& [id, facts] : found->start.members.members)
+    members.push_back(facts.name);
+  const std::vector<record> lines{
+      {{"index", found->start.id.index.value()},
+       {"term", found->start.id.term.value()},
+       {"bytes", found->bytes},
+       {"sessions", found->sessions},
+       {"resources", resources},
+       {"members", absl::StrJoin(members, ",")},
+       {"cluster", found->start.members.cluster}}};
+  print_table(
+      a.output, {"index", "term", "bytes", "sessions", "resources", "members", "cluster"}, lines);
+  return exit_ok;
+}
+
+struct restore_arguments {
+  std::string file;
+  actors::restored_member as;
+  std::uint64_t above = 0;
+};
+
+prng random_numbers() {
+  actors::runtime runtime{actors::disk_use::none, nullptr};
+  std::uint64_t seed = 0;
+  runtime.call([&seed](caf::actor_system&, const actors::world& outside) { seed = outside.seed; });
+  return prng{seed};
+}
+
+std::string drawn_uuid(prng& random) {
+  const std::uint64_t first = random.next();
+  return actors::uuid_of(first, random.next());
+}
+
+int restore(restore_arguments& a) {
+  if (const auto address = net::parse_address(a.as.address); !address.ok())
+    return fail(absl::StrCat("--address: ", std::string(address.status().message())));
+  if (actors::is_wildcard(a.as.address)) {
+    return fail(
+        "--address: name the address where other machines reach this member, not all interfaces.");
+  }
+  if (a.as.name.empty() || a.as.name.find_first_of(",=") != std::string::npos)
+    return fail("--id: a name must not be empty, and must not contain a comma or an equals sign.");
+  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
+  if (a.above >= actors::first_index_max)
+    return fail("--above: the log must begin below 2^53. Give a lower number.");
+  const auto files = raft::posix_file_system();
+  // The backup may be read-only.
+  const auto backups = raft::posix_file_system(raft::file_access::read);
+  const auto found = actors::inspect_snapshot(*backups, a.file);
+  if (!found.ok()) return fail(found.status());
+  prng random = random_numbers();
+  a.as.uuid = drawn_uuid(random);
+  a.as.cluster_uuid = drawn_uuid(random);
+  a.as.begins_behind = actors::first_index_above(std::max(found->start.id.index.value(), a.above));
+  if (auto s = actors::restore_snapshot(*backups, a.file, *files, a.as); !s.ok()) return fail(s);
+  print_record(
+      output_format::table, {{"directory", a.as.directory}, {"index", a.as.begins_behind.value()}});
+  say(absl::StrCat(
+      "This is a new cluster of one member. Restore the backup on ONE machine only: each restore "
+      "makes a separate cluster. ",
+      start_commands({a.as.name, a.as.address, a.as.directory, a.as.cluster_name})));
+  return exit_ok;
+}
+
+void add_save(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<backup_arguments>();
+  a->timeout = std::chrono::minutes{1};
+  CLI::App* const verb = noun.add_subcommand(
+      "save",
+      "Save everything that was acknowledged to a file, from a running cluster.\n"
+      "A file of that name is replaced once the new one is complete");
+  verb->add_option("FILE", a->file, "The file or pipe to write; - is standard output")->required();
+  verb->add_option("--from", a->from, "Ask only this member: its name, or HOST:PORT")
+      ->type_name("MEMBER");
+  verb->add_flag(
+      "--stale",
+      a->stale,
+      "Save what one member has, also without a majority.\nAcknowledged writes may be missing");
+  add_connect(*verb, *a);
+  add_duration(*verb, "--timeout", a->timeout, "Give up after this long without any progress");
+  add_output(*verb, a->output);
+  verb->callback([a, &exit_code] { exit_code = check_output(save_backup(*a)); });
+}
+
+void add_inspect(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<inspect_arguments>();
+  CLI::App* const verb =
+      noun.add_subcommand("inspect", "Check a saved file, and print what is in it");
+  verb->add_option("FILE", a->file, "The file to read")->required();
+  add_output(*verb, a->output);
+  verb->callback([a, &exit_code] { exit_code = check_output(inspect(*a)); });
+}
+
+void add_restore(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<restore_arguments>();
+  a->as.cluster_name = "atomix";
+  CLI::App* const verb = noun.add_subcommand(
+      "restore",
+      "Make the data directory of a new cluster of one member from a saved file.\n"
+      "Do it on one machine only; the others join. A restore that failed can be repeated.\n"
+      "Sessions of the old cluster end, and its clients and members are refused");
+  verb->add_option("FILE", a->file, "The saved file")->required();
+  const auto needed =
+      [verb](const char* name, std::string& value, const char* form, const char* what) {
+        verb->add_option(name, value, what)->required()->option_text(form);
+      };
+  needed("--data", a->as.directory, "DIR", "Data directory to make");
+  needed("--id", a->as.name, "NAME", "Name of the member");
+  needed("--address", a->as.address, "HOST:PORT", "Where others reach it");
+  verb->add_option(
+          "--cluster-name",
+          a->as.cluster_name,
+          "Name of the cluster; members and clients of others are refused")
+      ->type_name("NAME")
+      ->capture_default_str();
+  verb->add_option(
+          "--above", a->above, "The log begins behind this number at least, if clocks were wrong")
+      ->type_name("NUMBER");
+  verb->callback([a, &exit_code] { exit_code = check_output(restore(*a)); });
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  CLI::App* const noun =
+      app.add_subcommand("snapshot", "Backups: save a cluster's data, look at them, restore them");
+  noun->require_subcommand(1);
+  add_save(*noun, exit_code);
+  add_inspect(*noun, exit_code);
+  add_restore(*noun, exit_code);
+}
+
+}  // namespace atomix::tools::snapshot_command

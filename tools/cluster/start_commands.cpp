@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/cluster/start_commands.hpp"
+
+#include "actors/replica.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <string_view>
+
+namespace atomix::tools {
+namespace {
+
+std::string shell_word(const std::string& text) {
+  const bool is_plain = std::all_of(text.begin(), text.end(), [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c))
+           || std::string_view{"+,-./:=@_"}.find(c) != std::string_view::npos;
+  });
+  if (is_plain && !text.empty()) return text;
+  return absl::StrCat("'", absl::StrReplaceAll(text, {{"'", "'\\''"}}), "'");
+}
+
+std::string shell_option(const char* flag, const std::string& value) {
+  return absl::StrCat(" ", flag, value.starts_with('-') ? "=" : " ", shell_word(value));
+}
+
+}  // namespace
+
+std::string start_commands(const first_member& member) {
+  const std::string address = member.address.empty() ? "HOST:PORT" : member.address;
+  std::error_code error;
+  const std::string directory = std::filesystem::absolute(member.directory, error).string();
+  std::string shared = " --no-new-cluster";
+  if (member.cluster_name != replica_options{}.cluster)
+    shared += shell_option("--cluster-name", member.cluster_name);
+  return absl::StrCat(
+      "Start it with:\n  atomix server",
+      shell_option("--id", member.name),
+      shell_option("--data", error ? member.directory : directory),
+      shell_option("--cluster", absl::StrCat(member.name, "=", address)),
+      shared,
+      "\nEach other member joins it with its own name and address, and an empty data directory:\n"
+      "  atomix server --id NAME --data DIR --address HOST:PORT",
+      shell_option("--join", address),
+      shared,
+      "\nIf the cluster uses TLS, add its options to both commands.");
+}
+
+}  // namespace atomix::tools

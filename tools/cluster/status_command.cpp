@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix status`: asks every member, also those that only the others know of.
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/health_watch.hpp"
+#include "tools/cli/members.hpp"
+#include "tools/cli/quantities.hpp"
+
+namespace atomix::tools::status_command {
+namespace {
+
+const std::vector<std::string>& columns() {
+  static const std::vector<std::string> names{
+      "endpoint",
+      "name",
+      "role",
+      "term",
+      "leader",
+      "commit",
+      "applied",
+      "last",
+      "lag",
+      "sessions",
+      "resources",
+      "version",
+      "log_bytes",
+      "snapshot",
+      "snapshot_bytes",
+      "health",
+      "survives",
+      "cluster_uuid"};
+  return names;
+}
+
+field::datum unless_empty(const std::string& text) {
+  return text.empty() ? field::datum{} : field::datum{text};
+}
+
+record line_of(const std::string& endpoint, const member_status& s, const examination& found) {
+  return {
+      {"endpoint", endpoint},
+      {"name", s.name},
+      {"role", s.role},
+      {"term", s.term},
+      {"leader", unless_empty(s.leader)},
+      {"commit", s.commit},
+      {"applied", s.applied},
+      {"last", s.last},
+      {"lag", lag_of(s, s.role == "leader" ? &s : leader_in(found.answers))},
+      {"sessions", s.sessions},
+      {"resources", s.resources},
+      {"version", s.version},
+      {"log_bytes", s.log_bytes},
+      {"snapshot", s.snapshot},
+      {"snapshot_bytes", s.snapshot_bytes},
+      {"health", health_word(found.health, endpoint)},
+      {"survives", found.health.survives},
+      {"cluster_uuid", unless_empty(s.cluster_uuid)}};
+}
+
+struct silent_member {
+  std::string endpoint, name, reason;
+};
+
+record line_of_silent(const silent_member& m, const examination& found, output_format format) {
+  const record known{
+      {"endpoint", unless_empty(m.endpoint)},
+      {"name", unless_empty(m.name)},
+      {"role", std::string("unreachable")},
+      {"health", std::string(actors::name_of_issue(actors::health_issue::silent))},
+      {"survives", found.health.survives}};
+  record line;
+  for (const std::string& key : columns()) {
+    const auto value =
+        std::find_if(known.begin(), known.end(), [&](const field& f) { return f.key == key; });
+    line.push_back(value == known.end() ? field{key, {}} : *value);
+  }
+  if (format == output_format::json) {
+    line.push_back({"error", m.reason});
+  } else {
+    line.back().value = absl::StrCat("(", m.reason, ")");
+  }
+  return line;
+}
+
+std::vector<record> lines_of(const examination& found, output_format format) {
+  std::vector<record> lines;
+  for (const auto& [endpoint, answer] : found.answers) {
+    if (answer.ok()) {
+      lines.push_back(line_of(endpoint, *answer, found));
+      continue;
+    }
+    const silent_member m{
+        endpoint, name_at(found.answers, endpoint), std::string(answer.status().message())};
+    lines.push_back(line_of_silent(m, found, format));
+  }
+  for (const std::string& name : members_without_address(found.answers))
+    lines.push_back(line_of_silent({"", name, "its address is not known"}, found, format));
+  return lines;
+}
+
+void summarize(const actors::cluster_health& health) {
+  for (const auto* findings : {&health.problems, &health.notes}) {
+    for (const actors::health_finding& f : *findings)
+      say(f.sentence);
+  }
+  say(actors::verdict_sentences(health));
+}
+
+int run(const call_arguments& a) {
+  const examination found =
+      health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+  print_table(a.output, columns(), lines_of(found, a.output));
+  summarize(found.health);
+  return found.health.is_good() ? exit_ok : exit_no;
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  const auto a = std::make_shared<call_arguments>();
+  a->timeout = std::chrono::milliseconds{2000};
+  CLI::App* command = app.add_subcommand(
+      "status",
+      "Print every member, and how many more failures the cluster survives; exit code 1 if "
+      "something is wrong");
+  add_connect(*command, *a);
+  add_duration(*command, "--timeout", a->timeout, "Wait this long for each member");
+  add_output(*command, a->output);
+  add_no_header(*command, a->output);
+  command->callback([a, &exit_code] { exit_code = check_output(run(*a), exit_no_answer); });
+}
+
+}  // namespace atomix::tools::status_command

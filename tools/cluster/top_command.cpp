@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix top`
+#include "actors/base/escaped_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <memory>
+
+#include "tools/admin/overview.hpp"
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+
+namespace atomix::tools::top_command {
+namespace {
+
+struct arguments : call_arguments {
+  std::chrono::milliseconds interval{1000};
+  std::uint64_t count = 0;
+};
+
+std::vector<resource_holder> holders_of(const member_answers& members, const arguments& a) {
+  std::string endpoint;
+  if (leader_in(members, &endpoint) == nullptr) return {};
+  return client::overview_of(endpoint, a.timeout, a.tls).value_or(member_status{}).holders;
+}
+
+// Names come from users: their control characters must not reach the terminal.
+std::vector<std::string> table_of(std::vector<record> rows) {
+  std::vector<std::string> keys;
+  for (const field& f : rows.front())
+    keys.push_back(f.key);
+  for (record& row : rows) {
+    for (field& f : row)
+      f.value = actors::escaped(to_text(f.value));
+  }
+  return table_lines(keys, rows);
+}
+
+// The terminal cuts long lines, and the remedy is at the end of a sentence.
+void add_wrapped(const std::string& text, std::vector<std::string>& lines) {
+  constexpr std::size_t width = 80;
+  lines.emplace_back("-");
+  for (const absl::string_view word : absl::StrSplit(text, ' ')) {
+    if (lines.back().size() + 1 + word.size() > width) lines.emplace_back(" ");
+    absl::StrAppend(&lines.back(), " ", word);
+  }
+}
+
+std::vector<std::string> lines_of(const overview& view) {
+  std::vector<std::string> lines{actors::escaped(view.summary, actors::sentence_bytes_max)};
+  lines.push_back(view.verdict);
+  for (const actors::health_finding& f : view.findings)
+    add_wrapped(f.sentence, lines);
+  for (const overview::table& t : view.tables) {
+    if (t.rows.empty()) continue;
+    const std::vector<std::string> more = table_of(t.rows);
+    lines.emplace_back();
+    lines.insert(lines.end(), more.begin(), more.end());
+  }
+  return lines;
+}
+
+// Overwrites the screen without wrapping lines, and leaves no mode of the terminal changed.
+void redraw(std::vector<std::string> lines) {
+  winsize size{};
+  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 2
+      && lines.size() >= size.ws_row) {
+    lines.resize(size.ws_row - 2U);
+    lines.emplace_back("... more with: atomix top | less");
+  }
+  std::string screen = "\x1b[H\x1b[?7l";
+  for (const std::string& line : lines)
+    screen += "\x1b[K" + line + "\n";
+  std::cout << screen << "\x1b[J\x1b[?7h";
+}
+
+void print(const overview& view, output_format format, bool is_live) {
+  if (format == output_format::json) {
+    std::cout << view.json() << "\n";
+  } else if (is_live) {
+    redraw(lines_of(view));
+  } else {
+    for (const std::string& line : lines_of(view))
+      std::cout << line << "\n";
+  }
+  std::cout << std::flush;
+}
+
+int run(arguments a) {
+  const stop_signals signals;
+  const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  if (a.count == 0 && !is_terminal) a.count = 1;
+  overview_builder builder;
+  health_watch watch;
+  for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
+    const examination found =
+        watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+    const member_answers& members = found.answers;
+    if (const absl::Status refused = refusal_in(members); !refused.ok()) return fail(refused);
+    const overview view = builder.next(found, holders_of(members, a));
+    print(view, a.output, is_terminal && a.count != 1);
+    if (shown == a.count) return view.is_healthy ? exit_ok : exit_no;
+    // The member that was named may be the next one to fail.
+    std::string answered;
+    for (const auto& [endpoint, answer] : members)
+      if (answer.ok()) answered += (answered.empty() ? "" : ",") + endpoint;
+    if (leader_in(members) != nullptr) a.servers = answered;
+    wait_for_any({signals.fd()}, a.interval);
+  }
+  return exit_ok;
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  const auto a = std::make_shared<arguments>();
+  a->timeout = std::chrono::seconds{1};
+  CLI::App* const verb = app.add_subcommand(
+      "top", "Show members, latency, locks, elections and groups, live, until Ctrl-C");
+  add_connect(*verb, *a);
+  add_duration(*verb, "--timeout", a->timeout, "Wait this long for each member");
+  add_duration(*verb, "--interval", a->interval, "Pause between updates");
+  verb->add_option("--count", a->count, "End after this many updates; without a terminal: 1");
+  add_output(*verb, a->output);
+  verb->callback([a, &exit_code] { exit_code = check_output(run(*a)); });
+}
+
+}  // namespace atomix::tools::top_command

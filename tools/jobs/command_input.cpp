@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/jobs/command_input.hpp"
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstddef>
+
+namespace atomix::tools {
+
+unnamed_file::unnamed_file(const std::string& content)
+    : fd_(::memfd_create("atomix", MFD_CLOEXEC)) {
+  std::size_t written = 0;
+  while (fd_ >= 0 && written < content.size()) {
+    const auto more = ::write(fd_, content.data() + written, content.size() - written);
+    if (more < 0 && errno == EINTR) continue;
+    if (more <= 0) {
+      ::close(fd_);
+      fd_ = -1;
+      return;
+    }
+    written += static_cast<std::size_t>(more);
+  }
+  if (fd_ >= 0) ::lseek(fd_, 0, SEEK_SET);
+}
+
+unnamed_file::~unnamed_file() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+std::string unnamed_file::content() const {
+  struct stat about {};
+  if (fd_ < 0 || ::fstat(fd_, &about) != 0) return {};
+  std::string bytes(static_cast<std::size_t>(about.st_size), '\0');
+  std::size_t read = 0;
+  while (read < bytes.size()) {
+    const auto more =
+        ::pread(fd_, bytes.data() + read, bytes.size() - read, static_cast<off_t>(read));
+    if (more < 0 && errno == EINTR) continue;
+    if (more <= 0) break;
+    read += static_cast<std::size_t>(more);
+  }
+  bytes.resize(read);
+  return bytes;
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/jobs/held_command.hpp"
+
+#include <absl/status/status.h>
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <utility>
+
+#include "tools/jobs/command_work.hpp"
+#include "tools/jobs/job_front.hpp"
+#include "tools/os/child_process.hpp"
+
+namespace atomix::tools {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+// As shells and `timeout` have it.
+constexpr int exit_not_executable = 126;
+constexpr int exit_not_found = 127;
+
+// The work while it runs: who may end it, and when.
+//
+//   running --suspended for 0.35 timeouts--> SIGTERM --0.5 timeouts--> SIGKILL
+//     '--------------------------- lock lost ---------------------------^
+class guarded_work {
+ public:
+  guarded_work(
+      const keeper_parts& parts, const held_for_command& held, milliseconds session_timeout)
+      : command_(parts.command),
+        held_(held),
+        work_(::getpid(), parts.job_session, parts.command.pid()),
+        session_timeout_(session_timeout) {}
+
+  void look_at(const lock_loss& loss) {
+    if (loss.is_session_over()) {
+      lose(SIGKILL, "The session is over and the lock lost: the command is killed.");
+    } else if (loss.is_lost()) {
+      lose(SIGKILL, "The lock is lost, as it was deleted: the command is killed.");
+    } else if (!loss.is_suspended()) {
+      suspended_ = false;
+    } else if (!std::exchange(suspended_, true)) {
+      suspended_since_ = steady_clock::now();
+    }
+  }
+
+  // Ends what must end by now; returns how long nothing needs to be done.
+  std::optional<milliseconds> keep_time() {
+    constexpr milliseconds soon{500};
+    // What was started during the last SIGKILL has missed it.
+    if (killed_) work_.signal(SIGKILL);
+    if (killed_ || (exit_code_ && !suspended_)) return soon;
+    if (!suspended_) return std::nullopt;
+    const auto silent =
+        std::chrono::duration_cast<milliseconds>(steady_clock::now() - suspended_since_);
+    const milliseconds term_at = session_timeout_ * 35 / 100;
+    const milliseconds kill_at = session_timeout_ / 2;
+    if (silent >= kill_at) {
+      lose(SIGKILL, "The command did not end in time: it is killed before the lock can be lost.");
+      return std::nullopt;
+    }
+    if (silent < term_at) return term_at - silent;
+    if (!lost_)
+      lose(SIGTERM, "The cluster is out of reach and the lock may be lost: the command must end.");
+    return kill_at - silent;
+  }
+
+  // The command's exit code once it has ended, and everything that it left behind.
+  std::optional<int> ended() {
+    int status = 0;
+    pid_t child = 0;
+    while ((child = ::waitpid(-1, &status, WNOHANG)) > 0) {
+      if (child != command_.pid()) continue;
+      exit_code_ = exit_code_of(status);
+      ended_at_ = steady_clock::now();
+    }
+    if (!exit_code_) return std::nullopt;
+    const bool has_children = child == 0;
+    if (has_children && work_.is_running()) {
+      explain_wait();
+      return std::nullopt;
+    }
+    return lost_ ? static_cast<int>(exit_lock_lost) : *exit_code_;
+  }
+
+  [[nodiscard]] bool is_stopped() const { return work_.is_stopped(); }
+
+  void give_up(const char* sentence) { lose(SIGKILL, sentence); }
+
+  void pass_on(int signal) const { work_.signal(signal); }
+
+ private:
+  void lose(int signal, const char* sentence) {
+    if (killed_) return;
+    say(sentence);
+    lost_ = true;
+    killed_ = signal == SIGKILL;
+    work_.signal(signal);
+  }
+
+  void explain_wait() {
+    constexpr std::chrono::seconds soon{1};
+    if (explained_ || lost_ || steady_clock::now() - ended_at_ < soon) return;
+    explained_ = true;
+    say(absl::StrCat(
+        "The command has ended, but not what it started: ",
+        std::string(held_.as_said()),
+        " until that ends."));
+  }
+
+  const waiting_command& command_;
+  const held_for_command& held_;
+  command_work work_;
+  milliseconds session_timeout_;
+  bool suspended_ = false;
+  steady_clock::time_point suspended_since_;  // while `suspended_`
+  bool lost_ = false;
+  bool killed_ = false;
+  std::optional<int> exit_code_;
+  steady_clock::time_point ended_at_;  // if there is an exit code
+  bool explained_ = false;
+};
+
+// Kills the work if nobody else watches over this process, or if this one was stopped and may have
+// missed that the lock was lost.
+class front_watch {
+ public:
+  explicit front_watch(watchdog_link& front) : front_(front) {}
+
+  void keep(guarded_work& work) {
+    const auto now = steady_clock::now();
+    const bool was_stopped = now - std::exchange(last_, now) > front_.beat_interval() * 10;
+    front_.beat();
+    const bool is_silent = front_.is_silent();
+    // The whole job may be stopped: it does no harm, and goes on together.
+    if (is_silent && !was_stopped && work.is_stopped()) return front_.forgive();
+    if (front_.is_gone())
+      return work.give_up("The process that the shell sees was killed: so is the command.");
+    if (is_silent || was_stopped)
+      work.give_up("This process was stopped for too long: the command is killed.");
+  }
+
+ private:
+  watchdog_link& front_;
+  steady_clock::time_point last_ = steady_clock::now();
+};
+
+int guard(const keeper_parts& parts, const held_for_command& held, milliseconds session_timeout) {
+  const lock_loss& loss = held.loss();
+  const stop_signals children{std::vector<int>{SIGCHLD}};
+  guarded_work work{parts, held, session_timeout};
+  front_watch watch{parts.front};
+  while (true) {
+    while (const auto signal = parts.front.take())
+      work.pass_on(*signal);
+    watch.keep(work);
+    work.look_at(loss);
+    const std::optional<milliseconds> patience = work.keep_time();
+    if (const auto code = work.ended()) return *code;
+    wait_for_any(
+        {children.fd(), parts.front.fd(), loss.news().fd()},
+        std::min(patience.value_or(parts.front.beat_interval()), parts.front.beat_interval()));
+    loss.news().clear();
+    while (children.take()) {
+    }
+  }
+}
+
+int fail_to_start(const std::string& program, int error) {
+  const bool lacks_interpreter =
+      error == ENOENT && absl::StrContains(program, '/') && ::access(program.c_str(), F_OK) == 0;
+  const std::string what = absl::StrCat(
+      "Cannot start '", program, lacks_interpreter ? "', as its interpreter is missing" : "'");
+  fail(absl::ErrnoToStatus(error, what));
+  return error == ENOENT ? exit_not_found : exit_not_executable;
+}
+
+int hold_while_running(
+    const call_arguments& a,
+    const std::string& program,
+    const holder_of& hold,
+    const keeper_parts& parts) {
+  const signal_source signals{
+      [&] { return parts.front.fd(); },
+      [&]() -> std::optional<int> {
+        const auto signal = parts.front.take();
+        return parts.front.is_gone() ? SIGKILL : signal;
+      }};
+  // Nothing is held yet, and the command has not begun.
+  const auto leave = [](int signal) {
+    ::_exit(128 + signal);
+  };
+  return with_client(a, signals, leave, [&](const client& c) {
+    const auto held = hold(c);
+    if (const auto code = held->acquire(signals)) return *code;
+    const auto [name, value] = held->variable();
+    parts.command.begin(name, value);
+    int code = guard(parts, *held, a.session_timeout);
+    parts.front.tell(work_has_ended);
+    if (const int error = parts.command.start_error()) code = fail_to_start(program, error);
+    held->release(milliseconds{1000});
+    return code;
+  });
+}
+
+}  // namespace
+
+int run_while_held(
+    const call_arguments& a, const std::vector<std::string>& command, const holder_of& hold) {
+  return run_with_keeper(command, a.session_timeout / 2, [&](const keeper_parts& parts) {
+    return hold_while_running(a, command.at(0), hold, parts);
+  });
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Whether a lock was lost, as its session and its handle tell from their threads.
+#pragma once
+
+#include "resources/handle/invoker.hpp"
+
+#include <atomic>
+
+#include "tools/os/stop_signals.hpp"
+
+namespace atomix::tools {
+
+/// What is lost stays lost: a client may have a new session before the loss is read. Thread-safe.
+class lock_loss {
+ public:
+  /// For `client::on_state_change`.
+  void session_is(session_state now) {
+    if (now == session_state::expired || now == session_state::closed) is_session_over_ = true;
+    state_ = now;
+    news_.ring();
+  }
+  /// For `lock::on_lost`.
+  void lock_is_lost() {
+    is_told_ = true;
+    news_.ring();
+  }
+
+  [[nodiscard]] bool is_lost() const { return is_session_over_ || is_told_; }
+  [[nodiscard]] bool is_session_over() const { return is_session_over_; }
+  /// The servers are out of reach: the session may end soon.
+  [[nodiscard]] bool is_suspended() const { return state_ == session_state::suspended; }
+  /// Rings when any of this changes.
+  [[nodiscard]] const bell& news() const { return news_; }
+
+ private:
+  bell news_;
+  std::atomic<session_state> state_{session_state::connecting};
+  std::atomic<bool> is_session_over_{false};
+  std::atomic<bool> is_told_{false};
+};
+
+}  // namespace atomix::tools

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Runs a command for one message after the other, as `atomix tasks work` and `atomix bus
+/// serve` do.
+#pragma once
+
+#include <absl/status/statusor.h>
+#include <sys/types.h>
+
+#include <deque>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/os/stop_signals.hpp"
+
+namespace atomix::tools {
+
+enum class command_output : std::uint8_t { inherited, returned };
+
+class message_commands {
+ public:
+  /// Hears what the command printed, or that its exit code was not 0.
+  using end = std::function<void(absl::StatusOr<std::string>)>;
+
+  message_commands(std::vector<std::string> command, command_output output)
+      : command_(std::move(command)), output_(output) {}
+
+  /// The command will have `content` on its standard input, and `environment` ("NAME=text"). From
+  /// any thread.
+  void add(std::string content, std::vector<std::string> environment, end done);
+  /// Runs commands until a signal comes or `stop` was called. A signal also goes to the command
+  /// that runs; its end is awaited. On the thread that started the process.
+  void run(const stop_signals& signals);
+  /// From any thread. What is queued is not run any more.
+  void stop();
+  [[nodiscard]] bool is_stopped() const;
+
+ private:
+  struct message {
+    std::string content;
+    std::vector<std::string> environment;
+    end done;
+  };
+  [[nodiscard]] std::optional<message> next();
+  [[nodiscard]] absl::StatusOr<std::string> run_for(const message& m, const stop_signals& signals);
+  [[nodiscard]] int wait_for(pid_t child, const stop_signals& signals);
+
+  const std::vector<std::string> command_;
+  const command_output output_;
+  const bell news_;
+  mutable std::mutex mutex_;  // guards all below
+  std::deque<message> queued_;
+  bool is_stopped_ = false;
+};
+
+}  // namespace atomix::tools

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/os/open_files.hpp"
+
+#include <sys/resource.h>
+
+namespace atomix::tools {
+
+// Where it fails the old limit holds, and the server says when that is reached.
+void allow_all_open_files() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Waiting for a lock on behalf of a command line: until the grant, the end of patience or a
+/// signal.
+#pragma once
+
+#include "resources/lock/lock.hpp"
+
+#include <chrono>
+#include <memory>
+#include <optional>
+
+#include "tools/jobs/lock_loss.hpp"
+#include "tools/resources/lock_run.hpp"
+
+namespace atomix::tools {
+
+/// A lock that is asked for once, and then held.
+class awaited_lock {
+ public:
+  awaited_lock(const client& c, const lock_run_arguments& a);
+
+  /// Returns the exit code if there is no grant: 128 + signal, or after saying why, 1
+  /// if it was not free and `failed` of the arguments if the call failed.
+  [[nodiscard]] std::optional<int> acquire(const signal_source& signals);
+  /// Requires: it was granted.
+  [[nodiscard]] index_t token() const { return grant_->token; }
+  [[nodiscard]] const lock_loss& loss() const { return *loss_; }
+  /// Nothing happens if it is lost.
+  void release(std::chrono::milliseconds patience) const;
+
+ private:
+  const lock_run_arguments& arguments_;
+  // The session's thread may tell something while this is destroyed.
+  std::shared_ptr<lock_loss> loss_ = std::make_shared<lock_loss>();
+  lock lock_;
+  listening losses_;
+  std::optional<lock_grant> grant_;
+};
+
+}  // namespace atomix::tools

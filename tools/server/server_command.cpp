@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix server`: options from flags, environment and a file, in this order of precedence.
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <sstream>
+
+#include "tools/cli/commands.hpp"
+#include "tools/cli/output.hpp"
+#include "tools/cli/quantities.hpp"
+#include "tools/server/server_config.hpp"
+#include "tools/server/server_run.hpp"
+
+namespace atomix::tools::server_command {
+namespace {
+
+absl::Status read_config(CLI::App& command, server_arguments& a) {
+  if (a.config.empty()) return absl::OkStatus();
+  std::ifstream file{a.config};
+  file.peek();  // an empty file is one, too; a directory is none
+  if (!file.is_open() || file.bad()) {
+    return absl::NotFoundError(absl::StrCat(
+        "The configuration file '", a.config, "' cannot be read: ", std::strerror(errno), "."));
+  }
+  std::ostringstream text;
+  text << file.rdbuf();
+  return apply_config(command, a, text.str());
+}
+
+std::string origin_of(
+    const CLI::App& command, const CLI::Option& option, const server_arguments& a) {
+  const auto from_file = a.from_file.find(bare_name(option));
+  if (from_file != a.from_file.end()) return from_file->second;
+  const std::vector<CLI::Option*>& given = command.parse_order();
+  if (std::find(given.begin(), given.end(), &option) != given.end()) return "flag";
+  return option.count() > 0 ? option.get_envname() : "default";
+}
+
+void print_config(const CLI::App& command, const server_arguments& a) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (!is_setting(*option)) continue;
+    const std::string value =
+        option->count() > 0 ? option->results().back() : option->get_default_str();
+    const bool bare = value == "true" || value == "false";
+    const std::string fallback = option->get_expected_max() == 0 ? "false" : "\"\"";
+    const std::string text =
+        value.empty() ? fallback : (bare ? value : absl::StrCat("\"", value, "\""));
+    std::cout << bare_name(*option) << " = " << text << "  # " << origin_of(command, *option, a)
+              << "\n";
+  }
+  std::cout << std::flush;
+}
+
+/// Of an existing member the log knows the cluster.
+bool has_been_started(const std::string& directory) {
+  std::error_code ignored;
+  const std::filesystem::path path{directory};
+  // Of an unfinished restore the replica says more than that an option is missing.
+  return std::filesystem::exists(path / "identity", ignored)
+         || std::filesystem::exists(path / "origin", ignored);
+}
+
+absl::Status complete(server_arguments& a) {
+  const bool needs_members = a.join.empty() && !has_been_started(a.options.directory);
+  const std::vector<std::pair<const char*, bool>> needed{
+      {"--id", a.options.name.empty()},
+      {"--data", a.options.directory.empty()},
+      {"--cluster", a.members.empty() && needs_members}};
+  for (const auto& [flag, is_missing] : needed) {
+    if (!is_missing) continue;
+    const std::string where = a.config.empty() ? "" : absl::StrCat(", also in '", a.config, "'");
+    return absl::InvalidArgumentError(absl::StrCat(
+        flag,
+        " is missing",
+        where,
+        ". A member needs --id, --cluster and --data (or --join instead of --cluster); see atomix "
+        "server --help."));
+  }
+  if (!a.members.empty()) a.options.members = split_list(a.members);
+  if (!a.join.empty()) a.options.join = split_list(a.join);
+  a.options.sync = !a.no_sync;
+  return absl::OkStatus();
+}
+
+int start(CLI::App& command, server_arguments& a) {
+  absl::Status ready = read_config(command, a);
+  if (ready.ok() && a.print_config) {
+    print_config(command, a);
+    return exit_ok;
+  }
+  if (ready.ok()) ready = complete(a);
+  if (!ready.ok()) {
+    say(std::string(ready.message()));
+    return exit_usage;
+  }
+  return run_server(a);
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  CLI::App* command = app.add_subcommand(
+      "server",
+      "Run a member of a cluster until SIGTERM or SIGINT. Options come from flags, else from\n"
+      "ATOMIX_* variables, else from the file, else from the defaults");
+  const auto a = std::make_shared<server_arguments>();
+  add_server_options(*command, *a);
+  command->callback([command, a, &exit_code] { exit_code = start(*command, *a); });
+}
+
+}  // namespace atomix::tools::server_command

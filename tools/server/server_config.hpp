@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The options of `atomix server`, and the file that may hold them.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <absl/status/status.h>
+
+#include <map>
+#include <string>
+
+#include "tools/server/server_run.hpp"
+
+namespace atomix::tools {
+
+struct server_arguments : server_settings {
+  std::string members;  ///< "n1=HOST:PORT,..."
+  std::string join;     ///< "HOST:PORT,..."
+  bool no_sync = false;
+  std::string config;  ///< name of the file; empty: none
+  bool print_config = false;
+  std::map<std::string, std::string> from_file;  ///< option -> file
+};
+
+/// Its long name, without dashes.
+[[nodiscard]] std::string bare_name(const CLI::Option& option);
+/// Whether a member runs with it: --help and its like are no settings.
+[[nodiscard]] bool is_setting(const CLI::Option& option);
+
+/// Adds the options, each with its variable of the environment. `a` outlives `command`.
+void add_server_options(CLI::App& command, server_arguments& a);
+
+/// Takes from `text`, which stands in the file `a.config`, the options that neither flag nor
+/// environment gave.
+/// Errors: invalid_argument – no such option, a value that it does not take, or no TOML or INI.
+[[nodiscard]] absl::Status apply_config(
+    CLI::App& command, server_arguments& a, const std::string& text);
+
+}  // namespace atomix::tools

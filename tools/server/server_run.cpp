@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/server/server_run.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/time/clock.h>
+#include <absl/time/time.h>
+#include <google/protobuf/stubs/logging.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <thread>
+
+#include "tools/admin/admin_server.hpp"
+#include "tools/cli/output.hpp"
+#include "tools/os/open_files.hpp"
+#include "tools/os/stop_signals.hpp"
+#include "tools/server/service_notices.hpp"
+
+namespace atomix::tools {
+namespace {
+
+struct server_log {
+  const server_settings& settings;
+
+  void operator()(std::string_view severity, std::string_view sentence) const {
+    if (severity == "debug") return;
+    const std::string when =
+        absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", absl::Now(), absl::UTCTimeZone());
+    const std::string level{severity};
+    const std::string text{sentence};
+    const std::string line = absl::StrCat(
+        std::string(journal_priority(severity)),
+        settings.logs == log_format::json ? json_text(record{
+            {"time", when}, {"level", level}, {"member", settings.options.name}, {"message", text}})
+                                          : absl::StrCat(when, " ", level, ": ", text),
+        "\n");
+    // One call per line: lines of several threads do not mix.
+    std::fwrite(line.data(), 1, line.size(), stderr);
+  }
+
+  void tell_manager(const std::string& state) const {
+    const absl::Status told = notify_service_manager(state);
+    if (!told.ok()) (*this)("warning", std::string(told.message()));
+  }
+
+  // The sentence with which a server ends.
+  [[nodiscard]] int fatal(const absl::Status& why) const {
+    if (settings.logs == log_format::json) {
+      (*this)("error", std::string(why.message()));
+      return exit_failed;
+    }
+    const std::string_view priority = journal_priority("error");
+    std::fwrite(priority.data(), 1, priority.size(), stderr);
+    return fail(why);
+  }
+};
+
+absl::Status serve_until_stopped(
+    replica& member, const stop_signals& signals, const server_log& log) {
+  const bell news;
+  std::atomic<bool> ended{false};
+  absl::Status why;
+  std::thread watcher{[&] {
+    why = member.wait();
+    ended = true;
+    news.ring();
+  }};
+  while (!ended) {
+    const std::optional<int> signal = signals.take();
+    if (signal && *signal != SIGHUP) {
+      log("info", "stopping; a second signal ends the process at once");
+      log.tell_manager("STOPPING=1\nSTATUS=Stopping");
+      stop_signals::let_next_one_kill();
+      member.stop();
+      break;
+    }
+    wait_for_any({signals.fd(), news.fd()});
+  }
+  watcher.join();
+  return why;
+}
+
+}  // namespace
+
+int run_server(const server_settings& settings) {
+  const stop_signals signals;
+  allow_all_open_files();
+  std::signal(SIGXFSZ, SIG_IGN);  // a limit on file sizes is handled like a full disk
+  // It would print a line for each message that is malformed.
+  google::protobuf::SetLogHandler(nullptr);
+  const server_log log{settings};
+  replica_options options = settings.options;
+  options.log = log;
+  absl::StatusOr<replica> member;  // outlives `admin`
+  // First: /livez must answer while a large state is loaded.
+  admin_server admin{options};
+  if (!settings.admin.empty()) {
+    const auto url = admin.listen(settings.admin);
+    if (!url.ok()) return log.fatal(url.status());
+    log("info", "health checks, metrics and the web page are at " + *url);
+  }
+  log.tell_manager("STATUS=Reading the log");
+  member = replica::start(options);
+  if (!member.ok()) return log.fatal(member.status());
+  admin.watch(*member);
+  log("info",
+      absl::StrCat(
+          "member ",
+          options.name,
+          " of cluster '",
+          options.cluster,
+          "' listens at ",
+          member->address(),
+          ", data in ",
+          options.directory));
+  // Ready does not need a leader: at boot there is none until a majority of the machines is up.
+  log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));
+  if (const absl::Status why = serve_until_stopped(*member, signals, log); !why.ok())
+    return log.fatal(why);
+  log("info", "stopped");
+  return exit_ok;
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/sim/sim_campaign.hpp"
+
+#include "sim/run/probes.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <fstream>
+#include <iostream>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "tools/cli/output.hpp"
+#include "tools/cli/verdict_codes.hpp"
+#include "tools/sim/sim_report.hpp"
+
+namespace atomix::tools {
+namespace {
+
+// From here on a campaign must have come by every probe.
+constexpr std::uint64_t probing_runs = 5'000;
+constexpr sim::sim_duration probing_time = 20 * sim::second;
+
+// Of so many runs one asks the models of the checker as well.
+constexpr std::uint64_t runs_per_second_opinion = 4;
+
+}  // namespace
+
+campaign::campaign(
+    const sim_flags& flags,
+    const sim::run_options& options,
+    seed_range range,
+    std::function<void(std::uint64_t)> starting)
+    : flags_(flags),
+      options_(options),
+      range_(range),
+      starting_(std::move(starting)),
+      next_(range.first) {}
+
+int campaign::carry_out() {
+  load_progress();
+  signals_.emplace();  // before the threads, which inherit them
+  std::vector<std::thread> workers;
+  for (unsigned i = 1; i < flags_.jobs; ++i)
+    workers.emplace_back([this] { work(); });
+  work();
+  for (std::thread& w : workers)
+    w.join();
+  stop_signals::let_next_one_kill();
+  show_progress(true);
+  save_progress();
+  std::cout << sums_.text(watch_.seconds());
+  if (flags_.probes) std::cout << sums_.probes.table();
+  if (is_interrupted_) {
+    std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
+              << (flags_.progress_file.empty()
+                      ? "with --progress FILE the next one would go on here"
+                      : "the same command goes on here")
+              << "\n";
+  }
+  if (reported_ > flags_.reports_max) {
+    std::cout << "  reports      of the first " << flags_.reports_max << " of " << reported_
+              << " failures; --reports-max says how many\n";
+  }
+  if (!all_written_) return exit_internal_error;
+  const bool clean = sums_.found == 0 && came_by_all_probes();
+  if (!clean) return exit_violation;
+  return is_interrupted_ ? exit_unknown : exit_valid;
+}
+
+// What was left out on purpose, or never had the time to happen, says nothing.
+bool campaign::wants_all_probes() const {
+  return sums_.runs >= probing_runs && options_.time >= probing_time && flags_.faults == "all"
+         && flags_.nodes == 0 && flags_.clients == 0 && flags_.bug.empty() && !flags_.disks_lie;
+}
+
+bool campaign::came_by_all_probes() const {
+  const auto never = sums_.probes.missing();
+  if (never.empty() || !wants_all_probes()) return true;
+  std::cout
+      << "PROBES NEVER REACHED: so many runs should have come by each of them; these test less "
+         "than they seem to.\n";
+  for (const probe p : never) {
+    const auto& known = sim::probe_table()[static_cast<std::size_t>(p)];
+    std::cout << "  " << known.name << ": " << known.sentence << "\n";
+  }
+  return false;
+}
+
+std::optional<std::uint64_t> campaign::take_seed() {
+  const std::lock_guard guard{mutex_};
+  // What is under way ends first: it is a second at most.
+  if (!stop_ && (signals_->take() || is_reader_gone())) stop_ = is_interrupted_ = true;
+  if (stop_ || (interrupted_.empty() && next_ > range_.last)) return std::nullopt;
+  std::uint64_t seed = next_;
+  if (interrupted_.empty()) {
+    ++next_;
+  } else {
+    seed = interrupted_.back();
+    interrupted_.pop_back();
+  }
+  under_way_.insert(seed);
+  return seed;
+}
+
+void campaign::work() {
+  while (const auto next = take_seed()) {
+    const std::uint64_t seed = *next;
+    starting_(seed);
+    sim::run_options options = options_;
+    options.seed = seed;
+    options.checkpoints = flags_.twice;
+    // A second opinion; the seed alone decides, so that a campaign finds the same again.
+    options.models = seed % runs_per_second_opinion == 0;
+    const stopwatch one;
+    sim::run_report report = sim::run(options);
+    const double took = one.seconds();
+    const auto parted = flags_.twice ? sim::find_divergence(report.played, options, report)
+                                     : std::optional<sim::divergence>{};
+    if (!report.ok() && !flags_.report.empty()) report_failure(report, options);
+    note(seed, std::move(report), took, parted);
+  }
+}
+
+// Failures are few: they are played again to be written down, and the many others stay cheap.
+void campaign::report_failure(sim::run_report& report, const sim::run_options& options) {
+  if (reported_++ >= flags_.reports_max) return;
+  sim::run_options again = options;
+  again.record = true;
+  report.record = sim::run(report.played, again).record;
+  const std::lock_guard guard{writing_};
+  if (!write_reports(report, std::nullopt, options, flags_)) all_written_ = false;
+}
+
+void campaign::note(
+    std::uint64_t seed,
+    sim::run_report report,
+    double took,
+    const std::optional<sim::divergence>& parted) {
+  const std::lock_guard guard{mutex_};
+  const bool bad = !report.ok() || parted;
+  if (bad && flags_.stop_at_first && !stop_) {
+    save_progress();
+    stop_ = has_failed_ = true;
+  }
+  under_way_.erase(seed);
+  sums_.add(report, took);
+  if (bad) {
+    ++sums_.found;
+    if (parted) std::cout << "seed " << seed << ": " << parted->words();
+    std::cout << "seed " << seed << ": VIOLATION\n"
+              << show_violations(report.violations) << "  repeat with  "
+              << how_to_repeat(flags_, seed) << std::endl;
+    if (!failure_ && !report.ok()) failure_ = std::move(report);
+  }
+  show_progress(false);
+}
+
+void campaign::show_progress(bool last) {
+  const bool terminal = isatty(STDERR_FILENO) != 0;
+  const double now = watch_.seconds();
+  if (!last && now - shown_at_ < (terminal ? 0.5 : 10)) return;
+  shown_at_ = now;
+  if (terminal) draw_progress(now, last);
+  if (!last) save_progress();
+}
+
+void campaign::draw_progress(double now, bool last) const {
+  const double wall = now + static_cast<double>(sums_.wall_ms) / 1e3;
+  const double simulated = static_cast<double>(sums_.simulated_ms) / 1e3;
+  std::cerr << absl::StrFormat(
+      "\r%d of %d seeds, %.1f runs/s, %.0f simulated s (%.0f times as fast), %d faults, %d found%s",
+      sums_.runs,
+      range_.size(),
+      static_cast<double>(sums_.runs) / wall,
+      simulated,
+      simulated / wall,
+      sums_.faults,
+      sums_.found,
+      last ? "\n" : "   ");
+}
+
+std::string campaign::settings() const {
+  return absl::StrCat(
+      "atomix sim --seeds ", range_.first, "..", range_.last, settings_text(flags_));
+}
+
+// Settings; sums; the next seed, and those below it that were under way and have to be done again.
+void campaign::save_progress() const {
+  if (flags_.progress_file.empty() || has_failed_) return;
+  campaign_totals until_now = sums_;
+  until_now.wall_ms += static_cast<std::uint64_t>(watch_.seconds() * 1e3);
+  const std::string fresh = flags_.progress_file + ".new";
+  std::ofstream file{fresh};
+  file << settings() << "\n" << until_now.to_json() << "\n" << next_;
+  for (const std::uint64_t seed : interrupted_)
+    file << " " << seed;
+  for (const std::uint64_t seed : under_way_)
+    file << " " << seed;
+  file << "\n";
+  file.close();
+  if (!file || std::rename(fresh.c_str(), flags_.progress_file.c_str()) != 0)
+    std::cerr << "atomix sim: cannot write " << flags_.progress_file << "\n";
+}
+
+void campaign::load_progress() {
+  std::ifstream file{flags_.progress_file};
+  if (flags_.progress_file.empty() || !file || read_progress(file)) return;
+  std::cerr << "Starting from the beginning.\n";
+  sums_ = {};
+  next_ = range_.first;
+}
+
+bool campaign::read_progress(std::istream& file) {
+  std::string known;
+  std::string sums;
+  std::getline(file, known);
+  std::getline(file, sums);
+  if (known != settings() && known.starts_with("atomix sim ")) {
+    std::cerr << "atomix sim: " << flags_.progress_file << " is of another campaign (" << known
+              << "). ";
+    return false;
+  }
+  if (known != settings() || !sums_.read_json(sums) || !(file >> next_)) {
+    std::cerr << "atomix sim: " << flags_.progress_file << " is damaged. ";
+    return false;
+  }
+  for (std::uint64_t seed = 0; file >> seed;)
+    interrupted_.push_back(seed);
+  return true;
+}
+
+}  // namespace atomix::tools
