@@ -81,7 +81,7 @@ struct gateway_test : testing::Test {
     outside.network = &network;
     replica_setup setup;
     setup.name = "n1";
-    subject = life.system().spawn(gateway, outside, setup, closing{[](net::connection_id) {
+    subject = life.system().spawn(gateway, outside, setup, close_connection{[](net::connection_id) {
                                   }});
     replica_refs others;
     others.node = life.system().spawn(hearing_node, &node_heard);

@@ -74,7 +74,7 @@ struct peers_test : testing::Test {
         peers,
         outside,
         setup,
-        closing{[](net::connection_id) {
+        close_connection{[](net::connection_id) {
         }},
         member_notes{});
     replica_refs others;
