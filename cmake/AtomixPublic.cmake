@@ -21,6 +21,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/machine/answer_limit.hpp
     resources/handle/callback_queue.hpp
     resources/handle/codec.hpp
+    resources/handle/collection.hpp
     resources/handle/consistency.hpp
     resources/handle/direct_port.hpp
     resources/state/frozen_map.hpp

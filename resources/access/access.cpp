@@ -8,6 +8,8 @@
 
 namespace atomix {
 
+namespace rules_proto = resources::access::proto;
+
 std::string_view to_string(access_level level) {
   switch (level) {
     case access_level::none:
@@ -26,14 +28,11 @@ access_control::access_control(std::shared_ptr<invoker> session)
     : handle(std::move(session), resources::access::system_name, resources::access::system_name) {}
 
 future<bool> access_control::allow(const access_rule& rule) const {
-  resources::access::proto::Set op;
+  rules_proto::Set op;
   op.mutable_rule()->set_principal(rule.principal);
   op.mutable_rule()->set_prefix(rule.prefix);
   op.mutable_rule()->set_level(static_cast<std::uint32_t>(rule.level));
-  return command<bool>(
-      resources::encode_op<resources::access::machine::commands>(op),
-      resources::reading<bool, resources::access::proto::Changed>(
-          [](const auto& reply) { return reply.yes(); }));
+  return command<resources::access::machine>(op, resources::yes_or_no<rules_proto::Changed>);
 }
 
 future<bool> access_control::revoke(const std::string& principal, const std::string& prefix) const {
@@ -41,11 +40,10 @@ future<bool> access_control::revoke(const std::string& principal, const std::str
 }
 
 future<std::vector<access_rule>> access_control::list() const {
-  return query<std::vector<access_rule>>(
-      resources::encode_op<resources::access::machine::queries>(resources::access::proto::List{}),
+  return query<resources::access::machine>(
+      rules_proto::List{},
       consistency::atomic,
-      resources::reading<std::vector<access_rule>, resources::access::proto::Rules>([](const auto&
-                                                                                           reply) {
+      resources::reading<rules_proto::Rules>([](const auto& reply) {
         std::vector<access_rule> all;
         for (const auto& rule : reply.rules())
           all.push_back({rule.principal(), static_cast<access_level>(rule.level()), rule.prefix()});

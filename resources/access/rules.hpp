@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Who may do what. A value: the machine changes it, gateways ask copies of it.
+/// \file The access rules as a value: the machine changes it, and gateways check copies of it.
 #pragma once
 
 #include "resources/access/access.hpp"

@@ -45,7 +45,7 @@ struct bus::exchange {
   std::string address;
   std::uint64_t consumptions = 0;                            // until now
   std::map<std::string, std::uint64_t> consumed;             // by topic: the last one counts
-  std::map<std::string, std::deque<std::string>> consumers;  // by topic, as the cluster told last
+  std::map<std::string, std::deque<std::string>> consumers;  // by topic, as last read
   bool is_current = false;                                   // they have not changed since
   std::uint64_t changes = 0;
   subscription news;
@@ -188,7 +188,7 @@ future<std::string> bus::send(
     deliver();
     return sent->answered.get_future();
   }
-  // The decoded result is only a by-product: the consumer answers.
+  // Not `then`: this must not wait behind the callbacks of the user.
   static_cast<void>(transform<void>(
       routes(consistency::sequential),
       [sent, here = exchange_, as_of, deliver](const absl::StatusOr<route_list>& all) {
@@ -226,10 +226,8 @@ std::optional<std::uint64_t> bus::changes_not_seen() const {
 }
 
 future<std::vector<bus_route>> bus::routes(freshness level) const {
-  return query<std::vector<bus_route>>(
-      resources::encode_op<bus_machine::queries>(bus_proto::GetConsumers{}),
-      level,
-      resources::reading<std::vector<bus_route>, bus_proto::Consumers>(routes_of));
+  return query<bus_machine>(
+      bus_proto::GetConsumers{}, level, resources::reading<bus_proto::Consumers>(routes_of));
 }
 
 }  // namespace atomix

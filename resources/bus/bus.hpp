@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix::bus`: requests from one client to another that consumes their topic.
+/// \file `atomix::bus`: requests from one client to another that consumes their topic. They
+/// go through `resources/handle/direct_port.hpp`.
 #pragma once
 
 #include "resources/handle/handle.hpp"
@@ -73,8 +74,8 @@ class bus : public handle {
 
  private:
   struct exchange;
-  /// Absent: the consumers are known. Else it hears from now on of what changes, after so many
-  /// changes.
+  /// Absent if the known consumers are current. Otherwise subscribes to changes, and returns how
+  /// many there were so far.
   [[nodiscard]] std::optional<std::uint64_t> changes_not_seen() const;
 
   std::shared_ptr<exchange> exchange_;

@@ -10,10 +10,6 @@
 
 namespace atomix::resources::bus {
 
-void machine::tell_change(commit_context& c) const {
-  if (!listeners_.empty()) listeners_.publish(c, encode_op<events>(proto::Changed{}));
-}
-
 void machine::apply(commit_context& c, const proto::Consume& op) {
   const bool is_text = is_utf8(op.topic()) && is_utf8(op.address());
   if (!is_text || op.topic().size() > topic_bytes_max || op.address().size() > address_bytes_max) {
@@ -35,22 +31,14 @@ void machine::apply(commit_context& c, const proto::Consume& op) {
   }
   consumers_.emplace_hint(
       consumers_.end(), c.index(), consumer{c.session(), op.listener(), op.topic(), op.address()});
-  tell_change(c);
+  listeners_.publish(c, proto::Changed{});
 }
 
 void machine::apply(commit_context& c, const proto::StopConsuming& op) {
   const auto stopped = std::erase_if(consumers_, [&](const auto& each) {
     return each.second.session == c.session() && each.second.listener == op.listener();
   });
-  if (stopped != 0) tell_change(c);
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
+  if (stopped != 0) listeners_.publish(c, proto::Changed{});
 }
 
 void machine::query(query_context& c, const proto::GetConsumers&) const {
@@ -73,7 +61,7 @@ void machine::settle(commit_context& c) {
   const std::set<session_id> closed = std::exchange(closed_, {});
   const auto ended = std::erase_if(
       consumers_, [&](const auto& each) { return closed.contains(each.second.session); });
-  if (ended != 0) tell_change(c);
+  if (ended != 0) listeners_.publish(c, proto::Changed{});
 }
 
 void machine::on_deleted(commit_context& c) {
@@ -82,7 +70,7 @@ void machine::on_deleted(commit_context& c) {
     event.set_listener(listener);
     c.publish(session, encode_op<events>(event));
   };
-  if (!consumers_.empty()) tell_change(c);
+  if (!consumers_.empty()) listeners_.publish(c, proto::Changed{});
   for (const auto& [number, one] : consumers_)
     dismiss(one.session, one.listener);
   listeners_.each_listener(dismiss);

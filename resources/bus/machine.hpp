@@ -30,8 +30,8 @@ class machine {
 
   void apply(commit_context& c, const proto::Consume& op);
   void apply(commit_context& c, const proto::StopConsuming& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::GetConsumers& op) const;
   void on_session_closed(commit_context& c, session_id session);
   void settle(commit_context& c);
@@ -47,10 +47,9 @@ class machine {
     std::string address;
     auto state() { return std::tie(session, listener, topic, address); }
   };
-  void tell_change(commit_context& c) const;
 
   std::map<index_t, consumer> consumers_;
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
   std::set<session_id> closed_;  // at this entry, not settled yet
 };
 

@@ -22,29 +22,15 @@ void machine::apply(commit_context& c, const proto::Add& op) {
           static_cast<std::uint64_t>(value_) + static_cast<std::uint64_t>(op.delta())));
 }
 
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
-}
-
 void machine::query(query_context& c, const proto::Get&) const {
   proto::Current reply;
   reply.set_value(value_);
   c.reply(reply);
 }
 
-void machine::on_session_closed(commit_context&, session_id session) {
-  listeners_.drop(session);
-}
-
 void machine::on_deleted(commit_context& c) {
   if (value_ != 0) write(c, 0);
 }
-
-void machine::on_timer(commit_context&, timer_key) {}
 
 void machine::move_to(commit_context& c, std::int64_t value) {
   proto::Moved reply;
@@ -59,7 +45,7 @@ void machine::write(commit_context& c, std::int64_t value) {
     proto::Changed event;
     event.set_old_value(value_);
     event.set_new_value(value);
-    listeners_.publish(c, encode_op<events>(event));
+    listeners_.publish(c, event);
   }
   value_ = value;
 }

@@ -25,12 +25,12 @@ class machine {
   void apply(commit_context& c, const proto::Set& op);
   void apply(commit_context& c, const proto::CompareAndSet& op);
   void apply(commit_context& c, const proto::Add& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::Get& op) const;
-  void on_session_closed(commit_context& c, session_id session);
+  void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
-  void on_timer(commit_context& c, timer_key key);
+  void on_timer(commit_context& /*c*/, timer_key /*key*/) {}
   auto state() { return std::tie(value_, listeners_); }
 
  private:
@@ -38,7 +38,7 @@ class machine {
   void write(commit_context& c, std::int64_t value);
 
   std::int64_t value_ = 0;
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 
 }  // namespace atomix::resources::counter

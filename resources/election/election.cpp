@@ -5,6 +5,7 @@
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
+#include "resources/handle/resource_observer.hpp"
 
 #include <cstdint>
 #include <utility>
@@ -16,18 +17,9 @@ namespace {
 namespace election_proto = resources::election::proto;
 using election_machine = resources::election::machine;
 using resources::decode_as;
+using resources::encode_op;
 using resources::parse_reply;
 using resources::reading;
-
-template <class Message>
-std::string election_command(const Message& message) {
-  return resources::encode_op<election_machine::commands>(message);
-}
-
-template <class Message>
-std::string election_query(const Message& message) {
-  return resources::encode_op<election_machine::queries>(message);
-}
 
 std::optional<election_leader> leader_of(const election_proto::Leader& reply) {
   if (reply.epoch() == 0) return std::nullopt;
@@ -36,54 +28,52 @@ std::optional<election_leader> leader_of(const election_proto::Leader& reply) {
 
 }  // namespace
 
-/// What a handle and its copies run as. All members but `lost` are used on the session's thread
-/// only, where completions, events and changes of state come in order.
-struct election::candidacy : std::enable_shared_from_this<candidacy> {
+/// The candidacy of a handle and its copies. It is pinned while it lasts.
+struct election::candidacy final : resources::resource_observer {
   /// What `run` was called with.
   struct entry {
     std::string operation;
     std::function<void(index_t)> elected;
   };
 
-  std::weak_ptr<invoker> session;
-  resource_name resource;
-  index_t id;  // none: no candidate
-  index_t epoch;
-  std::uint64_t number = 0;  // tells apart the handles of a session
-  // Of what was led when the session expired or the election was deleted.
-  std::shared_ptr<resources::loss_notifier<index_t>> lost;
-  entry entered_with;
-  // The session expired while this waited for its turn: it enters again in the next one.
-  bool enters_again = false;
-  bool asks_again = false;  // that entry is on its way
-  listening events;
-  listening states;
-  // While a candidate the session keeps this: it must hear of the election even if all
-  // handles are gone. (Nobody here keeps the session: that would be a circle.)
-  listening kept;
+  explicit candidacy(std::shared_ptr<callback_queue> notices)
+      : lost(std::make_shared<resources::loss_notifier<index_t>>(std::move(notices))) {}
 
-  void entered(const election_proto::Entered& reply, entry with) {
-    id = index_t{reply.candidacy()};
-    entered_with = std::move(with);
-    enters_again = false;
+  void on_entered(const election_proto::Entered& reply, entry with) {
+    id_ = index_t{reply.candidacy()};
+    entry_ = std::move(with);
+    enters_again_ = false;
     lost->hold({});
-    const auto by = session.lock();
-    if (by != nullptr) kept = {by, by->watch_state([self = shared_from_this()](session_state) {})};
+    pin();
   }
-  // Who lost the leadership before its callback began does not begin to lead.
-  void lead(index_t since) {
-    epoch = since;
-    lost->hold(since);
-    const auto by = session.lock();
+  void on_elected(index_t epoch) {
+    epoch_ = epoch;
+    lost->hold(epoch);
+    const auto by = session();
+    // The leadership may be lost before the callback begins.
     run_on(
         by == nullptr ? nullptr : by->callbacks(),
-        [self = shared_from_this(), since, elected = entered_with.elected] {
-          if (elected && self->lost->is_held(since)) elected(since);
+        [this, alive = shared_from_this(), epoch, elected = entry_.elected] {
+          if (elected && lost->is_held(epoch)) elected(epoch);
         });
   }
-  void hear(std::string_view event) {
+  void on_resigned(const absl::Status& how) {
+    // If the session ended before the answer, it may have resigned: it does not enter again.
+    if (how.ok() || (enters_again_ && certainty_of(how) == certainty::unknown)) give_up();
+  }
+  [[nodiscard]] election_proto::Resign resignation() const {
+    election_proto::Resign op;
+    op.set_handle(number());
+    return op;
+  }
+
+  /// Reports an epoch that ended with the session or the resource. Thread-safe.
+  const std::shared_ptr<resources::loss_notifier<index_t>> lost;
+
+ private:
+  void on_event(index_t /*at*/, std::string_view event) override {
     const auto e = decode_as<election_machine::events, election_proto::Elected>(event);
-    if (e && is_mine(e->candidacy())) return lead(index_t{e->epoch()});
+    if (e && is_mine(e->candidacy())) return on_elected(index_t{e->epoch()});
     const auto resigned = decode_as<election_machine::events, election_proto::Resigned>(event);
     if (resigned && is_mine(resigned->candidacy())) give_up();
     const auto gone = decode_as<election_machine::events, election_proto::Deleted>(event);
@@ -91,110 +81,91 @@ struct election::candidacy : std::enable_shared_from_this<candidacy> {
     end();
     lost->lose();
   }
-  [[nodiscard]] bool is_mine(std::uint64_t run) const {
-    return !id.is_none() && index_t{run} == id;
+  [[nodiscard]] bool is_mine(std::uint64_t id) const {
+    return !id_.is_none() && index_t{id} == id_;
   }
-  void follow(session_state state) {
+  void on_state(session_state state) override {
     if (state == session_state::closed) return give_up();
-    if (state != session_state::expired) return enters_again ? enter_again() : void();
-    if (enters_again) return;
-    if (id.is_none() || !epoch.is_none()) {
+    if (state != session_state::expired) return enters_again_ ? enter_again() : void();
+    if (enters_again_) return;
+    if (id_.is_none() || !epoch_.is_none()) {
       end();
       return lost->lose();
     }
-    id = {};
+    id_ = {};
     lost->give_up();
-    enters_again = true;
+    enters_again_ = true;
   }
-  // As soon as the next session is being opened: before what the user calls there.
+  // Runs while the next session opens, so that it comes before the user's calls there.
   void enter_again() {
-    const auto by = session.lock();
-    if (by == nullptr || std::exchange(asks_again, true)) return;
-    by->command(
-        resource,
-        entered_with.operation,
-        [self = shared_from_this()](const absl::StatusOr<outcome>& reply) {
-          const absl::StatusOr<election_proto::Entered> answer =
-              parse_reply<election_proto::Entered>(reply);
-          self->asks_again = false;
-          if (!self->enters_again) return answer.ok() ? self->withdraw() : void();
-          // The outage lasts; or that session has expired as well, and the next state brings this
-          // up.
-          if (absl::IsUnavailable(answer.status())) return self->enter_again();
-          if (absl::IsAborted(answer.status())) return;
-          // Another handle of this client was faster, or there is no next session.
-          if (!answer.ok()) return self->end();
-          self->entered(*answer, self->entered_with);
-          if (answer->epoch() != 0) self->lead(index_t{answer->epoch()});
-        });
+    if (std::exchange(is_entering_, true)) return;
+    send_command(entry_.operation, [this, alive = shared_from_this()](const auto& reply) {
+      on_entered_again(parse_reply<election_proto::Entered>(reply));
+    });
   }
-  // `resign` was called meanwhile, and could not know of this entry.
+  void on_entered_again(const absl::StatusOr<election_proto::Entered>& answer) {
+    is_entering_ = false;
+    if (!enters_again_) return answer.ok() ? withdraw() : void();
+    if (absl::IsUnavailable(answer.status())) return enter_again();
+    // That session has expired too: the next state calls `enter_again`.
+    if (absl::IsAborted(answer.status())) return;
+    // Another handle of this client was faster, or there is no next session.
+    if (!answer.ok()) return end();
+    on_entered(*answer, entry_);
+    if (answer->epoch() != 0) on_elected(index_t{answer->epoch()});
+  }
+  // `resign` was called meanwhile, and came before this entry.
   void withdraw() const {
-    election_proto::Resign op;
-    op.set_handle(number);
-    if (const auto by = session.lock())
-      by->command(resource, election_command(op), [](const absl::StatusOr<outcome>&) {});
+    send_command(encode_op<election_machine::commands>(resignation()), resources::ignore_reply);
   }
   void give_up() {
     end();
     lost->give_up();
   }
   void end() {
-    id = {};
-    epoch = {};
-    entered_with = {};
-    enters_again = false;
-    kept.cancel();
+    id_ = epoch_ = {};
+    entry_ = {};
+    enters_again_ = false;
+    unpin();
   }
+
+  index_t id_;     // none: not a candidate
+  index_t epoch_;  // none: not the leader
+  entry entry_;
+  bool enters_again_ = false;  // the session expired while this waited for its turn
+  bool is_entering_ = false;   // the command for that is in flight
 };
 
 election::election(const std::shared_ptr<invoker>& session, const std::string& name)
-    : handle(session, name, type_name), candidacy_(std::make_shared<candidacy>()) {
-  const std::weak_ptr<candidacy> weak = candidacy_;
-  candidacy_->session = session;
-  candidacy_->resource = {name, std::string(type_name)};
-  candidacy_->lost = std::make_shared<resources::loss_notifier<index_t>>(session->notices());
-  const listener_id ears = session->listen(name, [weak](index_t, std::string_view event) {
-    if (const auto one = weak.lock()) one->hear(event);
-  });
-  candidacy_->events = {session, ears};
-  candidacy_->number = ears.value();
-  candidacy_->states = {session, session->watch_state([weak](session_state state) {
-                          if (const auto one = weak.lock()) one->follow(state);
-                        })};
+    : handle(session, name, type_name),
+      candidacy_(std::make_shared<candidacy>(session->notices())) {
+  candidacy_->start(session, {name, type()});
 }
 
 future<void> election::run(
     std::string candidate, std::function<void(index_t epoch)> elected) const {
   election_proto::Run op;
   op.set_candidate(std::move(candidate));
-  op.set_handle(candidacy_->number);
+  op.set_handle(candidacy_->number());
   const promise<void> entered{callbacks()};
-  const std::string operation = election_command(op);
-  // The decoded result is only a by-product: who entered hears of that before it is elected.
-  static_cast<void>(command<void>(
+  const std::string operation = encode_op<election_machine::commands>(op);
+  send_command(
       operation,
       [one = candidacy_, entered, with = candidacy::entry{operation, std::move(elected)}](
           const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<election_proto::Entered> answer =
-            parse_reply<election_proto::Entered>(reply);
-        if (answer.ok()) one->entered(*answer, with);
-        entered.set(answer.status());
-        if (answer.ok() && answer->epoch() != 0) one->lead(index_t{answer->epoch()});
-        return answer.status();
-      }));
+        const auto answer = parse_reply<election_proto::Entered>(reply);
+        if (answer.ok()) one->on_entered(*answer, with);
+        entered.set(answer.status());  // before `elected` is called
+        if (answer.ok() && answer->epoch() != 0) one->on_elected(index_t{answer->epoch()});
+      });
   return entered.get_future();
 }
 
 future<bool> election::resign() const {
-  election_proto::Resign op;
-  op.set_handle(candidacy_->number);
-  return command<bool>(
-      election_command(op), [one = candidacy_](const absl::StatusOr<outcome>& reply) {
+  return command<election_machine>(
+      candidacy_->resignation(), [one = candidacy_](const auto& reply) {
         absl::StatusOr<bool> answer = resources::yes_or_no<election_proto::Answer>(reply);
-        // If the session ended before the answer, it may have resigned: it does not enter again.
-        const bool may_have_resigned = certainty_of(answer.status()) == certainty::unknown;
-        if (answer.ok() || (one->enters_again && may_have_resigned)) one->give_up();
+        one->on_resigned(answer.status());
         return answer;
       });
 }
@@ -202,23 +173,21 @@ future<bool> election::resign() const {
 future<bool> election::is_leader(index_t epoch) const {
   election_proto::IsLeader op;
   op.set_epoch(epoch.value());
-  return query<bool>(
-      election_query(op), consistency::atomic, resources::yes_or_no<election_proto::Answer>);
+  return query<election_machine>(
+      op, consistency::atomic, resources::yes_or_no<election_proto::Answer>);
 }
 
 future<std::optional<election_leader>> election::leader(freshness level) const {
-  return query<std::optional<election_leader>>(
-      election_query(election_proto::GetLeader{}),
-      level,
-      reading<std::optional<election_leader>, election_proto::Leader>(leader_of));
+  return query<election_machine>(
+      election_proto::GetLeader{}, level, reading<election_proto::Leader>(leader_of));
 }
 
 future<std::vector<election_candidate>> election::candidates(freshness level) const {
   using list = std::vector<election_candidate>;
-  return query<list>(
-      election_query(election_proto::GetCandidates{}),
+  return query<election_machine>(
+      election_proto::GetCandidates{},
       level,
-      reading<list, election_proto::Candidates>([](const election_proto::Candidates& reply) {
+      reading<election_proto::Candidates>([](const election_proto::Candidates& reply) {
         list result;
         for (const auto& each : reply.candidates())
           result.push_back({session_id{each.session()}, each.candidate()});
@@ -227,14 +196,14 @@ future<std::vector<election_candidate>> election::candidates(freshness level) co
 }
 
 subscription election::on_change(std::function<void(const election_change&)> listener) const {
-  const auto hear = [listener = std::move(listener)](index_t index, std::string_view event) {
+  const auto on_event = [listener = std::move(listener)](index_t index, std::string_view event) {
     if (const auto e = decode_as<election_machine::events, election_proto::LeaderChanged>(event))
       listener({index, leader_of(e->leader())});
   };
   return subscribe(
       resources::listen_operations_of<election_machine::commands>(
           election_proto::Listen{}, election_proto::Unlisten{}),
-      hear);
+      on_event);
 }
 
 listening election::on_lost(std::function<void(index_t epoch)> listener) const {

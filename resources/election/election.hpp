@@ -27,7 +27,7 @@ struct election_leader {
 
 struct election_change {
   index_t index;                          ///< log index of the change
-  std::optional<election_leader> leader;  ///< absent: nobody leads now
+  std::optional<election_leader> leader;  ///< absent: there is no leader
 };
 
 /// Candidates lead in the order in which they came; leadership ends by `resign` or with the
@@ -62,16 +62,16 @@ class election : public handle {
   /// Whether `epoch` is that of the present leader: true at some moment of the call.
   [[nodiscard]] future<bool> is_leader(index_t epoch) const;
   [[nodiscard]] future<std::optional<election_leader>> leader(freshness level = {}) const;
-  /// The leader and those who wait, in order.
+  /// The leader and the waiting candidates, in order.
   [[nodiscard]] future<std::vector<election_candidate>> candidates(freshness level = {}) const;
 
   /// Calls `listener` after each change of the leader.
   [[nodiscard]] subscription on_change(std::function<void(const election_change&)> listener) const;
   /// Calls `listener` if the session expires while it leads by this handle or a copy: the client
-  /// notices earlier than the cluster, nobody else leads yet. Or if the election is deleted
-  /// while it is a candidate: without an epoch if it did not lead yet. The candidacy is over: `run`
-  /// again. If that happened before to the last candidacy and nobody was told, `listener` is called
-  /// at once, here. It never waits behind a callback that works, such as `elected`.
+  /// notices this before the cluster, so there is no other leader yet. Or if the election is
+  /// deleted while it is a candidate: without an epoch if it did not lead yet. The candidacy is
+  /// over: `run` again. If the last candidacy was lost while there was no listener, `listener` is
+  /// called at once, on this thread. It never waits for a running callback, such as `elected`.
   [[nodiscard]] listening on_lost(std::function<void(index_t epoch)> listener) const;
 
  private:

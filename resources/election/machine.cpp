@@ -10,11 +10,7 @@
 namespace atomix::resources::election {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 }  // namespace
 
@@ -47,14 +43,6 @@ void machine::apply(commit_context& c, const proto::Resign& op) {
   }
   leave(c.session());
   pass_on(c);
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
 }
 
 void machine::query(query_context& c, const proto::GetLeader&) const {
@@ -121,7 +109,7 @@ void machine::tell_listeners(commit_context& c) const {
   if (listeners_.empty()) return;
   proto::LeaderChanged event;
   if (!candidates_.empty()) *event.mutable_leader() = leader();
-  listeners_.publish(c, encode_op<events>(event));
+  listeners_.publish(c, event);
 }
 
 void machine::leave(session_id session) {
@@ -132,8 +120,7 @@ void machine::leave(session_id session) {
 }
 
 // Usually the epoch is the index. But a candidate that is elected because the leader's session
-// ended may resign by the very command that brought that to light: then two elections fall on one
-// index.
+// ended may resign with the command that expires that session: then one index has two elections.
 void machine::lead(const commit_context& c, index_t candidacy) {
   leading_ = candidacy;
   epoch_ = last_epoch_ = std::max(c.index(), last_epoch_.next());

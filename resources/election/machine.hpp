@@ -29,8 +29,8 @@ class machine {
 
   void apply(commit_context& c, const proto::Run& op);
   void apply(commit_context& c, const proto::Resign& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::GetLeader& op) const;
   void query(query_context& c, const proto::IsLeader& op) const;
   void query(query_context& c, const proto::GetCandidates& op) const;
@@ -57,10 +57,10 @@ class machine {
 
   std::map<index_t, candidate> candidates_;    // by candidacy, and that is the order of coming
   std::map<session_id, index_t> candidacies_;  // the same, by session
-  index_t leading_;                            // whose candidacy leads; none if nobody's
+  index_t leading_;                            // the leader's candidacy, or none
   index_t epoch_;                              // its epoch
   index_t last_epoch_;                         // of the last leader
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 
 }  // namespace atomix::resources::election

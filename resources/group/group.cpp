@@ -2,6 +2,7 @@
 #include "resources/group/group.hpp"
 
 #include "resources/group/presence.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
@@ -17,11 +18,6 @@ using group_machine = resources::group::machine;
 using resources::decode_as;
 using resources::parse_reply;
 using resources::reading;
-
-template <class Message>
-std::string group_command(const Message& message) {
-  return resources::encode_op<group_machine::commands>(message);
-}
 
 group_member member_of(const group_proto::Member& m) {
   return {m.member(), m.data(), index_t{m.joined()}, m.away()};
@@ -70,15 +66,15 @@ std::string message_to(
   op.set_member(member);
   op.set_topic(topic);
   op.set_content(std::move(content));
-  return group_command(op);
+  return resources::encode_op<group_machine::commands>(op);
 }
 
 }  // namespace
 
 group::group(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      presence_(std::make_shared<presence>()) {
-  presence_->start(this->session(), name);
+      presence_(std::make_shared<presence>(session->notices())) {
+  presence_->start(this->session(), {name, type()});
 }
 
 future<group_member> group::join(group_membership as) const {
@@ -89,71 +85,61 @@ future<group_member> group::join(group_membership as) const {
   group_proto::Join op;
   if (!as.id.empty()) op.set_member(as.id);
   op.set_data(std::move(as.data));
-  op.set_handle(presence_->number);
+  op.set_handle(presence_->number());
   op.set_stays_forever(as.stays == group_membership::always);
   if (!op.stays_forever()) op.set_stays_ms(static_cast<std::uint64_t>(as.stays.count()));
   const promise<group_member> joined{callbacks()};
-  // The decoded result is only a by-product: this handle knows that it is a member before others
-  // hear of it.
-  static_cast<void>(command<void>(
-      group_command(op),
-      [here = presence_, op, joined, handler = std::move(as.on_message)](
-          const absl::StatusOr<outcome>& reply) {
+  send_command(
+      resources::encode_op<group_machine::commands>(op),
+      [here = presence_, op, joined, handler = std::move(as.on_message)](const auto& reply) {
         const absl::StatusOr<group_proto::Joined> answer = parse_reply<group_proto::Joined>(reply);
-        if (!answer.ok()) {
-          joined.set(answer.status());
-          return answer.status();
-        }
+        if (!answer.ok()) return joined.set(answer.status());
         here->joined(op, *answer, handler);
         joined.set(group_member{answer->member(), op.data(), index_t{answer->joined()}, false});
-        return absl::OkStatus();
-      }));
+      });
   return joined.get_future();
 }
 
 future<bool> group::leave() const {
   group_proto::Leave op;
-  op.set_handle(presence_->number);
-  return command<bool>(group_command(op), [here = presence_](const absl::StatusOr<outcome>& reply) {
-    const absl::StatusOr<group_proto::Answer> answer = parse_reply<group_proto::Answer>(reply);
+  op.set_handle(presence_->number());
+  return command<group_machine>(op, [here = presence_](const auto& reply) {
+    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
     // If the session ended before the answer, it may have left: it does not join again.
     if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
-    return answer.ok() ? absl::StatusOr<bool>{answer->yes()} : answer.status();
+    return answer;
   });
 }
 
 future<bool> group::update(std::string data) const {
   group_proto::Update op;
-  op.set_handle(presence_->number);
+  op.set_handle(presence_->number());
   op.set_data(data);
-  return command<bool>(
-      group_command(op),
-      [here = presence_, data = std::move(data)](const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<group_proto::Answer> answer = parse_reply<group_proto::Answer>(reply);
-        if (!answer.ok()) return absl::StatusOr<bool>{answer.status()};
-        if (answer->yes()) here->updated(data);
-        return absl::StatusOr<bool>{answer->yes()};
-      });
+  return command<group_machine>(op, [here = presence_, data = std::move(data)](const auto& reply) {
+    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+    if (answer.ok() && *answer) here->updated(data);
+    return answer;
+  });
 }
 
 future<bool> group::resign() const {
   group_proto::Resign op;
-  op.set_handle(presence_->number);
-  return command<bool>(group_command(op), resources::yes_or_no<group_proto::Answer>);
+  op.set_handle(presence_->number());
+  return command<group_machine>(op, resources::yes_or_no<group_proto::Answer>);
 }
 
 future<bool> group::remove_member(const std::string& id) const {
   group_proto::Remove op;
   op.set_member(id);
-  return command<bool>(group_command(op), resources::yes_or_no<group_proto::Answer>);
+  return command<group_machine>(op, resources::yes_or_no<group_proto::Answer>);
 }
 
 future<std::vector<group_member>> group::members(freshness level) const {
   using list = std::vector<group_member>;
-  return query<list>(
-      resources::encode_op<group_machine::queries>(group_proto::GetMembers{}),
+  return query<group_machine>(
+      group_proto::GetMembers{},
       level,
-      reading<list, group_proto::Members>([](const group_proto::Members& reply) {
+      reading<group_proto::Members>([](const group_proto::Members& reply) {
         list all;
         for (const group_proto::Member& m : reply.members())
           all.push_back(member_of(m));
@@ -163,21 +149,14 @@ future<std::vector<group_member>> group::members(freshness level) const {
 
 future<std::optional<group_member>> group::member(const std::string& id, freshness level) const {
   using maybe = std::optional<group_member>;
-  return transform<maybe>(
-      members(level),
-      [id](const absl::StatusOr<std::vector<group_member>>& all) -> absl::StatusOr<maybe> {
-        if (!all.ok()) return all.status();
-        const auto found = std::find_if(
-            all->begin(), all->end(), [&id](const group_member& m) { return m.id == id; });
-        return found == all->end() ? maybe{} : maybe{*found};
-      });
+  return resources::decoded<maybe>(members(level), [id](const std::vector<group_member>& all) {
+    const auto found = std::ranges::find(all, id, &group_member::id);
+    return found == all.end() ? maybe{} : maybe{*found};
+  });
 }
 
 future<group_term> group::leader(freshness level) const {
-  return query<group_term>(
-      resources::encode_op<group_machine::queries>(group_proto::GetTerm{}),
-      level,
-      reading<group_term, group_proto::Term>(term_of));
+  return query<group_machine>(group_proto::GetTerm{}, level, reading<group_proto::Term>(term_of));
 }
 
 subscription group::on_change(std::function<void(const group_change&)> listener) const {
@@ -199,25 +178,21 @@ future<std::vector<group_reply>> group::send_and_wait(std::string operation) con
     if (!done.ok()) return answered.set(done.status());
     answered.set(replies_of(*done));
   };
-  // The decoded result is only a by-product: the answers come later.
-  static_cast<void>(command<void>(
-      std::move(operation), [here = presence_, end](const absl::StatusOr<outcome>& reply) {
-        const absl::StatusOr<group_proto::Sent> sent = parse_reply<group_proto::Sent>(reply);
-        if (!sent.ok()) end(sent.status());
-        if (sent.ok() && sent->receivers() == 0) end(group_proto::Handled{});
-        if (sent.ok() && sent->receivers() != 0) here->wait_for(index_t{sent->message()}, end);
-        return sent.status();
-      }));
+  send_command(std::move(operation), [here = presence_, end](const absl::StatusOr<outcome>& reply) {
+    const absl::StatusOr<group_proto::Sent> sent = parse_reply<group_proto::Sent>(reply);
+    if (!sent.ok()) return end(sent.status());
+    if (sent->receivers() == 0) return end(group_proto::Handled{});
+    here->wait_for(index_t{sent->message()}, end);
+  });
   return answered.get_future();
 }
 
 future<group_reply> group::send_to_one(std::string operation) const {
-  return transform<group_reply>(
+  return resources::decoded<group_reply>(
       send_and_wait(std::move(operation)),
-      [](const absl::StatusOr<std::vector<group_reply>>& all) -> absl::StatusOr<group_reply> {
-        if (!all.ok()) return all.status();
-        if (all->empty()) return absl::NotFoundError("There is no such member to send it to.");
-        return all->front();
+      [](const std::vector<group_reply>& all) -> absl::StatusOr<group_reply> {
+        if (all.empty()) return absl::NotFoundError("There is no such member to send it to.");
+        return all.front();
       });
 }
 
@@ -237,8 +212,7 @@ future<group_reply> group::send_to_next(const std::string& topic, std::string co
 future<std::uint64_t> group::post(const std::string& topic, std::string content) const {
   return command<std::uint64_t>(
       message_to(group_proto::ALL, {}, topic, std::move(content)),
-      reading<std::uint64_t, group_proto::Sent>(
-          [](const group_proto::Sent& reply) { return reply.receivers(); }));
+      reading(&group_proto::Sent::receivers));
 }
 
 }  // namespace atomix

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix::group`: who is there, who leads, and messages between them.
+/// \file `atomix::group`: members, their leader, and messages between them.
 #pragma once
 
 #include "resources/group/group_partitions.hpp"
@@ -26,12 +26,12 @@ struct group_member {
 
 struct group_term {
   index_t term;                       ///< grows with each leader: a fencing token
-  std::optional<std::string> leader;  ///< absent: nobody is there
+  std::optional<std::string> leader;  ///< absent: no member is present
 };
 
 enum class group_change_kind : std::uint8_t {
   joined,   ///< or came back
-  left,     ///< of the member only id and `joined` are told
+  left,     ///< the member has only `id` and `joined`
   updated,  ///< its data changed, or it is away now
   term,     ///< another member leads, or none
 };
@@ -49,7 +49,7 @@ struct group_message {
   index_t number;  ///< grows: one that was handled comes again if its answer was lost
 };
 
-/// As what a handle joins.
+/// How a handle joins.
 struct group_membership {
   std::string id;    ///< UTF-8, at most 256 bytes; empty: the cluster gives one
   std::string data;  ///< ids and data of a group: at most 16 MiB
@@ -100,8 +100,8 @@ class group : public handle {
       const std::string& id, freshness level = {}) const;
   [[nodiscard]] future<group_term> leader(freshness level = {}) const;
 
-  /// Calls `listener` after each change, in order. Who follows the members reads them first, and
-  /// again `on_missed`.
+  /// Calls `listener` after each change, in order. To track the members, read them first, and again
+  /// in `on_missed`.
   [[nodiscard]] subscription on_change(std::function<void(const group_change&)> listener) const;
   /// Calls `listener` if this member was removed by another client, with the group, or because
   /// another one took its id during an outage.

@@ -13,11 +13,7 @@
 namespace atomix::resources::group {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 absl::Status too_much_data() {
   return absl::ResourceExhaustedError(
@@ -32,7 +28,7 @@ absl::Status too_many_messages() {
 
 }  // namespace
 
-proto::Member machine::told(const members::value_type& one) {
+proto::Member machine::to_proto(const members::value_type& one) {
   proto::Member m;
   m.set_member(one.first);
   m.set_data(one.second.data);
@@ -50,12 +46,7 @@ proto::Term machine::term() const {
 }
 
 template <class Event>
-void machine::tell_listeners(commit_context& c, const Event& event) const {
-  if (!listeners_.empty()) listeners_.publish(c, encode_op<events>(event));
-}
-
-template <class Event>
-void machine::tell(commit_context& c, session_id to, const Event& event) const {
+void machine::publish_to(commit_context& c, session_id to, const Event& event) const {
   if (!to.is_none()) c.publish(to, encode_op<events>(event));
 }
 
@@ -103,8 +94,8 @@ void machine::apply(commit_context& c, const proto::Join& op) {
   reply.set_joined(c.index().value());
   c.reply(reply);
   proto::Entered event;
-  *event.mutable_member() = told(*at);
-  tell_listeners(c, event);
+  *event.mutable_member() = to_proto(*at);
+  listeners_.publish(c, event);
   elect(c);
   for (const index_t each : open_messages(id))
     deliver(c, each, *at);
@@ -124,7 +115,7 @@ void machine::apply(commit_context& c, const proto::Remove& op) {
   if (one == members_.end()) return;
   proto::Removed event;
   event.set_member(one->first);
-  tell(c, one->second.session, event);
+  publish_to(c, one->second.session, event);
   remove(c, one);
   elect(c);
 }
@@ -139,8 +130,8 @@ void machine::apply(commit_context& c, const proto::Update& op) {
   members_bytes_ -= one->second.data.size();
   one->second.data = op.data();
   proto::Changed event;
-  *event.mutable_member() = told(*one);
-  tell_listeners(c, event);
+  *event.mutable_member() = to_proto(*one);
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Resign& op) {
@@ -168,7 +159,7 @@ void machine::remove(commit_context& c, members::iterator one) {
   c.cancel(one->second.joined.value());
   members_bytes_ -= one->first.size() + one->second.data.size();
   members_.erase(one);
-  tell_listeners(c, event);
+  listeners_.publish(c, event);
   fail_messages(c, event.member());
 }
 
@@ -185,7 +176,7 @@ void machine::elect(commit_context& c) {
   if (next == leader_) return;
   leader_ = next;
   if (!leader_.empty()) term_ = std::max(c.index(), term_.next());
-  tell_listeners(c, term());
+  listeners_.publish(c, term());
 }
 
 // --- Messages --------------------------------------------------------------------------------
@@ -237,7 +228,7 @@ void machine::deliver(commit_context& c, index_t number, const members::value_ty
   event.set_member(to.first);
   event.set_topic(sent.topic);
   event.set_content(sent.content);
-  tell(c, to.second.session, event);
+  publish_to(c, to.second.session, event);
   c.schedule(number.value(), later(c.now(), repeats_after_ms));
 }
 
@@ -279,7 +270,7 @@ void machine::handled(
   }
   message_bytes_ -= m.bytes;
   c.cancel(what->first.value());
-  tell(c, m.sender, event);
+  publish_to(c, m.sender, event);
   messages_.erase(what);
 }
 
@@ -290,15 +281,7 @@ void machine::fail_messages(commit_context& c, const std::string& id) {
     handled(c, messages_.find(each), id, {true, {}});
 }
 
-// --- Listeners and queries -------------------------------------------------------------------
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
-}
+// --- Queries ---------------------------------------------------------------------------------
 
 void machine::query(query_context& c, const proto::GetMembers&) const {
   std::vector<members::const_iterator> all;
@@ -309,7 +292,7 @@ void machine::query(query_context& c, const proto::GetMembers&) const {
   });
   proto::Members reply;
   for (const auto& one : all)
-    *reply.add_members() = told(*one);
+    *reply.add_members() = to_proto(*one);
   c.reply(reply);
 }
 
@@ -350,8 +333,8 @@ void machine::settle(commit_context& c) {
     }
     if (!m.stays_forever) c.schedule(m.joined.value(), later(c.now(), m.stays_ms));
     proto::Changed event;
-    *event.mutable_member() = told(*one);
-    tell_listeners(c, event);
+    *event.mutable_member() = to_proto(*one);
+    listeners_.publish(c, event);
   }
   elect(c);
 }
@@ -360,7 +343,7 @@ void machine::on_deleted(commit_context& c) {
   for (const auto& [id, one] : members_) {
     proto::Removed event;
     event.set_member(id);
-    tell(c, one.session, event);
+    publish_to(c, one.session, event);
   }
   while (!members_.empty())
     remove(c, members_.begin());

@@ -61,8 +61,8 @@ class machine {
   void apply(commit_context& c, const proto::Update& op);
   void apply(commit_context& c, const proto::Resign& op);
   void apply(commit_context& c, const proto::Remove& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void apply(commit_context& c, const proto::Send& op);
   void apply(commit_context& c, const proto::Reply& op);
   void query(query_context& c, const proto::GetMembers& op) const;
@@ -104,12 +104,10 @@ class machine {
   using members = std::map<std::string, member, std::less<>>;
   using messages = std::map<index_t, message>;
 
-  [[nodiscard]] static proto::Member told(const members::value_type& one);
+  [[nodiscard]] static proto::Member to_proto(const members::value_type& one);
   [[nodiscard]] proto::Term term() const;
   template <class Event>
-  void tell_listeners(commit_context& c, const Event& event) const;
-  template <class Event>
-  void tell(commit_context& c, session_id to, const Event& event) const;
+  void publish_to(commit_context& c, session_id to, const Event& event) const;
 
   /// The one that joined by that handle of the session, or the end.
   [[nodiscard]] members::iterator own(const commit_context& c, std::uint64_t handle);
@@ -131,7 +129,7 @@ class machine {
   std::size_t members_bytes_ = 0;
   std::size_t message_bytes_ = 0;
   std::map<std::string, std::set<index_t>> waiting_;  // messages by member
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
   std::set<session_id> closed_;  // at this entry, not settled yet
 };
 

@@ -12,21 +12,6 @@ using presence_machine = resources::group::machine;
 using resources::decode_as;
 using resources::parse_reply;
 
-void group::presence::start(const std::shared_ptr<invoker>& by, const std::string& name) {
-  const std::weak_ptr<presence> weak = weak_from_this();
-  session = by;
-  resource = {name, std::string(type_name)};
-  removed = std::make_shared<resources::loss_notifier<std::string>>(by->notices());
-  const listener_id ears = by->listen(name, [weak](index_t at, std::string_view event) {
-    if (const auto here = weak.lock()) here->hear(at, event);
-  });
-  events_ = {by, ears};
-  number = ears.value();
-  states_ = {by, by->watch_state([weak](session_state state) {
-               if (const auto here = weak.lock()) here->follow(state);
-             })};
-}
-
 void group::presence::joined(
     proto_join as, const proto_joined& answer, decltype(group_membership::on_message) handler) {
   is_member_ = true;
@@ -36,18 +21,17 @@ void group::presence::joined(
   membership_.set_joined_before(answer.joined());
   on_message_ = std::move(handler);
   removed->hold(answer.member());
-  const auto by = session.lock();
-  if (by != nullptr) kept_ = {by, by->watch_state([self = shared_from_this()](session_state) {})};
+  pin();
 }
 
 void group::presence::left() {
   is_member_ = joins_again_ = false;
   on_message_ = nullptr;
   removed->give_up();
-  kept_.cancel();
+  unpin();
 }
 
-void group::presence::hear(index_t at, std::string_view event) {
+void group::presence::on_event(index_t at, std::string_view event) {
   if (const auto done = decode_as<presence_machine::events, presence_proto::Handled>(event)) {
     const auto waits = sent_.extract(index_t{done->message()});
     if (!waits.empty()) waits.mapped()(*done);
@@ -66,43 +50,38 @@ void group::presence::hear(index_t at, std::string_view event) {
 }
 
 void group::presence::handle(const proto_message& m) {
-  const auto by = session.lock();
+  const auto by = session();
   const index_t message{m.message()};
   const auto [known, fresh] = received_.try_emplace(message);
   if (by == nullptr || (!fresh && known->second.empty())) return;
   if (!fresh) return answer(message, known->second);
-  run_on(by->callbacks(), [self = shared_from_this(), handler = on_message_, m, message] {
+  run_on(by->callbacks(), [this, alive = shared_from_this(), handler = on_message_, m] {
     const absl::StatusOr<std::string> said =
-        handler ? handler({m.topic(), m.content(), message})
+        handler ? handler({m.topic(), m.content(), index_t{m.message()}})
                 : absl::UnimplementedError("The member takes no messages.");
     presence_proto::Reply op;
     op.set_message(m.message());
     op.set_member(m.member());
     op.set_failed(!said.ok());
     op.set_content(said.ok() ? *said : std::string(said.status().message()));
-    self->answer(message, resources::encode_op<presence_machine::commands>(op));
+    answer(index_t{m.message()}, resources::encode_op<presence_machine::commands>(op));
   });
 }
 
-// One that is refused, as too many calls are under way, goes when the message comes again.
+// An answer that is refused is kept, and sent when the message is delivered again.
 void group::presence::answer(index_t message, const std::string& operation) {
-  const auto by = session.lock();
-  if (by == nullptr) return;
-  by->command(
-      resource,
-      operation,
-      [self = shared_from_this(), message, operation](const absl::StatusOr<outcome>& reply) {
-        if (certainty_of(reply.status()) == certainty::not_done) {
-          self->received_[message] = operation;
-        } else {
-          self->received_.erase(message);
-        }
-      });
+  send_command(operation, [this, alive = shared_from_this(), message, operation](const auto& r) {
+    if (certainty_of(r.status()) == certainty::not_done) {
+      received_[message] = operation;
+    } else {
+      received_.erase(message);
+    }
+  });
 }
 
-void group::presence::follow(session_state state) {
+void group::presence::on_state(session_state state) {
   if (state == session_state::expired || state == session_state::closed) {
-    // A promise may call out, even back to here.
+    // A continuation may send another message.
     for (const auto& [message, end] : std::exchange(sent_, {})) {
       end(unknown_outcome(absl::AbortedError(
           "The session ended (" + std::string(to_string(state))
@@ -117,22 +96,20 @@ void group::presence::follow(session_state state) {
   if (joins_again_) join_again();
 }
 
-// As soon as the next session is being opened: before what the user calls there.
+// Runs while the next session opens, so that it comes before the user's calls there.
 void group::presence::join_again() {
-  const auto by = session.lock();
-  if (by == nullptr || std::exchange(asks_again_, true)) return;
-  by->command(
-      resource,
+  if (std::exchange(is_joining_, true)) return;
+  send_command(
       resources::encode_op<presence_machine::commands>(membership_),
-      [self = shared_from_this()](const absl::StatusOr<outcome>& reply) {
-        self->asks_again_ = false;
-        self->joined_again(parse_reply<presence_proto::Joined>(reply));
+      [this, alive = shared_from_this()](const absl::StatusOr<outcome>& reply) {
+        is_joining_ = false;
+        joined_again(parse_reply<presence_proto::Joined>(reply));
       });
 }
 
 void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
   if (!joins_again_) return answer.ok() ? withdraw() : void();
-  // The outage lasts; or that session has expired as well, and the next state brings this up.
+  // The outage lasts; or that session has expired too, and the next state calls `join_again`.
   if (absl::IsUnavailable(answer.status())) return join_again();
   if (absl::IsAborted(answer.status())) return;
   if (answer.ok()) return joined(membership_, *answer, on_message_);
@@ -141,16 +118,11 @@ void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
   left();
 }
 
-// `leave` was called meanwhile, and could not know of this membership.
+// `leave` was called meanwhile, and came before this membership.
 void group::presence::withdraw() const {
   presence_proto::Leave op;
-  op.set_handle(number);
-  if (const auto by = session.lock()) {
-    by->command(
-        resource,
-        resources::encode_op<presence_machine::commands>(op),
-        [](const absl::StatusOr<outcome>&) {});
-  }
+  op.set_handle(number());
+  send_command(resources::encode_op<presence_machine::commands>(op), resources::ignore_reply);
 }
 
 }  // namespace atomix

@@ -6,40 +6,39 @@
 #include "resources/group/group.hpp"
 #include "resources/group/machine.hpp"
 #include "resources/handle/loss_notifier.hpp"
+#include "resources/handle/resource_observer.hpp"
 
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace atomix {
 
-/// All but `removed` is used on the session's thread only, where completions, events and changes of
-/// state come in order.
-struct group::presence : std::enable_shared_from_this<presence> {
+/// It is pinned while it is a member: it must answer messages and join again.
+struct group::presence final : resources::resource_observer {
   using proto_join = resources::group::proto::Join;
   using proto_joined = resources::group::proto::Joined;
   using proto_message = resources::group::proto::Message;
   using proto_handled = resources::group::proto::Handled;
   using handled_listener = std::function<void(const absl::StatusOr<proto_handled>&)>;
 
-  void start(const std::shared_ptr<invoker>& by, const std::string& name);
+  explicit presence(std::shared_ptr<callback_queue> notices)
+      : removed(std::make_shared<resources::loss_notifier<std::string>>(std::move(notices))) {}
 
   void joined(proto_join as, const proto_joined& answer, decltype(group_membership::on_message));
   void left();
   void updated(std::string data) { membership_.set_data(std::move(data)); }
   void wait_for(index_t message, handled_listener end) { sent_.emplace(message, std::move(end)); }
 
-  std::weak_ptr<invoker> session;
-  resource_name resource;
-  std::uint64_t number = 0;  // tells apart the handles of a session
-  // Of members that were removed.
-  std::shared_ptr<resources::loss_notifier<std::string>> removed;
+  /// Reports the id of a member that was removed. Thread-safe.
+  const std::shared_ptr<resources::loss_notifier<std::string>> removed;
 
  private:
-  void hear(index_t at, std::string_view event);
-  void follow(session_state state);
+  void on_event(index_t at, std::string_view event) override;
+  void on_state(session_state state) override;
   void join_again();
   void joined_again(const absl::StatusOr<proto_joined>& answer);
   void withdraw() const;
@@ -50,15 +49,10 @@ struct group::presence : std::enable_shared_from_this<presence> {
   proto_join membership_;  // how to join again
   decltype(group_membership::on_message) on_message_;
   bool joins_again_ = false;  // the session expired: in the next one
-  bool asks_again_ = false;   // that is on its way
+  bool is_joining_ = false;   // the command for that is in flight
   std::map<index_t, handled_listener> sent_;
   // Messages that came, until the cluster has the answer: empty while they are handled.
   std::map<index_t, std::string> received_;
-  listening events_;
-  listening states_;
-  // While it is a member the session keeps this: it must answer messages and join again even
-  // if all handles are gone. (Nobody here keeps the session: that would be a circle.)
-  listening kept_;
 };
 
 }  // namespace atomix

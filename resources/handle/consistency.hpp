@@ -27,7 +27,7 @@ enum class certainty : std::uint8_t {
 /// `unknown_outcome` is `unknown`; everything else was refused before it took effect.
 [[nodiscard]] certainty certainty_of(const absl::Status& status);
 
-/// Marks `status` (not ok) as one of which nobody knows whether the call took effect.
+/// Marks `status` (not ok) as a failure of a call that may have taken effect.
 [[nodiscard]] absl::Status unknown_outcome(absl::Status status);
 
 /// Marks `status` (not ok) as a refusal because too many calls of this client are under way.

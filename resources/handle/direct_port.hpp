@@ -24,7 +24,7 @@ class direct_port {
   virtual ~direct_port() = default;
 
   /// Accepts connections at HOST:PORT until the session's client ends; port 0 picks a free one.
-  /// `done` hears the address with its port. Errors: as `net::transport::listen`.
+  /// `done` gets the address with its port. Errors: as `net::transport::listen`.
   virtual void open(const std::string& address, answer done) = 0;
   /// Requests for `name` go to `handle`; null: they are refused from now on.
   virtual void serve(const std::string& name, service handle) = 0;

@@ -30,6 +30,15 @@ struct result_of<void> {
 };
 template <class T>
 using result_t = typename result_of<T>::type;
+/// The reverse of `result_of`.
+template <class Result>
+struct value_of_result {
+  using type = typename Result::value_type;
+};
+template <>
+struct value_of_result<absl::Status> {
+  using type = void;
+};
 
 template <class T>
 class promise;

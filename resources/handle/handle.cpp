@@ -12,8 +12,8 @@ future<void> handle::remove() const {
 
 future<void> handle::events_handled() const {
   const promise<void> handled{callbacks()};
-  // What it is asked about has been done: a refusal would leave the caller unsure of it.
-  resources::call_patiently(
+  // The changes are done already: a refusal would leave the caller unsure of them.
+  resources::call_with_retry(
       session_,
       [](invoker& by, completion done) {
         by.query(

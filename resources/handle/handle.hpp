@@ -13,11 +13,20 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace atomix {
 
-/// What a query asks for; absent: what its handle was told by `with`, or else `atomic`.
+namespace resources {
+// Defined in resources/machine/machine.hpp, which needs Protobuf.
+// NOLINTBEGIN(readability-redundant-declaration)
+template <class List, class Message>
+[[nodiscard]] std::string encode_op(const Message& message);
+// NOLINTEND(readability-redundant-declaration)
+}  // namespace resources
+
+/// The consistency of a query; absent: the level set by `with`, or else `atomic`.
 using freshness = std::optional<consistency>;
 
 class handle {
@@ -25,8 +34,8 @@ class handle {
   [[nodiscard]] const std::string& name() const { return resource_.name; }
   [[nodiscard]] const std::string& type() const { return resource_.type; }
 
-  /// Deletes the replicated state, with its listeners: they hear of what this removed, then
-  /// nothing. Calls that wait end. The next use, by any client, starts afresh.
+  /// Deletes the replicated state, with its listeners: they get events for what is removed, then no
+  /// more. Calls that wait end. The next use, by any client, starts afresh.
   [[nodiscard]] future<void> remove() const;
 
   /// Ready when all other clients have handled the events of what this client has changed until
@@ -55,13 +64,26 @@ class handle {
         resource_, std::move(operation), level.value_or(level_), completing(p, std::move(decode)));
     return p.get_future();
   }
+  /// The same with a message of `Machine`, which is encoded here: `command<machine>(op, decode)`.
+  template <class Machine, class Message, class Decode, class List = typename Machine::commands>
+  [[nodiscard]] auto command(const Message& op, Decode decode) const {
+    return command<decoded_by<Decode>>(resources::encode_op<List>(op), std::move(decode));
+  }
+  template <class Machine, class Message, class Decode, class List = typename Machine::queries>
+  [[nodiscard]] auto query(const Message& op, freshness level, Decode decode) const {
+    return query<decoded_by<Decode>>(resources::encode_op<List>(op), level, std::move(decode));
+  }
   // NOLINTEND(performance-unnecessary-value-param)
+  /// For calls that may end later than their command. `done` runs on the session's thread.
+  void send_command(std::string operation, completion done) const {
+    session_->command(resource_, std::move(operation), std::move(done));
+  }
 
   [[nodiscard]] const std::shared_ptr<invoker>& session() const { return session_; }
   /// Where continuations and listeners of users run.
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const { return session_->callbacks(); }
 
-  /// `copy`, whose queries ask for `level` unless told otherwise.
+  /// `copy`, whose queries ask for `level` by default.
   template <class Handle>
   [[nodiscard]] static Handle asking(Handle copy, consistency level) {
     copy.level_ = level;
@@ -73,6 +95,10 @@ class handle {
   }
 
  private:
+  template <class Decode>
+  using decoded_by =
+      typename value_of_result<std::invoke_result_t<Decode, absl::StatusOr<outcome>>>::type;
+
   template <class T, class Decode>
   static completion completing(const promise<T>& p, Decode decode) {
     // `decode` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)

@@ -52,8 +52,8 @@ using event_listener = std::function<void(index_t, std::string_view event)>;
 using state_listener = std::function<void(session_state)>;
 
 /// Calls may come from any thread; completions and listeners run on the session's thread, replies
-/// and events in the order of the log. They must not block: what users want to hear goes to
-/// `callbacks` or `notices`.
+/// and events in the order of the log. They must not block: users' callbacks go to `callbacks` or
+/// `notices`.
 class invoker {
  public:
   invoker() = default;
@@ -66,7 +66,7 @@ class invoker {
   virtual void query(
       const resource_name& resource, std::string operation, consistency level, completion done) = 0;
   virtual listener_id listen(const std::string& resource, event_listener listener) = 0;
-  /// Also tells the present state at once.
+  /// Also reports the current state at once.
   virtual listener_id watch_state(state_listener listener) = 0;
   virtual void forget(listener_id listener) = 0;
 
@@ -82,7 +82,7 @@ class invoker {
 
   /// Where continuations and listeners of users run. Null: on the session's thread.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> callbacks() const { return nullptr; }
-  /// Where users hear of losses and states: never behind a callback that works.
+  /// Where listeners for losses and states run: they never wait for a running callback.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> notices() const { return nullptr; }
 };
 

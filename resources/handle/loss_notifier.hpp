@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a handle held and lost without its own doing, and who hears of that.
+/// \file Notifies listeners when a handle loses a lock, a leadership or a membership.
 #pragma once
 
 #include "resources/handle/callback_queue.hpp"
@@ -15,19 +15,19 @@
 
 namespace atomix::resources {
 
-/// Each loss is told once to all who listen at that moment. One of which nobody heard yet is kept
-/// for the first who comes to listen: the session may end between a grant and that. Thread-safe.
+/// Reports each loss once to all current listeners. If there are none, the first later listener
+/// gets it: the session may end between a grant and `listen`. Thread-safe.
 /// Requires: owned by a shared pointer.
 template <class T>
 class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
  public:
   using listener = std::function<void(T)>;
 
-  /// Listeners run on `notices`; null: on the thread that tells of the loss.
+  /// Listeners run on `notices`; null: on the thread that calls `lose`.
   explicit loss_notifier(std::shared_ptr<callback_queue> notices = nullptr)
       : notices_(std::move(notices)) {}
 
-  /// From now on `what` is held. What went before concerns nobody any more.
+  /// From now on `what` is held. An earlier loss that was not reported is dropped.
   void hold(T what) {
     const std::lock_guard lock{mutex_};
     held_ = std::move(what);
@@ -39,22 +39,22 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
     const auto [what, holding] = end();
     if (!what) return;
     run_on(notices_, [self = this->shared_from_this(), what = *what, holding = holding] {
-      self->tell(what, holding);
+      self->notify(what, holding);
     });
   }
-  /// By its owner: nobody is told.
+  /// Ends the holding without a notification.
   void give_up() { end(); }
-  /// False as soon as it is lost, before listeners hear of it.
+  /// False as soon as it is lost, before listeners are called.
   [[nodiscard]] bool is_held(const T& what) const {
     const std::lock_guard lock{mutex_};
     return held_ == what;
   }
 
-  /// Calls `hear` for each loss, while the result lives; at once, on the caller's thread, if there
-  /// is one of which nobody heard.
-  [[nodiscard]] listening listen(listener hear) {  // NOLINT(performance-unnecessary-value-param)
-    const auto [id, missed] = add(hear);
-    if (missed) hear(*missed);
+  /// Calls `callback` for each loss, while the result lives; at once, on the caller's thread, for a
+  /// loss that was not reported yet.
+  [[nodiscard]] listening listen(const listener& callback) {
+    const auto [id, missed] = add(callback);
+    if (missed) callback(*missed);
     return listening{[weak = this->weak_from_this(), number = id] {
       if (const auto self = weak.lock()) self->forget(number);
     }};
@@ -67,22 +67,22 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
     const std::lock_guard lock{mutex_};
     return {std::exchange(held_, std::nullopt), holdings_};
   }
-  void tell(const T& what, std::uint64_t holding) {
-    bool told = false;
-    // All may cancel before their turn comes: then it is for who listens next.
-    while (!told) {
+  void notify(const T& what, std::uint64_t holding) {
+    bool notified = false;
+    // All listeners may cancel before they are called: then the next one gets the loss.
+    while (!notified) {
       const all listeners = listeners_or_keep(what, holding);
       if (listeners.empty()) return;
-      for (const auto& [id, hear] : listeners) {
+      for (const auto& [id, callback] : listeners) {
         if (!is_listening(id)) continue;
-        hear(what);
-        told = true;
+        callback(what);
+        notified = true;
       }
     }
   }
-  std::pair<std::uint64_t, std::optional<T>> add(const listener& hear) {
+  std::pair<std::uint64_t, std::optional<T>> add(const listener& callback) {
     const std::lock_guard lock{mutex_};
-    listeners_.emplace(++last_, hear);
+    listeners_.emplace(++last_, callback);
     return {last_, std::exchange(missed_, std::nullopt)};
   }
   void forget(std::uint64_t id) {
@@ -105,7 +105,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   mutable std::mutex mutex_;  // guards all below
   std::optional<T> held_;
   std::uint64_t holdings_ = 0;  // until now, for the order of holdings and notices
-  std::optional<T> missed_;     // lost, and nobody listened
+  std::optional<T> missed_;     // lost while there was no listener
   std::uint64_t last_ = 0;
   all listeners_;
 };

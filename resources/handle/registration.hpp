@@ -3,6 +3,7 @@
 #pragma once
 
 #include "resources/handle/listen_operations.hpp"
+#include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/subscription.hpp"
 #include "resources/machine/machine.hpp"
@@ -17,15 +18,15 @@ namespace atomix::resources {
 
 /// A subscription by the commands `begin` and `end` of `Machine`, which have a field `listener`. If
 /// the resource is deleted, the machine says so with the event `Dismissed`, and this begins again:
-/// as any use, that makes the resource afresh. `hear` gets the number of the listener and each
-/// event, this one after it has begun again.
+/// like any use, that creates the resource again. `on_event` gets the number of the listener and
+/// each event, this one after it has begun again.
 template <class Machine, class Dismissed, class Begin, class End>
 [[nodiscard]] subscription register_for(
     const std::shared_ptr<invoker>& session,
     const resource_name& resource,
     const Begin& begin,
     const End& end,
-    std::function<void(std::uint64_t listener, std::string_view event)> hear) {
+    std::function<void(std::uint64_t listener, std::string_view event)> on_event) {
   const auto number = std::make_shared<std::uint64_t>(0);
   auto operations = listen_operations_of<typename Machine::commands>(begin, end);
   operations.listen = [number, encode = std::move(operations.listen)](listener_id listener) {
@@ -37,17 +38,17 @@ template <class Machine, class Dismissed, class Begin, class End>
       [weak = std::weak_ptr(session), resource, listen = operations.listen, number] {
         const auto by = weak.lock();
         if (by == nullptr) return;
-        command_patiently(
-            by, resource, listen(listener_id{*number}), [](const absl::StatusOr<outcome>&) {});
+        command_with_retry(by, resource, listen(listener_id{*number}), ignore_reply);
       };
   return {
       session,
       resource,
       std::move(operations),
-      [number, begin_again, hear = std::move(hear)](index_t /*at*/, std::string_view event) {
+      [number, begin_again, on_event = std::move(on_event)](
+          index_t /*at*/, std::string_view event) {
         const auto gone = decode_as<typename Machine::events, Dismissed>(event);
         if (gone && gone->listener() == *number) begin_again();
-        hear(*number, event);
+        on_event(*number, event);
       }};
 }
 

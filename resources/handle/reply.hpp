@@ -8,9 +8,13 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
+#include <type_traits>
 #include <utility>
 
 namespace atomix::resources {
+
+/// A completion for a call whose outcome does not matter.
+inline void ignore_reply(const absl::StatusOr<outcome>& /*reply*/) {}
 
 /// The status of a call whose reply is empty.
 [[nodiscard]] inline absl::Status no_reply(const absl::StatusOr<outcome>& reply) {
@@ -23,7 +27,7 @@ template <class Reply>
   if (!reply.ok()) return reply.status();
   Reply message;
   if (message.ParseFromString(reply->result)) return message;
-  // It was applied: only what it answered is lost on us.
+  // The command was applied: only its reply is lost.
   return unknown_outcome(
       absl::InternalError("The reply could not be read. The server may be of another version."));
 }
@@ -44,6 +48,16 @@ template <class U, class Reply, class Read>
     if (!message.ok()) return message.status();
     return read(*message);
   };
+}
+/// The same with the type that `read` returns.
+template <class Reply, class Read>
+[[nodiscard]] auto reading(Read read) {
+  return reading<std::decay_t<std::invoke_result_t<Read, Reply&>>, Reply, Read>(std::move(read));
+}
+/// Decodes one field of a reply: `reading(&Size::elements)`.
+template <class U, class Reply>
+[[nodiscard]] auto reading(U (Reply::*field)() const) {
+  return reading<Reply>([field](const Reply& reply) { return (reply.*field)(); });
 }
 
 }  // namespace atomix::resources

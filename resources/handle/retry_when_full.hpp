@@ -14,7 +14,7 @@ namespace atomix::resources {
 
 /// Makes a call of `session`. While too many others are under way it waits for room, instead of
 /// being refused.
-inline void call_patiently(
+inline void call_with_retry(
     const std::shared_ptr<invoker>& session,
     const std::function<void(invoker&, completion)>& call,
     const completion& done) {
@@ -24,17 +24,17 @@ inline void call_patiently(
     by->when_there_is_room([weak, call, done](const absl::Status& room) {
       const auto again = weak.lock();
       if (!room.ok() || again == nullptr) return done(room.ok() ? absl::CancelledError() : room);
-      call_patiently(again, call, done);
+      call_with_retry(again, call, done);
     });
   });
 }
 
-inline void command_patiently(
+inline void command_with_retry(
     const std::shared_ptr<invoker>& session,
     const resource_name& resource,
     const std::string& operation,
     const completion& done) {
-  call_patiently(
+  call_with_retry(
       session,
       [resource, operation](invoker& by, completion ended) {
         by.command(resource, operation, std::move(ended));

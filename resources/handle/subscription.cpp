@@ -2,6 +2,7 @@
 #include "resources/handle/subscription.hpp"
 
 #include "resources/handle/loss_notifier.hpp"
+#include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
 #include "raft/base/check.hpp"
@@ -24,24 +25,24 @@ struct subscription::body : std::enable_shared_from_this<body> {
   bool lost = false;  // with its session
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
-  listening hears_of_missed;
+  listening missed_listener;
 
   template <class Done>
   void listen(const Done& done) const {
-    resources::command_patiently(
+    resources::command_with_retry(
         session, resource, operations.listen(events), [done](const absl::StatusOr<outcome>& reply) {
           done(reply.status());
         });
   }
-  void hear(index_t index, std::string_view event) {
+  void on_event(index_t index, std::string_view event) {
     const auto callbacks = session->callbacks();
     if (callbacks == nullptr) return listener(index, event);
     callbacks->post([weak = weak_from_this(), index, event = std::string(event)] {
       if (const auto self = weak.lock()) self->listener(index, event);
     });
   }
-  // An expired session took the listener with it; its successor must be told.
-  void follow(session_state state) {
+  // The listener ends with an expired session, so it is registered again in the next one.
+  void on_state(session_state state) {
     if (state == session_state::expired) lost = true;
     if (state != session_state::connected || !lost) return;
     lost = false;
@@ -69,11 +70,11 @@ subscription::subscription(
   const std::weak_ptr<body> weak = body_;
   body_->events =
       body_->session->listen(body_->resource.name, [weak](index_t index, std::string_view event) {
-        if (const auto self = weak.lock()) self->hear(index, event);
+        if (const auto self = weak.lock()) self->on_event(index, event);
       });
   body_->listen([ready = body_->ready](const absl::Status& listens) { ready.set(listens); });
   body_->states = body_->session->watch_state([weak](session_state state) {
-    if (const auto self = weak.lock()) self->follow(state);
+    if (const auto self = weak.lock()) self->on_state(state);
   });
 }
 
@@ -90,11 +91,11 @@ void subscription::cancel() {
   if (ended == nullptr) return;
   ended->session->forget(ended->events);
   ended->session->forget(ended->states);
-  resources::command_patiently(
+  resources::command_with_retry(
       ended->session,
       ended->resource,
       ended->operations.unlisten(ended->events),
-      [](const absl::StatusOr<outcome>&) {});
+      resources::ignore_reply);
 }
 
 future<void> subscription::ready() const {
@@ -104,7 +105,7 @@ future<void> subscription::ready() const {
 
 void subscription::on_missed(std::function<void()> listener) const {
   ATOMIX_CHECK(body_ != nullptr, "only an active subscription misses events");
-  body_->hears_of_missed =
+  body_->missed_listener =
       body_->missed->listen([listener = std::move(listener)](std::uint64_t) { listener(); });
 }
 

@@ -19,7 +19,7 @@ struct listen_operations {
 };
 
 /// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
-/// it listens again there: what happened in between is not told, but `on_missed` is. Deleting the
+/// it listens again there: events in between are lost, and `on_missed` is called. Deleting the
 /// resource deletes its listeners too.
 ///
 /// May be destroyed on any thread; a call of a listener that runs at that moment may still end.
@@ -40,7 +40,7 @@ class subscription {
 
   void cancel();
   [[nodiscard]] bool is_active() const { return body_ != nullptr; }
-  /// Once the cluster has taken note: every change after that is told. Requires: active.
+  /// Ready when the listener is registered: it gets every later change. Requires: active.
   [[nodiscard]] future<void> ready() const;
   /// Calls `listener` when events may have been missed, because the session expired and another one
   /// took its place. It already listens there: read now what you follow, and nothing is lost. The

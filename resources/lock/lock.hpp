@@ -81,20 +81,23 @@ class lock : public handle {
   [[nodiscard]] future<bool> check(index_t token) const;
 
   /// Calls `listener` if the session expires while it holds the lock by this handle or a copy: the
-  /// client notices earlier than the cluster, nobody else holds it yet. Or if the lock is
-  /// deleted: then another may hold one of the same name already. If that happened before to the
-  /// last grant and nobody was told, `listener` is called at once, here.
+  /// client notices this before the cluster, so there is no other holder yet. Or if the lock is
+  /// deleted: then another may hold one of the same name already. If the last grant was lost while
+  /// there was no listener, `listener` is called at once, on this thread.
   ///
-  /// It never waits behind a callback that works, such as a continuation of `acquire`: so it may be
-  /// told of a grant before that continuation has begun. `lock_hold` takes care of this.
+  /// It never waits for a running callback, such as a continuation of `acquire`: so it may report a
+  /// lost grant before that continuation has begun. `lock_hold` takes care of this.
   [[nodiscard]] listening on_lost(std::function<void(lock_grant)> listener) const;
 
  private:
   friend class lock_hold;
   struct requests;
-  /// False once what was granted is lost or released, before `on_lost` is told.
+  /// False once what was granted is lost or released, before `on_lost` reports it.
   [[nodiscard]] bool is_held(lock_grant grant) const;
-  [[nodiscard]] future<std::optional<lock_grant>> ask(std::string operation) const;
+  /// Without `patience` it waits for ever.
+  [[nodiscard]] future<std::optional<lock_grant>> ask(
+      std::optional<std::chrono::milliseconds> patience) const;
+  [[nodiscard]] future<bool> release_token(std::optional<index_t> token) const;
 
   std::shared_ptr<requests> requests_;
 };

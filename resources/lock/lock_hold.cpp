@@ -24,7 +24,7 @@ lock_hold::lock_hold(const lock& held, lock_grant grant)
   body_->source = held.on_lost([losses = body_->losses, grant](lock_grant lost) {
     if (lost == grant) losses->lose();
   });
-  // Another listener may have heard of it before this one was there.
+  // The loss may have been reported to another listener already.
   if (!held.is_held(grant)) body_->losses->lose();
 }
 

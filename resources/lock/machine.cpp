@@ -12,11 +12,7 @@
 namespace atomix::resources::lock {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 }  // namespace
 
@@ -79,13 +75,13 @@ void machine::query(query_context& c, const proto::Check& op) const {
   c.reply(answer(holder_ && holder_->token == index_t{op.token()}));
 }
 
-// The dead wait no more, so that nobody grants to them: once this left the lock stuck for ever. The
-// lock goes on only when all that end at this entry are out.
+// A closed session leaves the queue: a grant to it would block the lock for ever. `settle` passes
+// the lock on, after all sessions that end at this entry are removed.
 void machine::on_session_closed(commit_context& c, session_id session) {
   const auto found = requests_.find(session);
-  const bool keeps_the_dead = planted(bug::grant_to_dead_session);
+  const bool keeps_request = planted(bug::grant_to_dead_session);
   if (found != requests_.end()) sometimes(probe::lock_waiter_ends);
-  if (found != requests_.end() && !keeps_the_dead) leave(c, waiting_.find(found->second));
+  if (found != requests_.end() && !keeps_request) leave(c, waiting_.find(found->second));
   if (!holder_ || holder_->by.session != session) return;
   sometimes(probe::lock_holder_ends);
   holder_.reset();
@@ -101,10 +97,10 @@ void machine::on_deleted(commit_context& c) {
     event.set_token(holder_->token.value());
     c.publish(holder_->by.session, encode_op<events>(event));
   }
-  for (const auto& [request, who] : waiting_) {
+  for (const auto& [request, each] : waiting_) {
     proto::Deleted event;
     event.set_request(request.value());
-    c.publish(who.session, encode_op<events>(event));
+    c.publish(each.session, encode_op<events>(event));
   }
 }
 
@@ -122,12 +118,12 @@ void machine::on_timer(commit_context& c, timer_key key) {
 void machine::on_loaded() {
   if (planted(bug::queue_not_in_snapshot)) waiting_.clear();
   requests_.clear();
-  for (const auto& [request, who] : waiting_)
-    requests_.emplace(who.session, request);
+  for (const auto& [request, each] : waiting_)
+    requests_.emplace(each.session, request);
 }
 
 // Usually the index. But a session that gets the lock because its holder's session ended may give
-// it up by the very command that brought that to light: then two grants fall on one index.
+// it up with the command that expires that session: then one index has two grants.
 void machine::grant(commit_context& c, const waiter& to) {
   last_token_ = std::max(c.index(), last_token_.next());
   holder_ = hold{to, last_token_};

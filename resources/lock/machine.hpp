@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machine behind `atomix::lock`: a holder, and those who wait in the order they came.
+/// \file The machine behind `atomix::lock`: a holder, and a queue of waiting sessions.
 ///
 /// Invariants: while sessions wait there is a holder (but for closings that are yet to be
 /// settled); a session holds or waits once.

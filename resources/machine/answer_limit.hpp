@@ -9,8 +9,8 @@
 
 namespace atomix::resources {
 
-/// The largest answer or event, in bytes. A larger one would delay all answers behind it: those who
-/// list much do it in parts.
+/// The largest answer or event, in bytes. A larger one would delay all answers behind it: long
+/// lists are read in parts.
 inline constexpr std::size_t answer_bytes_max = 32U << 20U;
 
 /// The error of a query whose answer is larger.

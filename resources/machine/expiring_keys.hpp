@@ -14,8 +14,8 @@
 
 namespace atomix::resources {
 
-/// Each key that ends by itself has a timer of the machine. Who holds the key keeps that number, so
-/// that a key without a time to live costs nothing here.
+/// Each key that expires has a timer of the machine. The container stores its number with the key,
+/// so that a key without a time to live costs nothing here.
 template <class Key>
 class expiring {
  public:

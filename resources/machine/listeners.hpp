@@ -14,44 +14,59 @@
 namespace atomix::resources {
 
 /// Two handles of one session may listen, and one of them stop: so each listener has a number,
-/// which its session chose. Who stops a listener that a deletion took along stops no other one.
+/// which its session chose. Removing a listener that was deleted with its resource affects no other
+/// one.
 class listeners {
  public:
-  void add(session_id session, std::uint64_t listener) { wishes_[session].insert(listener); }
+  void add(session_id session, std::uint64_t listener) { by_session_[session].insert(listener); }
   void remove(session_id session, std::uint64_t listener) {
-    const auto found = wishes_.find(session);
-    if (found == wishes_.end()) return;
+    const auto found = by_session_.find(session);
+    if (found == by_session_.end()) return;
     found->second.erase(listener);
-    if (found->second.empty()) wishes_.erase(found);
+    if (found->second.empty()) by_session_.erase(found);
   }
   /// The session ended, with all that it wanted.
-  void drop(session_id session) { wishes_.erase(session); }
-  [[nodiscard]] bool empty() const { return wishes_.empty(); }
-  [[nodiscard]] std::size_t sessions() const { return wishes_.size(); }
-  [[nodiscard]] bool contains(session_id session) const { return wishes_.contains(session); }
+  void drop(session_id session) { by_session_.erase(session); }
+  [[nodiscard]] bool empty() const { return by_session_.empty(); }
+  [[nodiscard]] std::size_t sessions() const { return by_session_.size(); }
+  [[nodiscard]] bool contains(session_id session) const { return by_session_.contains(session); }
 
   /// Calls `visit` once for each session, however often it listens, in order.
   template <class Visitor>
   void each_session(Visitor&& visit) const {
-    for (const auto& [session, wish] : wishes_)
+    for (const auto& [session, numbers] : by_session_)
       visit(session);
   }
   /// Calls `visit` with the session and the number of each listener, in order.
   template <class Visitor>
   void each_listener(Visitor&& visit) const {
-    for (const auto& [session, wish] : wishes_) {
-      for (const std::uint64_t listener : wish)
+    for (const auto& [session, numbers] : by_session_) {
+      for (const std::uint64_t listener : numbers)
         visit(session, listener);
     }
   }
   void publish(commit_context& context, const std::string& event) const {
     each_session([&](session_id to) { context.publish(to, event); });
   }
-  auto state() { return std::tie(wishes_); }
+  auto state() { return std::tie(by_session_); }
   void walk(state_walk& walk) const { walk_state(*this, walk); }
 
  private:
-  std::map<session_id, std::set<std::uint64_t>> wishes_;  // no session without a listener
+  std::map<session_id, std::set<std::uint64_t>> by_session_;  // no session without a listener
+};
+
+/// The listeners of a machine with the list `Events`. Its commands `Listen` and `Unlisten` have a
+/// field `listener`.
+template <class Events, class Listen, class Unlisten>
+class typed_listeners : public listeners {
+ public:
+  void apply(const commit_context& c, const Listen& op) { add(c.session(), op.listener()); }
+  void apply(const commit_context& c, const Unlisten& op) { remove(c.session(), op.listener()); }
+  /// Encodes `event` once, and only if a session listens.
+  template <class Event>
+  void publish(commit_context& c, const Event& event) const {
+    if (!empty()) listeners::publish(c, encode_op<Events>(event));
+  }
 };
 
 }  // namespace atomix::resources

@@ -74,7 +74,8 @@ class commit_context {
 
   /// Sends `event` (encoded, see `encode_op`) to a session, after the answer to what caused it.
   /// A session that is gone is ignored: a dead listener never breaks a write. One that is sent more
-  /// than `answer_bytes_max` in one event expires, as it could not hear what follows either.
+  /// than `answer_bytes_max` in one event expires, because it could not receive later events
+  /// either.
   virtual void publish(session_id to, std::string event) = 0;
 
   /// Calls `on_timer(key)` once log time has reached `at`, never before, and never at the present
@@ -93,8 +94,8 @@ class query_context {
 
   [[nodiscard]] virtual log_time now() const = 0;
   [[nodiscard]] virtual session_id session() const = 0;
-  /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; who can foresee it fails
-  /// so without gathering it all, as other calls wait meanwhile.
+  /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; fail early if the size is
+  /// known, because other calls wait meanwhile.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
   virtual void fail(const absl::Status& status) = 0;
 };
@@ -139,6 +140,14 @@ template <class List, class Message>
   return message;
 }
 
+/// A reply whose only field is `yes`.
+template <class Reply>
+[[nodiscard]] Reply yes_or_no_reply(bool yes) {
+  Reply reply;
+  reply.set_yes(yes);
+  return reply;
+}
+
 /// Optional: `void settle(commit_context&)`, called once after all closings of one entry. Several
 /// sessions may end at one entry: what they leave is passed on here and not in `on_session_closed`,
 /// or one that is about to end itself would get it.
@@ -148,7 +157,7 @@ concept settles = requires(M m, commit_context& context) {
 };
 
 /// Optional: `void on_deleted(commit_context&)`, the last call of a machine whose resource was
-/// deleted. Sessions that wait must be told here that nothing will come.
+/// deleted. It must notify the sessions that wait.
 template <class M>
 concept hears_deletion = requires(M m, commit_context& context) {
   m.on_deleted(context);
@@ -156,8 +165,8 @@ concept hears_deletion = requires(M m, commit_context& context) {
 
 /// Optional: `using undo = op_list<...>`, those of its commands that only take back what an earlier
 /// one did, and so neither change a fresh machine nor publish or schedule anything on it. A
-/// resource that is not there is not made for them: they are answered as by a fresh one. (Who
-/// cancels a subscription does not know that its resource was deleted meanwhile.)
+/// resource that is not there is not made for them: they are answered as by a fresh one. (A client
+/// may cancel a subscription after its resource was deleted.)
 template <class M>
 concept has_undo = requires {
   typename M::undo;
@@ -184,8 +193,8 @@ template <class Commands, class... Undo>
   return is_one_of<Commands>(undo, operation);
 }
 
-/// Before there was `state()`, machines had `void walk(state_walk&) const`, which shows the state
-/// to compare it. That still does, but such a machine can be neither saved nor loaded.
+/// Instead of `state()`, a machine may have `void walk(state_walk&) const`. Its state can then be
+/// compared, but neither saved nor loaded.
 template <class M>
 concept walks_state = requires(const M& m, state_walk& walk) {
   m.walk(walk);

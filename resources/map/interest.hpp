@@ -15,7 +15,7 @@
 
 namespace atomix::resources::map {
 
-/// A change costs the sessions that hear of it, not those that listen to other keys.
+/// The cost of a change does not depend on the listeners of other keys.
 class interest {
  public:
   void add_all(session_id session, std::uint64_t listener) { all_.add(session, listener); }

@@ -15,11 +15,7 @@ proto::Found found(const std::string& value) {
   return reply;
 }
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 }  // namespace
 

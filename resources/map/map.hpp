@@ -2,7 +2,7 @@
 /// \file `atomix::map<K, V>`: a replicated map, each operation atomic.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/map/map_base.hpp"
 #include "resources/map/map_cache.hpp"
 
@@ -91,24 +91,21 @@ class map : public map_base {
 
   /// Copies of the whole map, in the order of the keys, of one moment.
   [[nodiscard]] future<std::vector<K>> keys(freshness level = {}) const {
-    return transform<std::vector<K>>(
-        scan({true, false, {}, 0}, level),
-        [](const absl::StatusOr<scanned>& r) { return decode_all<K>(r, &scanned::keys); });
+    return resources::decoded<std::vector<K>>(scan({true, false, {}, 0}, level), decode_keys);
   }
   [[nodiscard]] future<std::vector<V>> values(freshness level = {}) const {
-    return transform<std::vector<V>>(
-        scan({false, true, {}, 0}, level),
-        [](const absl::StatusOr<scanned>& r) { return decode_all<V>(r, &scanned::values); });
+    return resources::decoded<std::vector<V>>(scan({false, true, {}, 0}, level), decode_values);
   }
   using entry_list = std::vector<std::pair<K, V>>;
   [[nodiscard]] future<entry_list> entries(freshness level = {}) const {
-    return transform<entry_list>(scan({true, true, {}, 0}, level), decode_entries);
+    return entries_after(std::nullopt, 0, level);
   }
   /// At most `count` entries behind the key `after` (from the start if absent): for maps too large
   /// for one answer. Each call is a moment of its own. An empty list: there are no more.
   [[nodiscard]] future<entry_list> entries_after(
       const std::optional<K>& after, std::size_t count, freshness level = {}) const {
-    return transform<entry_list>(scan({true, true, encoded(after), count}, level), decode_entries);
+    return resources::decoded<entry_list>(
+        scan({true, true, resources::encode_optional(after), count}, level), decode_entries);
   }
 
   /// A copy of the map in this process, which follows each change.
@@ -117,75 +114,51 @@ class map : public map_base {
     return {std::move(entries), std::move(changes)};
   }
 
-  /// Calls `hear` after each change of the map, or of one key. `on_change`
-  /// and `on_remove` hear of `clear` too: once, as `cleared`, without a key.
-  [[nodiscard]] subscription on_change(listener hear) const { return on({}, any, std::move(hear)); }
-  [[nodiscard]] subscription on_change(const K& key, listener hear) const {
-    return on(key, any, std::move(hear));
+  /// Calls `callback` after each change of the map, or of one key. `on_change`
+  /// and `on_remove` report `clear` too: once, as `cleared`, without a key.
+  [[nodiscard]] subscription on_change(listener callback) const {
+    return on({}, {}, std::move(callback));
   }
-  [[nodiscard]] subscription on_add(listener hear) const { return on({}, added, std::move(hear)); }
-  [[nodiscard]] subscription on_add(const K& key, listener hear) const {
-    return on(key, added, std::move(hear));
+  [[nodiscard]] subscription on_change(const K& key, listener callback) const {
+    return on(key, {}, std::move(callback));
   }
-  [[nodiscard]] subscription on_update(listener hear) const {
-    return on({}, updated, std::move(hear));
+  [[nodiscard]] subscription on_add(listener callback) const {
+    return on({}, map_change::added, std::move(callback));
   }
-  [[nodiscard]] subscription on_update(const K& key, listener hear) const {
-    return on(key, updated, std::move(hear));
+  [[nodiscard]] subscription on_add(const K& key, listener callback) const {
+    return on(key, map_change::added, std::move(callback));
+  }
+  [[nodiscard]] subscription on_update(listener callback) const {
+    return on({}, map_change::updated, std::move(callback));
+  }
+  [[nodiscard]] subscription on_update(const K& key, listener callback) const {
+    return on(key, map_change::updated, std::move(callback));
   }
   /// Removals, also those by the end of a time to live.
-  [[nodiscard]] subscription on_remove(listener hear) const {
-    return on({}, removed, std::move(hear));
+  [[nodiscard]] subscription on_remove(listener callback) const {
+    return on({}, map_change::removed, std::move(callback));
   }
-  [[nodiscard]] subscription on_remove(const K& key, listener hear) const {
-    return on(key, removed, std::move(hear));
+  [[nodiscard]] subscription on_remove(const K& key, listener callback) const {
+    return on(key, map_change::removed, std::move(callback));
   }
 
  private:
-  static bool any(map_change) { return true; }
-  static bool added(map_change kind) { return kind == map_change::added; }
-  static bool updated(map_change kind) { return kind == map_change::updated; }
-  static bool removed(map_change kind) {
-    return kind == map_change::removed || kind == map_change::cleared;
-  }
-
   static entry_bytes encoded(const K& key, const V& value) {
     return {codec<K>::encode(key), codec<V>::encode(value)};
   }
-  static bytes encoded(const std::optional<K>& key) {
-    return key ? bytes{codec<K>::encode(*key)} : std::nullopt;
-  }
-  template <class T>
-  static absl::StatusOr<std::optional<T>> decode(const bytes& stored) {
-    if (!stored) return std::optional<T>{};
-    absl::StatusOr<T> decoded = codec<T>::decode(*stored);
-    if (!decoded.ok()) return decoded.status();
-    return std::optional<T>{*std::move(decoded)};
-  }
   static future<std::optional<V>> typed(const future<bytes>& stored) {
-    return transform<std::optional<V>>(
-        stored, [](const absl::StatusOr<bytes>& r) -> absl::StatusOr<std::optional<V>> {
-          if (!r.ok()) return r.status();
-          return decode<V>(*r);
-        });
+    return resources::decoded<std::optional<V>>(stored, resources::decode_optional<V>);
   }
-  template <class T>
-  static absl::StatusOr<std::vector<T>> decode_all(
-      const absl::StatusOr<scanned>& from, std::vector<std::string> scanned::*part) {
-    if (!from.ok()) return from.status();
-    std::vector<T> result;
-    result.reserve(((*from).*part).size());
-    for (const std::string& stored : (*from).*part) {
-      absl::StatusOr<T> decoded = codec<T>::decode(stored);
-      if (!decoded.ok()) return decoded.status();
-      result.push_back(*std::move(decoded));
-    }
-    return result;
+  static absl::StatusOr<std::vector<K>> decode_keys(const scanned& from) {
+    return resources::decode_all<K>(from.keys, resources::decode_one<K>);
   }
-  static absl::StatusOr<entry_list> decode_entries(const absl::StatusOr<scanned>& from) {
-    absl::StatusOr<std::vector<K>> keys = decode_all<K>(from, &scanned::keys);
+  static absl::StatusOr<std::vector<V>> decode_values(const scanned& from) {
+    return resources::decode_all<V>(from.values, resources::decode_one<V>);
+  }
+  static absl::StatusOr<entry_list> decode_entries(const scanned& from) {
+    absl::StatusOr<std::vector<K>> keys = decode_keys(from);
     if (!keys.ok()) return keys.status();
-    absl::StatusOr<std::vector<V>> values = decode_all<V>(from, &scanned::values);
+    absl::StatusOr<std::vector<V>> values = decode_values(from);
     if (!values.ok()) return values.status();
     if (keys->size() != values->size()) return absl::InternalError("A key without a value.");
     entry_list result;
@@ -194,22 +167,25 @@ class map : public map_base {
       result.emplace_back(std::move((*keys)[i]), std::move((*values)[i]));
     return result;
   }
-  subscription on(const std::optional<K>& key, bool (*wanted)(map_change), listener hear) const {
-    return listen(encoded(key), [wanted, hear = std::move(hear)](const raw_event& raw) {
-      if (!wanted(raw.kind)) return;
-      absl::StatusOr<std::optional<K>> of = decode<K>(raw.key);
-      absl::StatusOr<std::optional<V>> before = decode<V>(raw.old_value);
-      absl::StatusOr<std::optional<V>> after = decode<V>(raw.new_value);
-      event typed_event{raw.kind, raw.index, {}, {}, {}, raw.expired, of.status()};
-      typed_event.status.Update(before.status());
-      typed_event.status.Update(after.status());
-      if (typed_event.status.ok()) {
-        typed_event.key = *std::move(of);
-        typed_event.old_value = *std::move(before);
-        typed_event.new_value = *std::move(after);
-      }
-      hear(typed_event);
-    });
+  subscription on(
+      const std::optional<K>& key, std::optional<map_change> only, listener callback) const {
+    bytes encoded_key = resources::encode_optional(key);
+    return listen(
+        std::move(encoded_key), [only, callback = std::move(callback)](const raw_event& raw) {
+          if (!resources::is_wanted(only, raw.kind)) return;
+          absl::StatusOr<std::optional<K>> of = resources::decode_optional<K>(raw.key);
+          absl::StatusOr<std::optional<V>> before = resources::decode_optional<V>(raw.old_value);
+          absl::StatusOr<std::optional<V>> after = resources::decode_optional<V>(raw.new_value);
+          event typed_event{raw.kind, raw.index, {}, {}, {}, raw.expired, of.status()};
+          typed_event.status.Update(before.status());
+          typed_event.status.Update(after.status());
+          if (typed_event.status.ok()) {
+            typed_event.key = *std::move(of);
+            typed_event.old_value = *std::move(before);
+            typed_event.new_value = *std::move(after);
+          }
+          callback(typed_event);
+        });
   }
 };
 

@@ -18,16 +18,6 @@ using resources::negative_ttl;
 using resources::parse_reply;
 using resources::reading;
 
-template <class Message>
-std::string map_command(const Message& message) {
-  return resources::encode_op<map_machine::commands>(message);
-}
-
-template <class Message>
-std::string map_query(const Message& message) {
-  return resources::encode_op<map_machine::queries>(message);
-}
-
 using found_bytes = std::optional<std::string>;
 
 absl::StatusOr<found_bytes> found_in(const absl::StatusOr<outcome>& reply) {
@@ -64,47 +54,32 @@ resources::map_copy::page page_of_entries(const map_proto::Scanned& reply) {
   return entries;
 }
 
-constexpr auto page_in = [](const absl::StatusOr<outcome>& reply) {
-  return reading<resources::map_copy::page, map_proto::Scanned>(page_of_entries)(reply);
-};
-
 }  // namespace
 
 future<std::uint64_t> map_base::size(freshness level) const {
-  return query<std::uint64_t>(
-      map_query(map_proto::GetSize{}),
-      level,
-      reading<std::uint64_t, map_proto::Size>([](const auto& reply) { return reply.entries(); }));
-}
-
-future<bool> map_base::is_empty(freshness level) const {
-  return transform<bool>(
-      size(level), [](const absl::StatusOr<std::uint64_t>& r) -> absl::StatusOr<bool> {
-        if (!r.ok()) return r.status();
-        return *r == 0;
-      });
+  return query<map_machine>(map_proto::GetSize{}, level, reading(&map_proto::Size::entries));
 }
 
 future<void> map_base::clear() const {
-  return command<void>(map_command(map_proto::Clear{}), resources::no_reply);
+  return command<map_machine>(map_proto::Clear{}, resources::no_reply);
 }
 
 future<bool> map_base::contains_key_bytes(std::string key, freshness level) const {
   map_proto::ContainsKey op;
   op.set_key(std::move(key));
-  return query<bool>(map_query(op), level, resources::yes_or_no<map_proto::Answer>);
+  return query<map_machine>(op, level, resources::yes_or_no<map_proto::Answer>);
 }
 
 future<bool> map_base::contains_value_bytes(std::string value, freshness level) const {
   map_proto::ContainsValue op;
   op.set_value(std::move(value));
-  return query<bool>(map_query(op), level, resources::yes_or_no<map_proto::Answer>);
+  return query<map_machine>(op, level, resources::yes_or_no<map_proto::Answer>);
 }
 
 future<map_base::bytes> map_base::get_bytes(std::string key, freshness level) const {
   map_proto::Get op;
   op.set_key(std::move(key));
-  return query<bytes>(map_query(op), level, found_in);
+  return query<map_machine>(op, level, found_in);
 }
 
 future<map_base::scanned> map_base::scan(scan_range range, freshness level) const {
@@ -113,10 +88,8 @@ future<map_base::scanned> map_base::scan(scan_range range, freshness level) cons
   op.set_values(range.values);
   if (range.after) op.set_after(*std::move(range.after));
   op.set_limit(range.limit);
-  return query<scanned>(
-      map_query(op),
-      level,
-      reading<scanned, map_proto::Scanned>([](const map_proto::Scanned& reply) {
+  return query<map_machine>(
+      op, level, reading<map_proto::Scanned>([](const map_proto::Scanned& reply) {
         return scanned{
             {reply.keys().begin(), reply.keys().end()},
             {reply.values().begin(), reply.values().end()}};
@@ -127,37 +100,35 @@ future<map_base::bytes> map_base::put_bytes(entry_bytes entry, time_to_live ttl)
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
   auto op = writing<map_proto::Put>(std::move(entry), ttl);
   op.set_return_previous(true);
-  return command<bytes>(map_command(op), found_in);
+  return command<map_machine>(op, found_in);
 }
 
 future<void> map_base::set_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<void>(negative_ttl());
-  return command<void>(
-      map_command(writing<map_proto::Put>(std::move(entry), ttl)), resources::no_reply);
+  return command<map_machine>(writing<map_proto::Put>(std::move(entry), ttl), resources::no_reply);
 }
 
 future<map_base::bytes> map_base::put_if_absent_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
-  return command<bytes>(
-      map_command(writing<map_proto::PutIfAbsent>(std::move(entry), ttl)), found_in);
+  return command<map_machine>(writing<map_proto::PutIfAbsent>(std::move(entry), ttl), found_in);
 }
 
 future<map_base::bytes> map_base::remove_bytes(std::string key) const {
   map_proto::Remove op;
   op.set_key(std::move(key));
-  return command<bytes>(map_command(op), found_in);
+  return command<map_machine>(op, found_in);
 }
 
 future<bool> map_base::remove_if_bytes(entry_bytes entry) const {
   map_proto::RemoveIf op;
   op.set_key(std::move(entry.key));
   op.set_value(std::move(entry.value));
-  return command<bool>(map_command(op), resources::yes_or_no<map_proto::Answer>);
+  return command<map_machine>(op, resources::yes_or_no<map_proto::Answer>);
 }
 
 future<map_base::bytes> map_base::replace_bytes(entry_bytes entry, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bytes>(negative_ttl());
-  return command<bytes>(map_command(writing<map_proto::Replace>(std::move(entry), ttl)), found_in);
+  return command<map_machine>(writing<map_proto::Replace>(std::move(entry), ttl), found_in);
 }
 
 future<bool> map_base::replace_if_bytes(
@@ -168,7 +139,7 @@ future<bool> map_base::replace_if_bytes(
   op.set_update(std::move(entry.value));
   op.set_expect(std::move(expect));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(map_command(op), resources::yes_or_no<map_proto::Answer>);
+  return command<map_machine>(op, resources::yes_or_no<map_proto::Answer>);
 }
 
 subscription map_base::listen(bytes key, std::function<void(const raw_event&)> listener) const {
@@ -178,8 +149,8 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
     listen.set_key(*key);
     unlisten.set_key(*key);
   }
-  // A session hears all that any of its listeners asked for: each takes its own.
-  const auto hear = [key, listener = std::move(listener)](index_t index, std::string_view event) {
+  // A session gets the events of all its listeners, so each listener filters by its key.
+  const auto filter = [key, listener = std::move(listener)](index_t index, std::string_view event) {
     if (const auto e = decode_as<map_machine::events, map_proto::Changed>(event)) {
       if (!key || *key == e->key()) listener(changed(index, *e));
     } else if (decode_as<map_machine::events, map_proto::Cleared>(event)) {
@@ -198,7 +169,7 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
   return subscribe(
       resources::listen_operations_of<map_machine::commands>(
           std::move(listen), std::move(unlisten)),
-      hear);
+      filter);
 }
 
 std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() const {
@@ -211,12 +182,15 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
     if (after) op.set_after(*after);
     op.set_limit(count);
     const promise<map_copy::page> page{callbacks};
-    resources::call_patiently(
+    resources::call_with_retry(
         by,
-        [of, operation = map_query(op)](invoker& session, completion done) {
+        [of, operation = resources::encode_op<map_machine::queries>(op)](
+            invoker& session, completion done) {
           session.query(of, operation, consistency::sequential, std::move(done));
         },
-        [page](const absl::StatusOr<outcome>& reply) { page.set(page_in(reply)); });
+        [page](const absl::StatusOr<outcome>& reply) {
+          page.set(reading<map_proto::Scanned>(page_of_entries)(reply));
+        });
     return page.get_future();
   };
   const auto made = std::make_shared<map_copy>(read);
@@ -235,7 +209,7 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
   changes.on_missed([made] { made->begin(); });
   changes.ready().then([made](const absl::Status& follows) {
     if (follows.ok()) return made->begin();
-    made->tell(follows);
+    made->report(follows);
   });
   return {made, std::move(changes)};
 }

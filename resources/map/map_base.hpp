@@ -2,6 +2,7 @@
 /// \file The part of `atomix::map<K, V>` that does not depend on the types: bytes.
 #pragma once
 
+#include "resources/handle/collection.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/time_to_live.hpp"
 
@@ -46,7 +47,9 @@ class map_base : public handle {
   static constexpr std::string_view type_name = "map";
 
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
-  [[nodiscard]] future<bool> is_empty(freshness level = {}) const;
+  [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
+    return resources::is_zero(size(level));
+  }
   /// Removes all entries.
   [[nodiscard]] future<void> clear() const;
 

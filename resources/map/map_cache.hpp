@@ -2,7 +2,7 @@
 /// \file `atomix::map_cache<K, V>`: what `map::cache` returns.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/handle/subscription.hpp"
 #include "resources/map/map_copy.hpp"
 
@@ -15,9 +15,9 @@
 namespace atomix {
 
 /// The entries of a map in the memory of this process. It is filled at first, follows each change,
-/// and is filled anew after an outage or a deletion. Reading it costs no request, and shows what
-/// the last event has told: a moment that may have passed, also for what this client has written
-/// just now. Thread-safe. Moves, does not copy.
+/// and is filled anew after an outage or a deletion. Reading it costs no request, and shows the
+/// state after the last event. That may be stale, even for this client's own writes. Thread-safe.
+/// Moves, does not copy.
 template <class K, class V>
 class map_cache {
  public:
@@ -31,24 +31,13 @@ class map_cache {
   [[nodiscard]] absl::StatusOr<std::optional<V>> get(const K& key) const {
     const absl::StatusOr<std::optional<std::string>> stored = copy_->get(codec<K>::encode(key));
     if (!stored.ok()) return stored.status();
-    if (!*stored) return std::optional<V>{};
-    absl::StatusOr<V> value = codec<V>::decode(**stored);
-    if (!value.ok()) return value.status();
-    return std::optional<V>{*std::move(value)};
+    return resources::decode_optional<V>(*stored);
   }
   /// In the order of the keys. Errors: as `get`.
   [[nodiscard]] absl::StatusOr<std::vector<std::pair<K, V>>> entries() const {
     const auto stored = copy_->entries();
     if (!stored.ok()) return stored.status();
-    std::vector<std::pair<K, V>> all;
-    for (const auto& [key, value] : *stored) {
-      absl::StatusOr<K> k = codec<K>::decode(key);
-      absl::StatusOr<V> v = codec<V>::decode(value);
-      if (!k.ok()) return k.status();
-      if (!v.ok()) return v.status();
-      all.emplace_back(*std::move(k), *std::move(v));
-    }
-    return all;
+    return resources::decode_all<std::pair<K, V>>(*stored, resources::decode_pair<K, V>);
   }
 
  private:

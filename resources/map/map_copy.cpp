@@ -22,7 +22,7 @@ void map_copy::begin() {
     changed_.clear();
     last_.reset();
     is_filled_ = false;
-    if (std::exchange(is_told_, false)) filled_ = promise<void>{};
+    if (std::exchange(is_reported_, false)) filled_ = promise<void>{};
     reading = ++reading_;
   }
   read_on(reading, std::nullopt, entries_at_once);
@@ -55,14 +55,14 @@ void map_copy::take(std::uint64_t reading, std::size_t count, const absl::Status
   const bool is_too_large = absl::IsResourceExhausted(how) && count > 1;
   if (is_too_large) return read_on(reading, after, count / 2);
   if (how.ok() && next->size() == count) return read_on(reading, after, count);
-  tell(how);
+  report(how);
 }
 
-void map_copy::tell(const absl::Status& how) {
+void map_copy::report(const absl::Status& how) {
   promise<void> over;
   {
     const std::lock_guard lock{mutex_};
-    is_told_ = true;
+    is_reported_ = true;
     over = filled_;
   }
   over.set(how);
@@ -78,7 +78,7 @@ void map_copy::change(const std::string& key, const std::optional<std::string>& 
   }
 }
 
-// All that comes after it is told as a change: nothing is left to be read.
+// All later entries arrive as changes: nothing is left to read.
 void map_copy::clear() {
   {
     const std::lock_guard lock{mutex_};
@@ -86,7 +86,7 @@ void map_copy::clear() {
     changed_.clear();
     is_filled_ = true;
   }
-  tell(absl::OkStatus());
+  report(absl::OkStatus());
 }
 
 future<void> map_copy::filled() const {

@@ -19,8 +19,9 @@
 
 namespace atomix::resources {
 
-/// Reads the map page by page, while changes are told already. A change is newer than any page that
-/// comes after it, as clients hear of a change before a query shows it: so it is never overwritten.
+/// Reads the map page by page, while changes arrive already. A change is newer than any page that
+/// comes after it, because clients get an event before a query shows its change. So pages never
+/// overwrite it.
 /// `begin`, `change` and `clear` are called where callbacks run; the rest by any thread.
 class map_copy : public std::enable_shared_from_this<map_copy> {
  public:
@@ -36,7 +37,7 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   void change(const std::string& key, const std::optional<std::string>& value);
   void clear();
   /// All pages are there, or they will not be before the next `begin`.
-  void tell(const absl::Status& how);
+  void report(const absl::Status& how);
 
   /// Since the last `begin`: once all pages are there.
   [[nodiscard]] future<void> filled() const;
@@ -56,7 +57,7 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   bool is_filled_ = false;
   std::optional<std::string> last_;  // key that was read
   promise<void> filled_;
-  bool is_told_ = false;  // by `filled_`
+  bool is_reported_ = false;  // by `filled_`
 };
 
 }  // namespace atomix::resources

@@ -7,11 +7,7 @@
 namespace atomix::resources::multimap {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 proto::Size size(std::size_t entries) {
   proto::Size reply;
@@ -19,12 +15,14 @@ proto::Size size(std::size_t entries) {
   return reply;
 }
 
-}  // namespace
-
-template <class Event>
-void machine::publish(commit_context& c, const Event& event) const {
-  if (!listeners_.empty()) listeners_.publish(c, encode_op<events>(event));
+proto::Removed removal(const std::string& key, const std::string& value) {
+  proto::Removed event;
+  event.set_key(key);
+  event.set_value(value);
+  return event;
 }
+
+}  // namespace
 
 void machine::apply(commit_context& c, const proto::Put& op) {
   const auto [at, added] = keys_[op.key()].try_emplace(op.value());
@@ -38,7 +36,7 @@ void machine::apply(commit_context& c, const proto::Put& op) {
   proto::Added event;
   event.set_key(op.key());
   event.set_value(op.value());
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 bool machine::erase(commit_context& c, const std::string& key, const std::string& value) {
@@ -60,21 +58,14 @@ void machine::apply(commit_context& c, const proto::RemoveKey& op) {
   c.reply(removed);
   for (const std::string& value : removed.values()) {
     erase(c, op.key(), value);
-    proto::Removed event;
-    event.set_key(op.key());
-    event.set_value(value);
-    publish(c, event);
+    listeners_.publish(c, removal(op.key(), value));
   }
 }
 
 void machine::apply(commit_context& c, const proto::RemoveEntry& op) {
   const bool was_there = erase(c, op.key(), op.value());
   c.reply(answer(was_there));
-  if (!was_there) return;
-  proto::Removed event;
-  event.set_key(op.key());
-  event.set_value(op.value());
-  publish(c, event);
+  if (was_there) listeners_.publish(c, removal(op.key(), op.value()));
 }
 
 void machine::apply(commit_context& c, const proto::RemoveValue& op) {
@@ -84,10 +75,7 @@ void machine::apply(commit_context& c, const proto::RemoveValue& op) {
   c.reply(size(had_it.size()));
   for (const std::string& key : had_it) {
     erase(c, key, op.value());
-    proto::Removed event;
-    event.set_key(key);
-    event.set_value(op.value());
-    publish(c, event);
+    listeners_.publish(c, removal(key, op.value()));
   }
 }
 
@@ -98,7 +86,7 @@ void machine::apply(commit_context& c, const proto::Clear&) {
   expiring_.stop_all(c);
   keys_.clear();
   size_ = 0;
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Configure& op) {
@@ -106,14 +94,6 @@ void machine::apply(commit_context& c, const proto::Configure& op) {
   proto::Configuration reply;
   reply.set_order(*order_);
   c.reply(reply);
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
 }
 
 const machine::values* machine::values_of(const std::string& key) const {
@@ -186,10 +166,6 @@ void machine::query(query_context& c, const proto::Scan& op) const {
   c.reply(reply);
 }
 
-void machine::on_session_closed(commit_context&, session_id session) {
-  listeners_.drop(session);
-}
-
 void machine::on_deleted(commit_context& c) {
   apply(c, proto::Clear{});
 }
@@ -198,11 +174,9 @@ void machine::on_timer(commit_context& c, timer_key key) {
   const auto [of, value] = expiring_.take(key);
   keys_.at(of).at(value).timer = 0;
   erase(c, of, value);
-  proto::Removed event;
-  event.set_key(of);
-  event.set_value(value);
+  proto::Removed event = removal(of, value);
   event.set_expired(true);
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 void machine::on_loaded() {

@@ -50,15 +50,15 @@ class machine {
   void apply(commit_context& c, const proto::RemoveValue& op);
   void apply(commit_context& c, const proto::Clear& op);
   void apply(commit_context& c, const proto::Configure& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::Get& op) const;
   void query(query_context& c, const proto::ContainsKey& op) const;
   void query(query_context& c, const proto::ContainsEntry& op) const;
   void query(query_context& c, const proto::ContainsValue& op) const;
   void query(query_context& c, const proto::GetSize& op) const;
   void query(query_context& c, const proto::Scan& op) const;
-  void on_session_closed(commit_context& c, session_id session);
+  void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   void on_loaded();
@@ -72,8 +72,6 @@ class machine {
   };
   using values = std::map<std::string, slot, std::less<>>;
 
-  template <class Event>
-  void publish(commit_context& c, const Event& event) const;
   [[nodiscard]] const values* values_of(const std::string& key) const;
   [[nodiscard]] proto::Values in_order(const values& all) const;
   /// False if it is not there.
@@ -83,7 +81,7 @@ class machine {
   std::uint64_t last_place_ = 0;
   expiring<std::pair<std::string, std::string>> expiring_;
   std::optional<proto::Order> order_;  // as configured
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
   std::size_t size_ = 0;  // of all values, from which it follows
 };
 

@@ -2,7 +2,7 @@
 /// \file `atomix::multimap<K, V>`: a replicated map with several values to a key.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/multimap/multimap_base.hpp"
 
 #include <functional>
@@ -75,32 +75,20 @@ class multimap : public multimap_base {
   /// For maps too large for one answer, each call is a moment of its own.
   [[nodiscard]] future<std::vector<entry>> entries(
       const std::optional<entry>& after = {}, std::size_t count = 0, freshness level = {}) const {
-    using list = std::vector<entry>;
     const auto from = after ? std::optional{encoded(after->first, after->second)} : std::nullopt;
-    return transform<list>(
-        scan(from, count, level),
-        [](const absl::StatusOr<std::vector<entry_bytes>>& stored) -> absl::StatusOr<list> {
-          if (!stored.ok()) return stored.status();
-          list result;
-          for (const entry_bytes& each : *stored) {
-            absl::StatusOr<entry> decoded = decode(each);
-            if (!decoded.ok()) return decoded.status();
-            result.push_back(*std::move(decoded));
-          }
-          return result;
-        });
+    return resources::all_decoded<entry>(scan(from, count, level), resources::decode_pair<K, V>);
   }
 
-  /// Calls `hear` after each change.
-  [[nodiscard]] subscription on_change(listener hear) const {
-    return listen([hear = std::move(hear)](const raw_event& raw) {
+  /// Calls `callback` after each change.
+  [[nodiscard]] subscription on_change(listener callback) const {
+    return listen([callback = std::move(callback)](const raw_event& raw) {
       event typed_event{raw.kind, raw.index, {}, raw.expired, raw.status};
       if (raw.entry) {
-        absl::StatusOr<entry> decoded = decode(*raw.entry);
+        absl::StatusOr<entry> decoded = resources::decode_pair<K, V>(*raw.entry);
         typed_event.status.Update(decoded.status());
         if (decoded.ok()) typed_event.entry = *std::move(decoded);
       }
-      hear(typed_event);
+      callback(typed_event);
     });
   }
 
@@ -108,26 +96,8 @@ class multimap : public multimap_base {
   static entry_bytes encoded(const K& key, const V& value) {
     return {codec<K>::encode(key), codec<V>::encode(value)};
   }
-  static absl::StatusOr<entry> decode(const entry_bytes& stored) {
-    absl::StatusOr<K> key = codec<K>::decode(stored.first);
-    if (!key.ok()) return key.status();
-    absl::StatusOr<V> value = codec<V>::decode(stored.second);
-    if (!value.ok()) return value.status();
-    return entry{*std::move(key), *std::move(value)};
-  }
   static future<std::vector<V>> typed(const future<byte_strings>& stored) {
-    using list = std::vector<V>;
-    return transform<list>(
-        stored, [](const absl::StatusOr<byte_strings>& all) -> absl::StatusOr<list> {
-          if (!all.ok()) return all.status();
-          list result;
-          for (const std::string& each : *all) {
-            absl::StatusOr<V> value = codec<V>::decode(each);
-            if (!value.ok()) return value.status();
-            result.push_back(*std::move(value));
-          }
-          return result;
-        });
+    return resources::all_decoded<V>(stored, resources::decode_one<V>);
   }
 };
 

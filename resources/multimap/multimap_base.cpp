@@ -16,15 +16,6 @@ using resources::reading;
 using encoded_event = multimap_event<std::string, std::string>;
 
 template <class Message>
-std::string multimap_command(const Message& message) {
-  return resources::encode_op<multimap_machine::commands>(message);
-}
-template <class Message>
-std::string multimap_query(const Message& message) {
-  return resources::encode_op<multimap_machine::queries>(message);
-}
-
-template <class Message>
 Message with_key(std::string key) {
   Message op;
   op.set_key(std::move(key));
@@ -43,9 +34,6 @@ Message with_entry(std::pair<std::string, std::string> entry) {
   return op;
 }
 
-constexpr auto entries_in = [](const multimap_proto::Size& reply) {
-  return reply.entries();
-};
 constexpr auto values_in = [](const multimap_proto::Values& reply) {
   return std::vector<std::string>{reply.values().begin(), reply.values().end()};
 };
@@ -73,29 +61,19 @@ multimap_base::multimap_base(const std::shared_ptr<invoker>& session, const std:
 future<std::uint64_t> multimap_base::size_of(bytes key, freshness level) const {
   multimap_proto::GetSize op;
   if (key) op.set_key(*std::move(key));
-  return query<std::uint64_t>(
-      multimap_query(op), level, reading<std::uint64_t, multimap_proto::Size>(entries_in));
-}
-
-future<bool> multimap_base::is_empty(freshness level) const {
-  return transform<bool>(
-      size(level), [](const absl::StatusOr<std::uint64_t>& r) -> absl::StatusOr<bool> {
-        if (!r.ok()) return r.status();
-        return *r == 0;
-      });
+  return query<multimap_machine>(op, level, reading(&multimap_proto::Size::entries));
 }
 
 future<void> multimap_base::clear() const {
-  return command<void>(multimap_command(multimap_proto::Clear{}), resources::no_reply);
+  return command<multimap_machine>(multimap_proto::Clear{}, resources::no_reply);
 }
 
 future<multimap_config> multimap_base::configure(const multimap_config& wanted) const {
   multimap_proto::Configure op;
   op.set_order(
       wanted.order == value_order::natural ? multimap_proto::NATURAL : multimap_proto::INSERTION);
-  return command<multimap_config>(
-      multimap_command(op),
-      reading<multimap_config, multimap_proto::Configuration>([](const auto& reply) {
+  return command<multimap_machine>(
+      op, reading<multimap_proto::Configuration>([](const auto& reply) {
         return multimap_config{
             reply.order() == multimap_proto::NATURAL ? value_order::natural
                                                      : value_order::insertion};
@@ -106,72 +84,71 @@ future<bool> multimap_base::put_bytes(entry_bytes entry, time_to_live ttl) const
   if (ttl.count() < 0) return ready_future<bool>(resources::negative_ttl());
   auto op = with_entry<multimap_proto::Put>(std::move(entry));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(multimap_command(op), resources::yes_or_no<multimap_proto::Answer>);
+  return command<multimap_machine>(op, resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<multimap_base::byte_strings> multimap_base::remove_key_bytes(std::string key) const {
-  return command<byte_strings>(
-      multimap_command(with_key<multimap_proto::RemoveKey>(std::move(key))),
-      reading<byte_strings, multimap_proto::Values>(values_in));
+  return command<multimap_machine>(
+      with_key<multimap_proto::RemoveKey>(std::move(key)),
+      reading<multimap_proto::Values>(values_in));
 }
 
 future<bool> multimap_base::remove_entry_bytes(entry_bytes entry) const {
-  return command<bool>(
-      multimap_command(with_entry<multimap_proto::RemoveEntry>(std::move(entry))),
+  return command<multimap_machine>(
+      with_entry<multimap_proto::RemoveEntry>(std::move(entry)),
       resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<std::uint64_t> multimap_base::remove_value_bytes(std::string value) const {
-  return command<std::uint64_t>(
-      multimap_command(with_value<multimap_proto::RemoveValue>(std::move(value))),
-      reading<std::uint64_t, multimap_proto::Size>(entries_in));
+  return command<multimap_machine>(
+      with_value<multimap_proto::RemoveValue>(std::move(value)),
+      reading(&multimap_proto::Size::entries));
 }
 
 future<multimap_base::byte_strings> multimap_base::get_bytes(
     std::string key, freshness level) const {
-  return query<byte_strings>(
-      multimap_query(with_key<multimap_proto::Get>(std::move(key))),
+  return query<multimap_machine>(
+      with_key<multimap_proto::Get>(std::move(key)),
       level,
-      reading<byte_strings, multimap_proto::Values>(values_in));
+      reading<multimap_proto::Values>(values_in));
 }
 
 future<bool> multimap_base::contains_key_bytes(std::string key, freshness level) const {
-  return query<bool>(
-      multimap_query(with_key<multimap_proto::ContainsKey>(std::move(key))),
+  return query<multimap_machine>(
+      with_key<multimap_proto::ContainsKey>(std::move(key)),
       level,
       resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<bool> multimap_base::contains_entry_bytes(entry_bytes entry, freshness level) const {
-  return query<bool>(
-      multimap_query(with_entry<multimap_proto::ContainsEntry>(std::move(entry))),
+  return query<multimap_machine>(
+      with_entry<multimap_proto::ContainsEntry>(std::move(entry)),
       level,
       resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<bool> multimap_base::contains_value_bytes(std::string value, freshness level) const {
-  return query<bool>(
-      multimap_query(with_value<multimap_proto::ContainsValue>(std::move(value))),
+  return query<multimap_machine>(
+      with_value<multimap_proto::ContainsValue>(std::move(value)),
       level,
       resources::yes_or_no<multimap_proto::Answer>);
 }
 
 future<std::vector<multimap_base::entry_bytes>> multimap_base::scan(
     std::optional<entry_bytes> after, std::size_t limit, freshness level) const {
-  using list = std::vector<entry_bytes>;
   multimap_proto::Scan op;
   if (after) {
     op.set_after_key(std::move(after->first));
     op.set_after_value(std::move(after->second));
   }
   op.set_limit(limit);
-  return query<list>(
-      multimap_query(op), level, reading<list, multimap_proto::Scanned>([](const auto& reply) {
-        list all;
-        for (const multimap_proto::Entry& each : reply.entries())
-          all.emplace_back(each.key(), each.value());
-        return all;
-      }));
+  const auto entries_in = [](const multimap_proto::Scanned& reply) {
+    std::vector<entry_bytes> all;
+    for (const multimap_proto::Entry& each : reply.entries())
+      all.emplace_back(each.key(), each.value());
+    return all;
+  };
+  return query<multimap_machine>(op, level, reading<multimap_proto::Scanned>(entries_in));
 }
 
 subscription multimap_base::listen(std::function<void(const encoded_event&)> listener) const {

@@ -2,6 +2,7 @@
 /// \file The part of `atomix::multimap<K, V>` that does not depend on the types: bytes.
 #pragma once
 
+#include "resources/handle/collection.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/time_to_live.hpp"
 
@@ -53,7 +54,9 @@ class multimap_base : public handle {
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const {
     return size_of({}, level);
   }
-  [[nodiscard]] future<bool> is_empty(freshness level = {}) const;
+  [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
+    return resources::is_zero(size(level));
+  }
   /// Removes all entries.
   [[nodiscard]] future<void> clear() const;
   /// Sets the configuration, unless that was done before, and returns what holds.

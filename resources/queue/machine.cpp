@@ -9,18 +9,9 @@
 namespace atomix::resources::queue {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 }  // namespace
-
-template <class Event>
-void machine::publish(commit_context& c, const Event& event) const {
-  if (!listeners_.empty()) listeners_.publish(c, encode_op<events>(event));
-}
 
 void machine::apply(commit_context& c, const proto::Offer& op) {
   const std::uint64_t most = elements_max_ == 0 ? backlog_items_max : elements_max_;
@@ -30,7 +21,7 @@ void machine::apply(commit_context& c, const proto::Offer& op) {
   const auto added = elements_.insert(elements_.end(), {c.index(), op.value()});
   proto::Added event;
   event.set_value(op.value());
-  publish(c, event);
+  listeners_.publish(c, event);
   if (waiting_.empty()) return;
   const auto [request, session] = *waiting_.begin();
   waiting_.erase(waiting_.begin());
@@ -47,7 +38,7 @@ std::string machine::take_out(commit_context& c, elements::iterator at) {
   elements_.erase(at);
   proto::Removed event;
   event.set_value(value);
-  publish(c, event);
+  listeners_.publish(c, event);
   return value;
 }
 
@@ -87,7 +78,7 @@ void machine::apply(commit_context& c, const proto::Clear&) {
   event.set_elements(elements_.size());
   elements_.clear();
   bytes_ = 0;
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Configure& op) {
@@ -98,14 +89,6 @@ void machine::apply(commit_context& c, const proto::Configure& op) {
   proto::Configuration reply;
   reply.set_elements_max(elements_max_);
   c.reply(reply);
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
 }
 
 void machine::query(query_context& c, const proto::GetFirst&) const {

@@ -50,8 +50,8 @@ class machine {
   void apply(commit_context& c, const proto::Remove& op);
   void apply(commit_context& c, const proto::Clear& op);
   void apply(commit_context& c, const proto::Configure& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::GetFirst& op) const;
   void query(query_context& c, const proto::Contains& op) const;
   void query(query_context& c, const proto::GetSize& op) const;
@@ -65,14 +65,12 @@ class machine {
  private:
   using elements = large_map<index_t, std::string>;
 
-  template <class Event>
-  void publish(commit_context& c, const Event& event) const;
   std::string take_out(commit_context& c, elements::iterator at);
 
   elements elements_;                      // by place
   std::map<index_t, session_id> waiting_;  // by request, in the order of asking
   std::uint64_t elements_max_ = 0;         // as configured; 0: not yet
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
   std::size_t bytes_ = 0;  // of the elements, from which it follows
 };
 

@@ -2,7 +2,7 @@
 /// \file `atomix::queue<T>`: a replicated queue, first in, first out.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/queue/queue_base.hpp"
 
 #include <chrono>
@@ -41,25 +41,21 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes the first element; absent if there is none.
-  [[nodiscard]] future<maybe> poll() const { return transform<maybe>(poll_bytes(), decode); }
+  [[nodiscard]] future<maybe> poll() const { return typed(poll_bytes()); }
   /// Removes the first element, or waits for one. Those that wait are served in order.
   [[nodiscard]] future<T> take() const {
-    return transform<T>(take_bytes({}), [](const absl::StatusOr<bytes>& r) -> absl::StatusOr<T> {
-      const absl::StatusOr<maybe> taken = decode(r);
-      if (!taken.ok()) return taken.status();
-      if (!*taken) return absl::InternalError("The wait ended without an element.");
-      return **taken;
+    return resources::decoded<T>(take_bytes({}), [](const bytes& taken) -> absl::StatusOr<T> {
+      if (!taken) return absl::InternalError("The wait ended without an element.");
+      return codec<T>::decode(*taken);
     });
   }
   /// The same, but gives up after `patience`, in log time: absent then.
   /// Errors: invalid_argument – it is negative.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
-    return transform<maybe>(take_bytes(patience), decode);
+    return typed(take_bytes(patience));
   }
   /// The first element, which stays.
-  [[nodiscard]] future<maybe> peek(freshness level = {}) const {
-    return transform<maybe>(peek_bytes(level), decode);
-  }
+  [[nodiscard]] future<maybe> peek(freshness level = {}) const { return typed(peek_bytes(level)); }
   /// Removes the first element that is equal; false if there is none.
   [[nodiscard]] future<bool> remove(const T& element) const {
     return remove_bytes(codec<T>::encode(element));
@@ -71,52 +67,31 @@ class queue : public queue_base {
   /// one answer, each call is a moment of its own.
   [[nodiscard]] future<std::vector<queued<T>>> elements(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
-    using raw = std::vector<queued<std::string>>;
-    using list = std::vector<queued<T>>;
-    return transform<list>(
-        scan(after, count, level), [](const absl::StatusOr<raw>& stored) -> absl::StatusOr<list> {
-          if (!stored.ok()) return stored.status();
-          list result;
-          for (const queued<std::string>& each : *stored) {
-            absl::StatusOr<T> element = codec<T>::decode(each.element);
-            if (!element.ok()) return element.status();
-            result.push_back({each.place, *std::move(element)});
-          }
-          return result;
+    return resources::all_decoded<queued<T>>(
+        scan(after, count, level), [](const auto& each) -> absl::StatusOr<queued<T>> {
+          absl::StatusOr<T> element = codec<T>::decode(each.element);
+          if (!element.ok()) return element.status();
+          return queued<T>{each.place, *std::move(element)};
         });
   }
 
-  /// Calls `hear` after each change.
-  [[nodiscard]] subscription on_change(listener hear) const {
-    return on([](queue_change) { return true; }, std::move(hear));
+  /// Calls `callback` after each change.
+  [[nodiscard]] subscription on_change(listener callback) const {
+    return listen(resources::element_listener<queue_event, T>(std::nullopt, std::move(callback)));
   }
-  [[nodiscard]] subscription on_add(listener hear) const {
-    return on([](queue_change kind) { return kind == queue_change::added; }, std::move(hear));
+  [[nodiscard]] subscription on_add(listener callback) const {
+    return listen(
+        resources::element_listener<queue_event, T>(queue_change::added, std::move(callback)));
   }
   /// Also `clear`: that once, without an element.
-  [[nodiscard]] subscription on_remove(listener hear) const {
-    return on([](queue_change kind) { return kind != queue_change::added; }, std::move(hear));
+  [[nodiscard]] subscription on_remove(listener callback) const {
+    return listen(
+        resources::element_listener<queue_event, T>(queue_change::removed, std::move(callback)));
   }
 
  private:
-  static absl::StatusOr<maybe> decode(const absl::StatusOr<bytes>& stored) {
-    if (!stored.ok()) return stored.status();
-    if (!*stored) return maybe{};
-    absl::StatusOr<T> element = codec<T>::decode(**stored);
-    if (!element.ok()) return element.status();
-    return maybe{*std::move(element)};
-  }
-  subscription on(bool (*wanted)(queue_change), listener hear) const {
-    return listen([wanted, hear = std::move(hear)](const raw_event& raw) {
-      if (!wanted(raw.kind)) return;
-      event typed{raw.kind, raw.index, {}, raw.status};
-      if (raw.element) {
-        absl::StatusOr<T> element = codec<T>::decode(*raw.element);
-        typed.status.Update(element.status());
-        if (element.ok()) typed.element = *std::move(element);
-      }
-      hear(typed);
-    });
+  static future<maybe> typed(const future<bytes>& stored) {
+    return resources::decoded<maybe>(stored, resources::decode_optional<T>);
   }
 };
 

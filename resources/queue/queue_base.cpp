@@ -18,24 +18,11 @@ using resources::decode_as;
 using resources::encode_op;
 using resources::reading;
 using optional_bytes = std::optional<std::string>;
-using waiting_requests = resources::pending_requests<optional_bytes>;
 
 // Of `Found` and `Taken`.
 constexpr auto value_in = [](const auto& reply) {
   return reply.has_value() ? optional_bytes{reply.value()} : std::nullopt;
 };
-
-void end_request(waiting_requests& waiting, std::string_view event) {
-  if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event))
-    return waiting.settle(index_t{e->request()}, optional_bytes{e->value()});
-  if (const auto e = decode_as<queue_machine::events, queue_proto::TimedOut>(event))
-    return waiting.settle(index_t{e->request()}, optional_bytes{});
-  if (const auto e = decode_as<queue_machine::events, queue_proto::Deleted>(event)) {
-    waiting.settle(
-        index_t{e->request()},
-        absl::AbortedError("The queue was deleted while this request waited for an element."));
-  }
-}
 
 std::optional<queue_event<std::string>> queue_event_of(index_t index, std::string_view event) {
   using change = queue_event<std::string>;
@@ -50,29 +37,32 @@ std::optional<queue_event<std::string>> queue_event_of(index_t index, std::strin
 
 }  // namespace
 
+struct queue_base::requests final : resources::pending_requests<optional_bytes> {
+  void on_event(index_t /*at*/, std::string_view event) override {
+    if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event))
+      return settle(index_t{e->request()}, optional_bytes{e->value()});
+    if (const auto e = decode_as<queue_machine::events, queue_proto::TimedOut>(event))
+      return settle(index_t{e->request()}, optional_bytes{});
+    if (const auto e = decode_as<queue_machine::events, queue_proto::Deleted>(event)) {
+      settle(
+          index_t{e->request()},
+          absl::AbortedError("The queue was deleted while this request waited for an element."));
+    }
+  }
+};
+
 queue_base::queue_base(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      waiting_(waiting_requests::of(session, name, end_request)) {}
-
-future<std::uint64_t> queue_base::size(freshness level) const {
-  return query<std::uint64_t>(
-      encode_op<queue_machine::queries>(queue_proto::GetSize{}),
-      level,
-      reading<std::uint64_t, queue_proto::Size>(
-          [](const auto& reply) { return reply.elements(); }));
+      waiting_(std::make_shared<requests>()) {
+  waiting_->start(session, {name, type()});
 }
 
-future<bool> queue_base::is_empty(freshness level) const {
-  return transform<bool>(
-      size(level), [](const absl::StatusOr<std::uint64_t>& r) -> absl::StatusOr<bool> {
-        if (!r.ok()) return r.status();
-        return *r == 0;
-      });
+future<std::uint64_t> queue_base::size(freshness level) const {
+  return query<queue_machine>(queue_proto::GetSize{}, level, reading(&queue_proto::Size::elements));
 }
 
 future<void> queue_base::clear() const {
-  return command<void>(
-      encode_op<queue_machine::commands>(queue_proto::Clear{}), resources::no_reply);
+  return command<queue_machine>(queue_proto::Clear{}, resources::no_reply);
 }
 
 future<queue_config> queue_base::configure(const queue_config& wanted) const {
@@ -83,22 +73,20 @@ future<queue_config> queue_base::configure(const queue_config& wanted) const {
   }
   queue_proto::Configure op;
   op.set_elements_max(wanted.elements_max);
-  return command<queue_config>(
-      encode_op<queue_machine::commands>(op),
-      reading<queue_config, queue_proto::Configuration>(
-          [](const auto& reply) { return queue_config{reply.elements_max()}; }));
+  const auto config_in = [](const auto& reply) {
+    return queue_config{reply.elements_max()};
+  };
+  return command<queue_machine>(op, reading<queue_proto::Configuration>(config_in));
 }
 
 future<void> queue_base::offer_bytes(std::string element) const {
   queue_proto::Offer op;
   op.set_value(std::move(element));
-  return command<void>(encode_op<queue_machine::commands>(op), resources::no_reply);
+  return command<queue_machine>(op, resources::no_reply);
 }
 
 future<optional_bytes> queue_base::poll_bytes() const {
-  return command<optional_bytes>(
-      encode_op<queue_machine::commands>(queue_proto::Poll{}),
-      reading<optional_bytes, queue_proto::Found>(value_in));
+  return command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in));
 }
 
 future<optional_bytes> queue_base::take_bytes(
@@ -111,42 +99,30 @@ future<optional_bytes> queue_base::take_bytes(
   op.set_wait_forever(!patience);
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   const promise<optional_bytes> taken{callbacks()};
-  // The decoded result is only a by-product: a wait ends later than its command.
-  static_cast<void>(command<void>(
-      encode_op<queue_machine::commands>(op),
-      [waiting = waiting_, taken](const absl::StatusOr<outcome>& reply) {
-        const auto answer = resources::parse_reply<queue_proto::Taken>(reply);
-        if (!answer.ok()) {
-          taken.set(answer.status());
-        } else if (answer->request() != 0) {
-          waiting->wait(index_t{answer->request()}, taken);
-        } else {
-          taken.set(value_in(*answer));
-        }
-        return answer.status();
-      }));
+  send_command(encode_op<queue_machine::commands>(op), [waiting = waiting_, taken](const auto& r) {
+    const absl::StatusOr<queue_proto::Taken> answer = resources::parse_reply<queue_proto::Taken>(r);
+    if (!answer.ok()) return taken.set(answer.status());
+    if (answer->request() == 0) return taken.set(value_in(*answer));
+    waiting->wait(index_t{answer->request()}, taken);
+  });
   return taken.get_future();
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {
-  return query<optional_bytes>(
-      encode_op<queue_machine::queries>(queue_proto::GetFirst{}),
-      level,
-      reading<optional_bytes, queue_proto::Found>(value_in));
+  return query<queue_machine>(
+      queue_proto::GetFirst{}, level, reading<queue_proto::Found>(value_in));
 }
 
 future<bool> queue_base::remove_bytes(std::string element) const {
   queue_proto::Remove op;
   op.set_value(std::move(element));
-  return command<bool>(
-      encode_op<queue_machine::commands>(op), resources::yes_or_no<queue_proto::Answer>);
+  return command<queue_machine>(op, resources::yes_or_no<queue_proto::Answer>);
 }
 
 future<bool> queue_base::contains_bytes(std::string element, freshness level) const {
   queue_proto::Contains op;
   op.set_value(std::move(element));
-  return query<bool>(
-      encode_op<queue_machine::queries>(op), level, resources::yes_or_no<queue_proto::Answer>);
+  return query<queue_machine>(op, level, resources::yes_or_no<queue_proto::Answer>);
 }
 
 future<std::vector<queued<std::string>>> queue_base::scan(
@@ -155,10 +131,8 @@ future<std::vector<queued<std::string>>> queue_base::scan(
   queue_proto::Scan op;
   op.set_after(after.value());
   op.set_limit(limit);
-  return query<list>(
-      encode_op<queue_machine::queries>(op),
-      level,
-      reading<list, queue_proto::Scanned>([](const queue_proto::Scanned& reply) {
+  return query<queue_machine>(
+      op, level, reading<queue_proto::Scanned>([](const queue_proto::Scanned& reply) {
         list all;
         for (const queue_proto::Element& each : reply.elements())
           all.push_back({index_t{each.place()}, each.value()});

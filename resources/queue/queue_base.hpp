@@ -2,6 +2,7 @@
 /// \file The part of `atomix::queue<T>` that does not depend on the type: bytes.
 #pragma once
 
+#include "resources/handle/collection.hpp"
 #include "resources/handle/handle.hpp"
 
 #include <chrono>
@@ -15,11 +16,6 @@
 #include <vector>
 
 namespace atomix {
-
-namespace resources {
-template <class T>
-class pending_requests;
-}  // namespace resources
 
 /// Of one queue, for all clients.
 struct queue_config {
@@ -54,7 +50,9 @@ class queue_base : public handle {
   static constexpr std::string_view type_name = "queue";
 
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
-  [[nodiscard]] future<bool> is_empty(freshness level = {}) const;
+  [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
+    return resources::is_zero(size(level));
+  }
   /// Removes all elements.
   [[nodiscard]] future<void> clear() const;
   /// Sets the configuration, unless that was done before, and returns what holds.
@@ -79,7 +77,8 @@ class queue_base : public handle {
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;
 
  private:
-  std::shared_ptr<resources::pending_requests<bytes>> waiting_;
+  struct requests;
+  std::shared_ptr<requests> waiting_;
 };
 
 }  // namespace atomix

@@ -4,18 +4,9 @@
 namespace atomix::resources::set {
 namespace {
 
-proto::Answer answer(bool yes) {
-  proto::Answer reply;
-  reply.set_yes(yes);
-  return reply;
-}
+constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 }  // namespace
-
-template <class Event>
-void machine::publish(commit_context& c, const Event& event) const {
-  if (!listeners_.empty()) listeners_.publish(c, encode_op<events>(event));
-}
 
 void machine::apply(commit_context& c, const proto::Add& op) {
   const std::size_t before = elements_.size();
@@ -27,7 +18,7 @@ void machine::apply(commit_context& c, const proto::Add& op) {
   if (!added) return;
   proto::Added event;
   event.set_element(op.element());
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Remove& op) {
@@ -38,7 +29,7 @@ void machine::apply(commit_context& c, const proto::Remove& op) {
   elements_.erase(at);
   proto::Removed event;
   event.set_element(op.element());
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Clear&) {
@@ -47,15 +38,7 @@ void machine::apply(commit_context& c, const proto::Clear&) {
   event.set_elements(elements_.size());
   expiring_.stop_all(c);
   elements_.clear();
-  publish(c, event);
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
+  listeners_.publish(c, event);
 }
 
 void machine::query(query_context& c, const proto::Contains& op) const {
@@ -81,10 +64,6 @@ void machine::query(query_context& c, const proto::Scan& op) const {
   c.reply(reply);
 }
 
-void machine::on_session_closed(commit_context&, session_id session) {
-  listeners_.drop(session);
-}
-
 void machine::on_deleted(commit_context& c) {
   apply(c, proto::Clear{});
 }
@@ -94,7 +73,7 @@ void machine::on_timer(commit_context& c, timer_key key) {
   event.set_element(expiring_.take(key));
   event.set_expired(true);
   elements_.erase(event.element());
-  publish(c, event);
+  listeners_.publish(c, event);
 }
 
 }  // namespace atomix::resources::set

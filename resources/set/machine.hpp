@@ -27,23 +27,20 @@ class machine {
   void apply(commit_context& c, const proto::Add& op);
   void apply(commit_context& c, const proto::Remove& op);
   void apply(commit_context& c, const proto::Clear& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::Contains& op) const;
   void query(query_context& c, const proto::GetSize& op) const;
   void query(query_context& c, const proto::Scan& op) const;
-  void on_session_closed(commit_context& c, session_id session);
+  void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   auto state() { return std::tie(elements_, expiring_, listeners_); }
 
  private:
-  template <class Event>
-  void publish(commit_context& c, const Event& event) const;
-
   large_map<std::string, timer_key> elements_;  // 0: no time to live
   expiring_keys expiring_;
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 
 }  // namespace atomix::resources::set

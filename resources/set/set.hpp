@@ -2,7 +2,7 @@
 /// \file `atomix::set<T>`: a replicated set, each operation atomic.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/set/set_base.hpp"
 
 #include <functional>
@@ -34,7 +34,7 @@ class set : public set_base {
   [[nodiscard]] set with(consistency level) const { return asking(*this, level); }
 
   /// True if it was not there. If it was, only its time to live is replaced (none: for ever), so
-  /// who adds an element again in time keeps it.
+  /// adding an element again in time keeps it.
   [[nodiscard]] future<bool> add(const T& element, time_to_live ttl = {}) const {
     return add_bytes(codec<T>::encode(element), ttl);
   }
@@ -48,52 +48,28 @@ class set : public set_base {
 
   /// A copy of the whole set, in order, of one moment.
   [[nodiscard]] future<std::vector<T>> values(freshness level = {}) const {
-    return transform<std::vector<T>>(scan({}, 0, level), decode_all);
+    return values_after(std::nullopt, 0, level);
   }
   /// At most `count` elements behind `after` (from the start if absent): for sets too large for one
   /// answer. Each call is a moment of its own. An empty list: there are no more.
   [[nodiscard]] future<std::vector<T>> values_after(
       const std::optional<T>& after, std::size_t count, freshness level = {}) const {
-    const bytes from = after ? bytes{codec<T>::encode(*after)} : std::nullopt;
-    return transform<std::vector<T>>(scan(from, count, level), decode_all);
+    return resources::all_decoded<T>(
+        scan(resources::encode_optional(after), count, level), resources::decode_one<T>);
   }
 
-  /// Calls `hear` after each change.
-  [[nodiscard]] subscription on_change(listener hear) const {
-    return on([](set_change) { return true; }, std::move(hear));
+  /// Calls `callback` after each change.
+  [[nodiscard]] subscription on_change(listener callback) const {
+    return listen(resources::element_listener<set_event, T>(std::nullopt, std::move(callback)));
   }
-  [[nodiscard]] subscription on_add(listener hear) const {
-    return on([](set_change kind) { return kind == set_change::added; }, std::move(hear));
+  [[nodiscard]] subscription on_add(listener callback) const {
+    return listen(
+        resources::element_listener<set_event, T>(set_change::added, std::move(callback)));
   }
   /// Removals, also those by the end of a time to live, and `clear`: that once, without an element.
-  [[nodiscard]] subscription on_remove(listener hear) const {
-    return on([](set_change kind) { return kind != set_change::added; }, std::move(hear));
-  }
-
- private:
-  static absl::StatusOr<std::vector<T>> decode_all(
-      const absl::StatusOr<std::vector<std::string>>& stored) {
-    if (!stored.ok()) return stored.status();
-    std::vector<T> result;
-    result.reserve(stored->size());
-    for (const std::string& element : *stored) {
-      absl::StatusOr<T> decoded = codec<T>::decode(element);
-      if (!decoded.ok()) return decoded.status();
-      result.push_back(*std::move(decoded));
-    }
-    return result;
-  }
-  subscription on(bool (*wanted)(set_change), listener hear) const {
-    return listen([wanted, hear = std::move(hear)](const raw_event& raw) {
-      if (!wanted(raw.kind)) return;
-      event typed{raw.kind, raw.index, {}, raw.expired, raw.status};
-      if (raw.element) {
-        absl::StatusOr<T> element = codec<T>::decode(*raw.element);
-        typed.status.Update(element.status());
-        if (element.ok()) typed.element = *std::move(element);
-      }
-      hear(typed);
-    });
+  [[nodiscard]] subscription on_remove(listener callback) const {
+    return listen(
+        resources::element_listener<set_event, T>(set_change::removed, std::move(callback)));
   }
 };
 

@@ -12,7 +12,6 @@ namespace {
 namespace set_proto = resources::set::proto;
 using set_machine = resources::set::machine;
 using resources::decode_as;
-using resources::encode_op;
 using resources::reading;
 
 set_event<std::string> event_of(index_t index, std::string_view event) {
@@ -31,22 +30,11 @@ set_base::set_base(const std::shared_ptr<invoker>& session, const std::string& n
     : handle(resources::session_for_name(session, name), name, type_name) {}
 
 future<std::uint64_t> set_base::size(freshness level) const {
-  return query<std::uint64_t>(
-      encode_op<set_machine::queries>(set_proto::GetSize{}),
-      level,
-      reading<std::uint64_t, set_proto::Size>([](const auto& reply) { return reply.elements(); }));
-}
-
-future<bool> set_base::is_empty(freshness level) const {
-  return transform<bool>(
-      size(level), [](const absl::StatusOr<std::uint64_t>& r) -> absl::StatusOr<bool> {
-        if (!r.ok()) return r.status();
-        return *r == 0;
-      });
+  return query<set_machine>(set_proto::GetSize{}, level, reading(&set_proto::Size::elements));
 }
 
 future<void> set_base::clear() const {
-  return command<void>(encode_op<set_machine::commands>(set_proto::Clear{}), resources::no_reply);
+  return command<set_machine>(set_proto::Clear{}, resources::no_reply);
 }
 
 future<bool> set_base::add_bytes(std::string element, time_to_live ttl) const {
@@ -54,22 +42,19 @@ future<bool> set_base::add_bytes(std::string element, time_to_live ttl) const {
   set_proto::Add op;
   op.set_element(std::move(element));
   op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
-  return command<bool>(
-      encode_op<set_machine::commands>(op), resources::yes_or_no<set_proto::Answer>);
+  return command<set_machine>(op, resources::yes_or_no<set_proto::Answer>);
 }
 
 future<bool> set_base::remove_bytes(std::string element) const {
   set_proto::Remove op;
   op.set_element(std::move(element));
-  return command<bool>(
-      encode_op<set_machine::commands>(op), resources::yes_or_no<set_proto::Answer>);
+  return command<set_machine>(op, resources::yes_or_no<set_proto::Answer>);
 }
 
 future<bool> set_base::contains_bytes(std::string element, freshness level) const {
   set_proto::Contains op;
   op.set_element(std::move(element));
-  return query<bool>(
-      encode_op<set_machine::queries>(op), level, resources::yes_or_no<set_proto::Answer>);
+  return query<set_machine>(op, level, resources::yes_or_no<set_proto::Answer>);
 }
 
 future<std::vector<std::string>> set_base::scan(
@@ -77,10 +62,8 @@ future<std::vector<std::string>> set_base::scan(
   set_proto::Scan op;
   if (after) op.set_after(*std::move(after));
   op.set_limit(limit);
-  return query<std::vector<std::string>>(
-      encode_op<set_machine::queries>(op),
-      level,
-      reading<std::vector<std::string>, set_proto::Scanned>([](const set_proto::Scanned& reply) {
+  return query<set_machine>(
+      op, level, reading<set_proto::Scanned>([](const set_proto::Scanned& reply) {
         return std::vector<std::string>{reply.elements().begin(), reply.elements().end()};
       }));
 }

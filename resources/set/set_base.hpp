@@ -2,6 +2,7 @@
 /// \file The part of `atomix::set<T>` that does not depend on the type: bytes.
 #pragma once
 
+#include "resources/handle/collection.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/time_to_live.hpp"
 
@@ -39,7 +40,9 @@ class set_base : public handle {
   static constexpr std::string_view type_name = "set";
 
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
-  [[nodiscard]] future<bool> is_empty(freshness level = {}) const;
+  [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
+    return resources::is_zero(size(level));
+  }
   /// Removes all elements.
   [[nodiscard]] future<void> clear() const;
 

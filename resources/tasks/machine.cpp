@@ -80,9 +80,7 @@ void machine::apply(commit_context& c, const proto::Finish& op) {
   const auto done = tasks_.find(index_t{op.task()});
   const bool has_it =
       worker != workers_.end() && done != tasks_.end() && worker->second == done->first;
-  proto::Answer reply;
-  reply.set_yes(has_it);
-  c.reply(reply);
+  c.reply(yes_or_no_reply<proto::Answer>(has_it));
   if (!has_it) return;
   worker->second = {};
   idle_.push_back(worker->first);

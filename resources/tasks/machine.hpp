@@ -59,7 +59,7 @@ class machine {
   using worker_id = std::pair<session_id, std::uint64_t>;  // the session and its number
   struct task {
     std::string content;
-    session_id submitter;  // none: it does not want to hear of the end
+    session_id submitter;  // none: the end is not reported
     std::uint64_t tries = 0;
     std::string reason;  // of the last failure
     auto state() { return std::tie(content, submitter, tries, reason); }

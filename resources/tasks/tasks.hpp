@@ -2,7 +2,7 @@
 /// \file `atomix::tasks<T>`: a list of tasks that workers do, each at least once.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/tasks/tasks_base.hpp"
 
 #include <exception>
@@ -64,19 +64,11 @@ class tasks : public tasks_base {
   /// Tasks that failed in all their tries: at most `count` behind number `after`; 0: all.
   [[nodiscard]] future<std::vector<failed_task<T>>> failed(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
-    using raw = std::vector<failed_task<std::string>>;
-    using list = std::vector<failed_task<T>>;
-    return transform<list>(
-        scan_failed(after, count, level),
-        [](const absl::StatusOr<raw>& stored) -> absl::StatusOr<list> {
-          if (!stored.ok()) return stored.status();
-          list result;
-          for (const auto& each : *stored) {
-            absl::StatusOr<T> content = codec<T>::decode(each.content);
-            if (!content.ok()) return content.status();
-            result.push_back({each.number, *std::move(content), each.tries, each.reason});
-          }
-          return result;
+    return resources::all_decoded<failed_task<T>>(
+        scan_failed(after, count, level), [](const auto& each) -> absl::StatusOr<failed_task<T>> {
+          absl::StatusOr<T> content = codec<T>::decode(each.content);
+          if (!content.ok()) return content.status();
+          return failed_task<T>{each.number, *std::move(content), each.tries, each.reason};
         });
   }
 

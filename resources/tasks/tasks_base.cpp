@@ -16,40 +16,35 @@ using tasks_machine = resources::tasks::machine;
 using resources::encode_op;
 using resources::parse_reply;
 using resources::reading;
-using running_tasks = resources::pending_requests<void>;
-
-constexpr auto task_count = [](const tasks_proto::Count& reply) {
-  return reply.tasks();
-};
-
-void end_task(running_tasks& running, std::string_view event) {
-  const auto e = resources::decode_as<tasks_machine::events, tasks_proto::Ended>(event);
-  if (!e) return;
-  running.settle(
-      index_t{e->task()}, e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
-}
 
 // Of `Retry` and `Discard`.
 template <class Operation>
-std::string about(std::optional<index_t> number) {
+Operation about(std::optional<index_t> number) {
   Operation op;
   if (number) op.set_task(number->value());
-  return encode_op<tasks_machine::commands>(op);
+  return op;
 }
 
 }  // namespace
 
+struct tasks_base::requests final : resources::pending_requests<void> {
+  void on_event(index_t /*at*/, std::string_view event) override {
+    if (const auto e = resources::decode_as<tasks_machine::events, tasks_proto::Ended>(event))
+      settle(index_t{e->task()}, e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
+  }
+};
+
 tasks_base::tasks_base(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      running_(running_tasks::of(session, name, end_task)) {}
+      running_(std::make_shared<requests>()) {
+  running_->start(session, {name, type()});
+}
 
 future<index_t> tasks_base::submit_bytes(std::string content) const {
   tasks_proto::Submit op;
   op.set_content(std::move(content));
-  return command<index_t>(
-      encode_op<tasks_machine::commands>(op),
-      reading<index_t, tasks_proto::Submitted>(
-          [](const auto& reply) { return index_t{reply.task()}; }));
+  return command<tasks_machine>(
+      op, reading<tasks_proto::Submitted>([](const auto& reply) { return index_t{reply.task()}; }));
 }
 
 future<void> tasks_base::run_bytes(std::string content) const {
@@ -57,18 +52,11 @@ future<void> tasks_base::run_bytes(std::string content) const {
   op.set_content(std::move(content));
   op.set_reports(true);
   const promise<void> done{callbacks()};
-  // The decoded result is only a by-product: the task ends later than its command.
-  static_cast<void>(command<void>(
-      encode_op<tasks_machine::commands>(op),
-      [running = running_, done](const absl::StatusOr<outcome>& reply) {
-        const auto submitted = parse_reply<tasks_proto::Submitted>(reply);
-        if (submitted.ok()) {
-          running->wait(index_t{submitted->task()}, done);
-        } else {
-          done.set(submitted.status());
-        }
-        return submitted.status();
-      }));
+  send_command(encode_op<tasks_machine::commands>(op), [running = running_, done](const auto& r) {
+    const absl::StatusOr<tasks_proto::Submitted> submitted = parse_reply<tasks_proto::Submitted>(r);
+    if (!submitted.ok()) return done.set(submitted.status());
+    running->wait(index_t{submitted->task()}, done);
+  });
   return done.get_future();
 }
 
@@ -77,22 +65,22 @@ task_worker tasks_base::work_on_bytes(task_worker::body work) const {
 }
 
 future<task_counts> tasks_base::counts(freshness level) const {
-  return query<task_counts>(
-      encode_op<tasks_machine::queries>(tasks_proto::GetCounts{}),
+  return query<tasks_machine>(
+      tasks_proto::GetCounts{},
       level,
-      reading<task_counts, tasks_proto::Counts>([](const tasks_proto::Counts& r) {
+      reading<tasks_proto::Counts>([](const tasks_proto::Counts& r) {
         return task_counts{r.waiting(), r.assigned(), r.failed(), r.workers()};
       }));
 }
 
 future<std::uint64_t> tasks_base::retry(std::optional<index_t> number) const {
-  return command<std::uint64_t>(
-      about<tasks_proto::Retry>(number), reading<std::uint64_t, tasks_proto::Count>(task_count));
+  return command<tasks_machine>(
+      about<tasks_proto::Retry>(number), reading(&tasks_proto::Count::tasks));
 }
 
 future<std::uint64_t> tasks_base::discard(std::optional<index_t> number) const {
-  return command<std::uint64_t>(
-      about<tasks_proto::Discard>(number), reading<std::uint64_t, tasks_proto::Count>(task_count));
+  return command<tasks_machine>(
+      about<tasks_proto::Discard>(number), reading(&tasks_proto::Count::tasks));
 }
 
 future<tasks_config> tasks_base::configure(const tasks_config& wanted) const {
@@ -102,10 +90,10 @@ future<tasks_config> tasks_base::configure(const tasks_config& wanted) const {
   }
   tasks_proto::Configure op;
   op.set_tries_max(wanted.tries_max);
-  return command<tasks_config>(
-      encode_op<tasks_machine::commands>(op),
-      reading<tasks_config, tasks_proto::Configuration>(
-          [](const auto& reply) { return tasks_config{reply.tries_max()}; }));
+  const auto config_in = [](const auto& reply) {
+    return tasks_config{reply.tries_max()};
+  };
+  return command<tasks_machine>(op, reading<tasks_proto::Configuration>(config_in));
 }
 
 future<std::vector<failed_task<std::string>>> tasks_base::scan_failed(
@@ -114,10 +102,8 @@ future<std::vector<failed_task<std::string>>> tasks_base::scan_failed(
   tasks_proto::GetFailed op;
   op.set_after(after.value());
   op.set_limit(limit);
-  return query<list>(
-      encode_op<tasks_machine::queries>(op),
-      level,
-      reading<list, tasks_proto::Failed>([](const tasks_proto::Failed& reply) {
+  return query<tasks_machine>(
+      op, level, reading<tasks_proto::Failed>([](const tasks_proto::Failed& reply) {
         list all;
         for (const tasks_proto::FailedTask& t : reply.tasks())
           all.push_back({index_t{t.task()}, t.content(), t.tries(), t.reason()});

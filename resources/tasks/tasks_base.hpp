@@ -15,11 +15,6 @@
 
 namespace atomix {
 
-namespace resources {
-template <class T>
-class pending_requests;
-}  // namespace resources
-
 /// Of one list of tasks, for all clients.
 struct tasks_config {
   std::uint64_t tries_max = 10;  ///< a task that fails this often is set aside; at least 1
@@ -64,7 +59,8 @@ class tasks_base : public handle {
       index_t after, std::size_t limit, freshness level) const;
 
  private:
-  std::shared_ptr<resources::pending_requests<void>> running_;
+  struct requests;
+  std::shared_ptr<requests> running_;
 };
 
 }  // namespace atomix

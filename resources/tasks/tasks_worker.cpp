@@ -2,6 +2,7 @@
 #include "resources/tasks/tasks_worker.hpp"
 
 #include "resources/handle/registration.hpp"
+#include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/subscription.hpp"
 #include "resources/tasks/machine.hpp"
@@ -27,7 +28,7 @@ struct task_worker::state : std::enable_shared_from_this<state> {
   std::size_t under_way = 0;  // one, and older ones whose session has expired meanwhile
   bool stops = false;         // once nothing is under way
 
-  void hear(std::uint64_t worker, std::string_view event) {
+  void on_event(std::uint64_t worker, std::string_view event) {
     const auto e = decode_as<worker_machine::events, worker_proto::Assigned>(event);
     if (!e || e->listener() != worker) return;  // of another worker, or the end of a task
     {
@@ -51,11 +52,8 @@ struct task_worker::state : std::enable_shared_from_this<state> {
       const std::lock_guard lock{mutex};
       if (--under_way == 0 && stops) ended = std::move(events);
     }
-    resources::command_patiently(
-        session,
-        tasks,
-        encode_op<worker_machine::commands>(end),
-        [](const absl::StatusOr<outcome>&) {});
+    resources::command_with_retry(
+        session, tasks, encode_op<worker_machine::commands>(end), resources::ignore_reply);
   }
 };
 
@@ -72,7 +70,7 @@ task_worker::task_worker(
       worker_proto::Work{},
       worker_proto::StopWork{},
       [weak](std::uint64_t worker, std::string_view event) {
-        if (const auto self = weak.lock()) self->hear(worker, event);
+        if (const auto self = weak.lock()) self->on_event(worker, event);
       });
   const std::lock_guard lock{state_->mutex};
   state_->events = std::move(events);

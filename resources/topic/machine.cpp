@@ -8,23 +8,11 @@ void machine::apply(commit_context& c, const proto::Publish& op) {
   if (listeners_.empty()) return;
   proto::Message event;
   event.set_content(op.content());
-  listeners_.publish(c, encode_op<events>(event));
-}
-
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
+  listeners_.publish(c, event);
 }
 
 void machine::query(query_context& c, const proto::GetSubscribers&) const {
   c.reply(subscribers());
-}
-
-void machine::on_session_closed(commit_context&, session_id session) {
-  listeners_.drop(session);
 }
 
 proto::Subscribers machine::subscribers() const {

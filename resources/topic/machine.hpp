@@ -22,17 +22,17 @@ class machine {
   using events = op_list<proto::Message>;
 
   void apply(commit_context& c, const proto::Publish& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::GetSubscribers& op) const;
-  void on_session_closed(commit_context& c, session_id session);
+  void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_timer(commit_context& /*c*/, timer_key /*key*/) {}
   auto state() { return std::tie(listeners_); }
 
  private:
   [[nodiscard]] proto::Subscribers subscribers() const;
 
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 
 }  // namespace atomix::resources::topic

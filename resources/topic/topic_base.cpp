@@ -13,12 +13,7 @@ namespace {
 
 namespace topic_proto = resources::topic::proto;
 using topic_machine = resources::topic::machine;
-using resources::encode_op;
 using resources::reading;
-
-constexpr auto subscribers_in = [](const topic_proto::Subscribers& reply) {
-  return reply.sessions();
-};
 
 }  // namespace
 
@@ -26,18 +21,14 @@ topic_base::topic_base(const std::shared_ptr<invoker>& session, const std::strin
     : handle(resources::session_for_name(session, name), name, type_name) {}
 
 future<std::uint64_t> topic_base::subscribers(freshness level) const {
-  return query<std::uint64_t>(
-      encode_op<topic_machine::queries>(topic_proto::GetSubscribers{}),
-      level,
-      reading<std::uint64_t, topic_proto::Subscribers>(subscribers_in));
+  return query<topic_machine>(
+      topic_proto::GetSubscribers{}, level, reading(&topic_proto::Subscribers::sessions));
 }
 
 future<std::uint64_t> topic_base::publish_bytes(std::string content) const {
   topic_proto::Publish op;
   op.set_content(std::move(content));
-  return command<std::uint64_t>(
-      encode_op<topic_machine::commands>(op),
-      reading<std::uint64_t, topic_proto::Subscribers>(subscribers_in));
+  return command<topic_machine>(op, reading(&topic_proto::Subscribers::sessions));
 }
 
 future<std::uint64_t> topic_base::publish_and_wait_bytes(std::string content) const {

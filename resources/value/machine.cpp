@@ -29,20 +29,8 @@ void machine::apply(commit_context& c, const proto::CompareAndSet& op) {
   write(c, op.has_update() ? content{op.update()} : std::nullopt, op.ttl_ms());
 }
 
-void machine::apply(commit_context& c, const proto::Listen& op) {
-  listeners_.add(c.session(), op.listener());
-}
-
-void machine::apply(commit_context& c, const proto::Unlisten& op) {
-  listeners_.remove(c.session(), op.listener());
-}
-
 void machine::query(query_context& c, const proto::Get&) const {
   c.reply(current());
-}
-
-void machine::on_session_closed(commit_context&, session_id session) {
-  listeners_.drop(session);
 }
 
 void machine::on_deleted(commit_context& c) {
@@ -68,7 +56,7 @@ void machine::replace(commit_context& c, content value) {
     proto::Changed event;
     if (was_set) event.set_old_value(*value_);
     if (value) event.set_new_value(*value);
-    listeners_.publish(c, encode_op<events>(event));
+    listeners_.publish(c, event);
   }
   value_ = std::move(value);
   version_ = c.index();

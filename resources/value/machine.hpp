@@ -26,10 +26,10 @@ class machine {
   void apply(commit_context& c, const proto::Set& op);
   void apply(commit_context& c, const proto::GetAndSet& op);
   void apply(commit_context& c, const proto::CompareAndSet& op);
-  void apply(commit_context& c, const proto::Listen& op);
-  void apply(commit_context& c, const proto::Unlisten& op);
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::Get& op) const;
-  void on_session_closed(commit_context& c, session_id session);
+  void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   auto state() { return std::tie(value_, version_, listeners_); }
@@ -43,7 +43,7 @@ class machine {
 
   content value_;
   index_t version_;  // of the last write or expiry
-  listeners listeners_;
+  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 
 }  // namespace atomix::resources::value

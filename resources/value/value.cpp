@@ -12,11 +12,6 @@ namespace value_proto = resources::value::proto;
 using value_machine = resources::value::machine;
 using resources::negative_ttl;
 
-template <class Message>
-std::string value_command(const Message& message) {
-  return resources::encode_op<value_machine::commands>(message);
-}
-
 std::optional<std::string> value_of(const value_proto::Current& reply) {
   return reply.has_value() ? std::optional{reply.value()} : std::nullopt;
 }
@@ -29,10 +24,10 @@ std::uint64_t ttl_in_ms(time_to_live ttl) {
 
 future<versioned<std::string>> value_base::read(freshness level) const {
   using found = versioned<std::string>;
-  return query<found>(
-      resources::encode_op<value_machine::queries>(value_proto::Get{}),
+  return query<value_machine>(
+      value_proto::Get{},
       level,
-      resources::reading<found, value_proto::Current>([](const value_proto::Current& reply) {
+      resources::reading<value_proto::Current>([](const value_proto::Current& reply) {
         return found{value_of(reply), index_t{reply.version()}};
       }));
 }
@@ -42,7 +37,7 @@ future<void> value_base::set_bytes(bytes value, time_to_live ttl) const {
   value_proto::Set op;
   if (value) op.set_value(*std::move(value));
   op.set_ttl_ms(ttl_in_ms(ttl));
-  return command<void>(value_command(op), resources::no_reply);
+  return command<value_machine>(op, resources::no_reply);
 }
 
 future<value_base::bytes> value_base::get_and_set_bytes(bytes value, time_to_live ttl) const {
@@ -50,8 +45,7 @@ future<value_base::bytes> value_base::get_and_set_bytes(bytes value, time_to_liv
   value_proto::GetAndSet op;
   if (value) op.set_value(*std::move(value));
   op.set_ttl_ms(ttl_in_ms(ttl));
-  return command<bytes>(
-      value_command(op), resources::reading<bytes, value_proto::Current>(value_of));
+  return command<value_machine>(op, resources::reading<value_proto::Current>(value_of));
 }
 
 future<bool> value_base::compare_and_set_bytes(bytes expect, bytes update, time_to_live ttl) const {
@@ -60,15 +54,12 @@ future<bool> value_base::compare_and_set_bytes(bytes expect, bytes update, time_
   if (expect) op.set_expect(*std::move(expect));
   if (update) op.set_update(*std::move(update));
   op.set_ttl_ms(ttl_in_ms(ttl));
-  return command<bool>(
-      value_command(op), resources::reading<bool, value_proto::Swapped>([](const auto& reply) {
-        return reply.swapped();
-      }));
+  return command<value_machine>(op, resources::reading(&value_proto::Swapped::swapped));
 }
 
 subscription value_base::on_change_bytes(
     std::function<void(value_change<std::string>)> listener) const {
-  const auto hear = [listener = std::move(listener)](index_t index, std::string_view event) {
+  const auto on_event = [listener = std::move(listener)](index_t index, std::string_view event) {
     value_change<std::string> change{index, {}, {}, {}};
     if (const auto e = resources::decode_as<value_machine::events, value_proto::Changed>(event)) {
       if (e->has_old_value()) change.old_value = e->old_value();
@@ -81,7 +72,7 @@ subscription value_base::on_change_bytes(
   return subscribe(
       resources::listen_operations_of<value_machine::commands>(
           value_proto::Listen{}, value_proto::Unlisten{}),
-      hear);
+      on_event);
 }
 
 }  // namespace atomix

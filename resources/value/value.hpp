@@ -2,7 +2,7 @@
 /// \file `atomix::value<T>`: one replicated value, read and written atomically.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/time_to_live.hpp"
 
@@ -75,13 +75,11 @@ class value : public value_base {
   /// As `get`, and says when it was written: later writes have larger versions, also
   /// across `remove`.
   [[nodiscard]] future<versioned<T>> get_versioned(freshness level = {}) const {
-    return transform<versioned<T>>(
-        read(level),
-        [](const absl::StatusOr<versioned<std::string>>& r) -> absl::StatusOr<versioned<T>> {
-          if (!r.ok()) return r.status();
-          absl::StatusOr<std::optional<T>> found = decode(r->value);
+    return resources::decoded<versioned<T>>(
+        read(level), [](const versioned<std::string>& stored) -> absl::StatusOr<versioned<T>> {
+          absl::StatusOr<std::optional<T>> found = resources::decode_optional<T>(stored.value);
           if (!found.ok()) return found.status();
-          return versioned<T>{*std::move(found), r->version};
+          return versioned<T>{*std::move(found), stored.version};
         });
   }
   /// Replaces the value and its time to live.
@@ -93,19 +91,21 @@ class value : public value_base {
   /// The value before.
   [[nodiscard]] future<std::optional<T>> get_and_set(
       const std::optional<T>& to, time_to_live ttl = {}) const {
-    return transform<std::optional<T>>(get_and_set_bytes(encode(to), ttl), decode_result);
+    return resources::decoded<std::optional<T>>(
+        get_and_set_bytes(resources::encode_optional(to), ttl), resources::decode_optional<T>);
   }
   /// Sets `update` if the value is `expect` (as encoded); true if it did. Absent means unset.
   [[nodiscard]] future<bool> compare_and_set(
       const std::optional<T>& expect, const std::optional<T>& update, time_to_live ttl = {}) const {
-    return compare_and_set_bytes(encode(expect), encode(update), ttl);
+    return compare_and_set_bytes(
+        resources::encode_optional(expect), resources::encode_optional(update), ttl);
   }
   /// Calls `listener` after each write, and when the time to live ends.
   [[nodiscard]] subscription on_change(std::function<void(const change&)> listener) const {
     return on_change_bytes([listener = std::move(listener)](const value_change<std::string>& raw) {
       change typed{raw.index, {}, {}, {}};
-      absl::StatusOr<std::optional<T>> before = decode(raw.old_value);
-      absl::StatusOr<std::optional<T>> after = decode(raw.new_value);
+      absl::StatusOr<std::optional<T>> before = resources::decode_optional<T>(raw.old_value);
+      absl::StatusOr<std::optional<T>> after = resources::decode_optional<T>(raw.new_value);
       typed.status = raw.status;
       typed.status.Update(before.status());
       typed.status.Update(after.status());
@@ -115,21 +115,6 @@ class value : public value_base {
       }
       listener(typed);
     });
-  }
-
- private:
-  static bytes encode(const std::optional<T>& from) {
-    return from ? bytes{codec<T>::encode(*from)} : std::nullopt;
-  }
-  static absl::StatusOr<std::optional<T>> decode(const bytes& stored) {
-    if (!stored) return std::optional<T>{};
-    absl::StatusOr<T> decoded = codec<T>::decode(*stored);
-    if (!decoded.ok()) return decoded.status();
-    return std::optional<T>{*std::move(decoded)};
-  }
-  static absl::StatusOr<std::optional<T>> decode_result(const absl::StatusOr<bytes>& stored) {
-    if (!stored.ok()) return stored.status();
-    return decode(*stored);
   }
 };
 

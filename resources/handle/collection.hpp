@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the typed handles share: they convert bytes to values of the user, and filter events.
+#pragma once
+
+#include "resources/handle/codec.hpp"
+#include "resources/handle/future.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::resources {
+
+template <class T>
+[[nodiscard]] std::optional<std::string> encode_optional(const std::optional<T>& from) {
+  return from ? std::optional<std::string>{codec<T>::encode(*from)} : std::nullopt;
+}
+
+template <class T>
+[[nodiscard]] absl::StatusOr<T> decode_one(const std::string& stored) {
+  return codec<T>::decode(stored);
+}
+
+template <class T>
+[[nodiscard]] absl::StatusOr<std::optional<T>> decode_optional(
+    const std::optional<std::string>& stored) {
+  if (!stored) return std::optional<T>{};
+  absl::StatusOr<T> decoded = codec<T>::decode(*stored);
+  if (!decoded.ok()) return decoded.status();
+  return std::optional<T>{*std::move(decoded)};
+}
+
+template <class K, class V>
+[[nodiscard]] absl::StatusOr<std::pair<K, V>> decode_pair(
+    const std::pair<std::string, std::string>& stored) {
+  absl::StatusOr<K> key = codec<K>::decode(stored.first);
+  if (!key.ok()) return key.status();
+  absl::StatusOr<V> value = codec<V>::decode(stored.second);
+  if (!value.ok()) return value.status();
+  return std::pair<K, V>{*std::move(key), *std::move(value)};
+}
+
+/// `decode` makes an `absl::StatusOr<T>` of one item. Errors: the first one that it returns.
+template <class T, class Stored, class Decode>
+[[nodiscard]] absl::StatusOr<std::vector<T>> decode_all(
+    const std::vector<Stored>& stored, const Decode& decode) {
+  std::vector<T> all;
+  all.reserve(stored.size());
+  for (const Stored& each : stored) {
+    absl::StatusOr<T> decoded = decode(each);
+    if (!decoded.ok()) return decoded.status();
+    all.push_back(*std::move(decoded));
+  }
+  return all;
+}
+
+/// As `transform`, but `decode` only sees a value: errors are passed on.
+template <class T, class Stored, class Decode>
+[[nodiscard]] future<T> decoded(const future<Stored>& stored, Decode decode) {
+  return transform<T>(stored, [decode](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
+    if (!r.ok()) return r.status();
+    return decode(*r);
+  });
+}
+
+template <class T, class Stored, class Decode>
+[[nodiscard]] future<std::vector<T>> all_decoded(
+    const future<std::vector<Stored>>& stored, Decode decode) {
+  return decoded<std::vector<T>>(
+      stored, [decode](const std::vector<Stored>& all) { return decode_all<T>(all, decode); });
+}
+
+/// For `is_empty`.
+[[nodiscard]] inline future<bool> is_zero(const future<std::uint64_t>& size) {
+  return decoded<bool>(size, [](std::uint64_t count) { return count == 0; });
+}
+
+/// Whether a listener for changes of the kind `only` (absent: all) gets one of `kind`. Clearing a
+/// collection counts as a removal.
+template <class Kind>
+[[nodiscard]] bool is_wanted(std::optional<Kind> only, Kind kind) {
+  return !only || kind == *only || (*only == Kind::removed && kind == Kind::cleared);
+}
+
+/// A listener for events whose `element` is still encoded. It passes the wanted ones to `listener`.
+template <template <class> class Event, class T>
+[[nodiscard]] auto element_listener(
+    std::optional<decltype(Event<T>::kind)> only, std::function<void(const Event<T>&)> listener) {
+  return [only, listener = std::move(listener)](const Event<std::string>& raw) {
+    if (!is_wanted(only, raw.kind)) return;
+    Event<T> typed{};
+    typed.kind = raw.kind;
+    typed.index = raw.index;
+    if constexpr (requires { Event<T>{}.expired; }) typed.expired = raw.expired;
+    absl::StatusOr<std::optional<T>> element = decode_optional<T>(raw.element);
+    typed.status = raw.status.ok() ? element.status() : raw.status;
+    if (element.ok()) typed.element = *std::move(element);
+    listener(typed);
+  };
+}
+
+}  // namespace atomix::resources

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/resource_observer.hpp"
+
+#include "raft/base/check.hpp"
+
+namespace atomix::resources {
+
+void resource_observer::start(const std::shared_ptr<invoker>& session, resource_name resource) {
+  const std::weak_ptr<resource_observer> weak = weak_from_this();
+  ATOMIX_CHECK(!weak.expired(), "a shared pointer owns an observer");
+  session_ = session;
+  resource_ = std::move(resource);
+  const listener_id id = session->listen(resource_.name, [weak](index_t at, std::string_view e) {
+    if (const auto self = weak.lock()) self->on_event(at, e);
+  });
+  events_ = {session, id};
+  number_ = id.value();
+  const auto on_change = [weak](session_state state) {
+    if (const auto self = weak.lock()) self->on_state(state);
+  };
+  states_ = {session, session->watch_state(on_change)};
+}
+
+void resource_observer::pin() {
+  if (const auto by = session())
+    pinned_ = {by, by->watch_state([self = shared_from_this()](session_state) {})};
+}
+
+}  // namespace atomix::resources

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Base of the state that a handle shares with its copies, if it depends on events.
+#pragma once
+
+#include "resources/handle/invoker.hpp"
+#include "resources/handle/listening.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace atomix::resources {
+
+/// Receives the events of one resource and the states of one session. Used on the session's thread
+/// only, where completions, events and states arrive in order. It does not own the session: that
+/// would be a cycle.
+class resource_observer : public std::enable_shared_from_this<resource_observer> {
+ public:
+  virtual ~resource_observer() = default;
+
+  /// Requires: owned by a shared pointer; called once.
+  void start(const std::shared_ptr<invoker>& session, resource_name resource);
+  /// Distinguishes the handles of a session. Any thread may read it.
+  [[nodiscard]] std::uint64_t number() const { return number_; }
+
+ protected:
+  virtual void on_event(index_t at, std::string_view event) = 0;
+  virtual void on_state(session_state state) = 0;
+
+  /// The session owns this object until `unpin`, even if all handles are destroyed.
+  void pin();
+  /// Requires: the caller owns this object too.
+  void unpin() { pinned_.cancel(); }
+  /// Does nothing if the session is destroyed.
+  void send_command(std::string operation, completion done) const {
+    if (const auto by = session()) by->command(resource_, std::move(operation), std::move(done));
+  }
+  /// Null if it is destroyed.
+  [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
+
+ private:
+  std::weak_ptr<invoker> session_;
+  resource_name resource_;
+  std::uint64_t number_ = 0;
+  listening events_;
+  listening states_;
+  listening pinned_;
+};
+
+}  // namespace atomix::resources
