@@ -16,8 +16,8 @@
 namespace atomix::tools {
 namespace {
 
-// What is opened later must not take the place of a standard file that is closed, and get what is
-// printed. Printing there fails, as it should.
+// If a standard file is closed, the next file that is opened gets its number and receives the
+// output. This opens /dev/null read-only in its place, so that printing fails.
 void occupy_standard_files() {
   int file = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   while (file >= 0 && file <= STDERR_FILENO)
@@ -36,20 +36,9 @@ int run_program(int argc, char** argv) {
   app.require_subcommand(1);
   app.get_formatter()->column_width(36);
   int exit_code = exit_ok;
-  server_command::add_to(app, exit_code);
-  status_command::add_to(app, exit_code);
-  top_command::add_to(app, exit_code);
-  access_command::add_to(app, exit_code);
-  leader_command::add_to(app, exit_code);
-  member_command::add_to(app, exit_code);
-#define ATOMIX_ADD_COMMAND(type) type##_command::add_to(app, exit_code);
-  ATOMIX_FOR_EACH_RESOURCE_TYPE(ATOMIX_ADD_COMMAND)
+#define ATOMIX_ADD_COMMAND(noun) noun##_command::add_to(app, exit_code);
+  ATOMIX_FOR_EACH_COMMAND(ATOMIX_ADD_COMMAND)
 #undef ATOMIX_ADD_COMMAND
-  resource_command::add_to(app, exit_code);
-  snapshot_command::add_to(app, exit_code);
-  recover_command::add_to(app, exit_code);
-  log_command::add_to(app, exit_code);
-  bench_command::add_to(app, exit_code);
   list_simulator_commands(app);
   read_numbers_strictly(app);
   if (const auto unknown = find_unknown_command(app, argc, argv)) {
@@ -70,8 +59,7 @@ int run_program(int argc, char** argv) {
 }  // namespace
 }  // namespace atomix::tools
 
-// What is thrown here (no memory, say) has nobody to catch it: the runtime ends the process and
-// says why.
+// An exception (out of memory, for example) ends the process, and the runtime prints it.
 int main(int argc, char** argv) {
   // Writing to a pipe or connection that is gone is an error to handle, not the end.
   std::signal(SIGPIPE, SIG_IGN);

@@ -5,26 +5,25 @@
 
 #include "resources/resource_types.hpp"
 
-#include <CLI/CLI.hpp>
+namespace CLI {
+class App;
+}  // namespace CLI
 
 namespace atomix::tools {
+
+/// `X(noun)` for each command, in the order of `atomix --help`.
+// clang-format off
+#define ATOMIX_FOR_EACH_COMMAND(X)                             \
+  X(server) X(status) X(top) X(access) X(leader) X(member)     \
+  ATOMIX_FOR_EACH_RESOURCE_TYPE(X)                             \
+  X(resource) X(snapshot) X(recover) X(log) X(bench)
+// clang-format on
 
 #define ATOMIX_DECLARE_COMMAND(noun)            \
   namespace noun##_command {                    \
     void add_to(CLI::App& app, int& exit_code); \
   }
-ATOMIX_DECLARE_COMMAND(server)
-ATOMIX_DECLARE_COMMAND(resource)
-ATOMIX_DECLARE_COMMAND(status)
-ATOMIX_DECLARE_COMMAND(top)
-ATOMIX_DECLARE_COMMAND(access)
-ATOMIX_DECLARE_COMMAND(leader)
-ATOMIX_DECLARE_COMMAND(member)
-ATOMIX_DECLARE_COMMAND(log)
-ATOMIX_DECLARE_COMMAND(snapshot)
-ATOMIX_DECLARE_COMMAND(recover)
-ATOMIX_DECLARE_COMMAND(bench)
-ATOMIX_FOR_EACH_RESOURCE_TYPE(ATOMIX_DECLARE_COMMAND)
+ATOMIX_FOR_EACH_COMMAND(ATOMIX_DECLARE_COMMAND)
 #undef ATOMIX_DECLARE_COMMAND
 
 }  // namespace atomix::tools

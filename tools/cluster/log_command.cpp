@@ -3,6 +3,8 @@
 #include "raft/storage/log.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
+#include <CLI/CLI.hpp>
+
 #include <iostream>
 #include <memory>
 

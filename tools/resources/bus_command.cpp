@@ -2,87 +2,89 @@
 // `atomix bus VERB NAME ...`
 #include "resources/bus/bus.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include "tools/cli/bench_operation.hpp"
-#include "tools/cli/commands.hpp"
 #include "tools/cli/kept_arguments.hpp"
-#include "tools/cli/value_argument.hpp"
-#include "tools/resources/bus_server.hpp"
+#include "tools/jobs/message_commands.hpp"
 #include "tools/resources/resource_verbs.hpp"
+#include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::bus_command {
 namespace {
 
-struct arguments : follow_arguments {
+struct arguments : verb_arguments {
   std::string topic;
-  std::string message;
-  consistency level = consistency::atomic;
+  std::string listen = "127.0.0.1:0";
 };
 
 int print_routes(const bus& b, const arguments& a) {
   const auto all = await(b.routes(a.level), a.timeout);
-  if (!all.ok()) return show(a, all.status());
-  std::vector<record> lines;
-  for (const bus_route& each : *all)
-    lines.push_back({{"topic", each.topic}, {"address", each.address}});
-  print_table(a.output, {"topic", "address"}, lines);
-  return exit_ok;
+  return show_table(a, all, {"topic", "address"}, [](const bus_route& route) {
+    return table_row{route.topic, route.address};
+  });
 }
 
 int send(const bus& b, const arguments& a) {
-  const auto answer = await(b.send(a.topic, a.message, a.timeout), a.timeout * 2);
+  const auto answer = await(b.send(a.topic, a.value, a.timeout), a.timeout * 2);
   if (!answer.ok()) return show(a, answer.status());
   return show(a, absl::StatusOr<std::optional<std::string>>{*answer});
 }
 
-void add_serve(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<bus_server_arguments>();
-  CLI::App& verb = add_verb(
-      noun,
-      "serve",
-      "Run a command for each message of a topic: the message is on its standard input, its "
-      "output\n"
-      "is the answer. Another exit code than 0 is an error for the sender",
-      *a);
-  verb.add_option("TOPIC", a->topic, "Topic of the messages")->required();
-  verb.add_option("--listen", a->listen, "Address that others send to; port 0: a free one")
-      ->type_name("HOST:PORT")
-      ->capture_default_str();
-  const CLI::Option* command =
-      verb.add_option("COMMAND", a->command, "After `--`: the program and its arguments; no shell")
-          ->required();
-  verb.callback([a, command, &exit_code] {
-    bus_server_arguments given = *a;
-    given.reopen = true;
-    given.name = without_mark(a->name);
-    given.topic = without_mark(a->topic);
-    given.command.clear();
-    for (const std::string& argument : command->results())
-      given.command.push_back(without_mark(argument));
-    exit_code = serve_bus(given);
-  });
+int serve(const client& c, const arguments& a, const stop_signals& signals) {
+  const bus here = c.get<bus>(a.name);
+  const absl::StatusOr<std::string> address = await(here.open(a.listen), a.timeout);
+  if (!address.ok()) return fail(address.status());
+  const auto commands = std::make_shared<message_commands>(a.command, command_output::returned);
+  const bus_consumer consumer = here.consume(
+      without_mark(a.topic), [commands](const std::string& message) -> absl::StatusOr<std::string> {
+        const promise<std::string> answer;
+        commands->add(message, {}, [answer](absl::StatusOr<std::string> printed) {
+          answer.set(std::move(printed));
+        });
+        return answer.get_future().get();
+      });
+  const absl::Status ready = await(consumer.ready(), a.timeout);
+  if (!ready.ok()) return show(a, ready);
+  say(absl::StrCat("serving at ", *address, "; Ctrl-C ends it."));
+  commands->run(signals);
+  return exit_ok;
+}
+
+// Runs one command at a time, until a signal comes.
+int serve_bus(const arguments& a) {
+  const stop_signals signals;
+  return with_client(a, signals, [&](const client& c) { return serve(c, a, signals); });
 }
 
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App& noun = add_noun(app, "bus", "Requests from client to client, not through the cluster");
-  add_serve(noun, exit_code);
-  resource_verbs<bus, arguments> verbs{noun, exit_code};
+  resource_verbs<bus, arguments> verbs{
+      app, exit_code, "bus", "Requests from client to client, not through the cluster"};
+  verbs.add_program(
+      "serve",
+      "Run a command for each message of a topic: the message is on its standard input, its "
+      "output\nis the answer. Another exit code than 0 is an error for the sender",
+      {takes::required("TOPIC", &arguments::topic, "Topic of the messages"),
+       takes::option(
+           "--listen",
+           &arguments::listen,
+           "Address that others send to; port 0: a free one",
+           {.shows_default = true, .type_name = "HOST:PORT"}),
+       takes::command,
+       takes::new_sessions},
+      serve_bus);
   verbs.add(
       "send",
       "Send a message to one consumer of its topic, and print the answer",
-      [](CLI::App& verb, arguments& into) {
-        verb.add_option("TOPIC", into.topic, "Topic of the message")->required();
-        add_value(verb, into.message, "The message");
-      },
+      {takes::required("TOPIC", &arguments::topic, "Topic of the message"),
+       takes::value("The message")},
       send);
   verbs.add(
       "routes",
       "Print the consumers and their topics",
-      [](CLI::App& verb, arguments& into) {
-        add_consistency(verb, into.level);
-        add_no_header(verb, into.output);
-      },
+      {takes::level, takes::no_header},
       print_routes);
   verbs.add_delete();
 }

@@ -5,21 +5,19 @@
 #include <absl/strings/str_cat.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
-#include <mutex>
 
-#include "tools/cli/arguments.hpp"
 #include "tools/cli/bench_operation.hpp"
-#include "tools/cli/commands.hpp"
-#include "tools/cli/follow.hpp"
 #include "tools/os/stop_signals.hpp"
+#include "tools/resources/resource_verbs.hpp"
+#include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::election_command {
 namespace {
 
-struct arguments : follow_arguments {
+struct arguments : verb_arguments {
   std::string candidate;
-  consistency level = consistency::atomic;
 };
 
 std::string default_candidate() {
@@ -79,58 +77,22 @@ int run(const arguments& a) {
   });
 }
 
-void add_run(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<arguments>();
-  CLI::App& verb = add_verb(
-      noun,
-      "run",
-      "Be a candidate until a signal comes; prints `elected epoch=N` when elected",
-      *a);
-  verb.add_option(
-          "--candidate", a->candidate, "Name that others see; default: host name and process")
-      ->type_name("TEXT");
-  add_duration(
-      verb,
-      "--session-timeout",
-      a->session_timeout,
-      "After this long without contact, the leadership is lost");
-  verb.callback([a, &exit_code] { exit_code = run(*a); });
+int print_leader(const election& e, const arguments& a) {
+  const auto leader = await(e.leader(a.level), a.timeout);
+  if (!leader.ok()) return show(a, leader.status());
+  if (!*leader) {
+    if (a.output == output_format::json) print_record(a.output, {{"candidate", {}}, {"epoch", {}}});
+    return exit_no;
+  }
+  print_record(
+      a.output, {{"candidate", (*leader)->candidate}, {"epoch", (*leader)->epoch.value()}});
+  return exit_ok;
 }
 
-void add_leader(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<arguments>();
-  CLI::App& verb =
-      add_verb(noun, "leader", "Print the leader and its epoch; exit code 1 if there is none", *a);
-  a->failed = exit_no_answer;
-  add_consistency(verb, a->level);
-  on_call<arguments>(verb, a, exit_code, [](const client& c, const arguments& args) {
-    const auto leader = await(c.get<election>(args.name).leader(args.level), args.timeout);
-    if (!leader.ok()) return show(args, leader.status());
-    if (!*leader) {
-      if (args.output == output_format::json)
-        print_record(args.output, {{"candidate", {}}, {"epoch", {}}});
-      return static_cast<int>(exit_no);
-    }
-    print_record(
-        args.output, {{"candidate", (*leader)->candidate}, {"epoch", (*leader)->epoch.value()}});
-    return static_cast<int>(exit_ok);
-  });
-}
-
-void add_candidates(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<arguments>();
-  CLI::App& verb =
-      add_verb(noun, "candidates", "Print the leader and those who wait, in order", *a);
-  add_no_header(verb, a->output);
-  add_consistency(verb, a->level);
-  on_call<arguments>(verb, a, exit_code, [](const client& c, const arguments& args) {
-    const auto all = await(c.get<election>(args.name).candidates(args.level), args.timeout);
-    if (!all.ok()) return show(args, all.status());
-    std::vector<record> lines;
-    for (const election_candidate& one : *all)
-      lines.push_back({{"candidate", one.candidate}, {"session", one.session.value()}});
-    print_table(args.output, {"candidate", "session"}, lines);
-    return static_cast<int>(exit_ok);
+int print_candidates(const election& e, const arguments& a) {
+  const auto all = await(e.candidates(a.level), a.timeout);
+  return show_table(a, all, {"candidate", "session"}, [](const election_candidate& one) {
+    return table_row{one.candidate, one.session.value()};
   });
 }
 
@@ -143,28 +105,39 @@ record line_of(const election_change& change) {
       {"epoch", change.leader->epoch.value()}};
 }
 
-int watch(const arguments& a) {
-  return follow(a, [&](const client& c, const line_sink& print) {
-    return c.get<election>(a.name).on_change(
-        [print](const election_change& change) { print(line_of(change)); });
-  });
-}
-
-void add_watch(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<arguments>();
-  CLI::App& verb = add_verb(noun, "watch", "Print each change: log index, leader, epoch", *a);
-  add_follow(verb, *a);
-  verb.callback([a, &exit_code] { exit_code = watch(*a); });
+subscription print_changes(const election& of, const arguments& /*a*/, const line_sink& print) {
+  return of.on_change([print](const election_change& e) { print(line_of(e)); });
 }
 
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App& noun = add_noun(app, "election", "One leader among candidates, with epochs");
-  add_run(noun, exit_code);
-  add_leader(noun, exit_code);
-  add_candidates(noun, exit_code);
-  add_watch(noun, exit_code);
+  resource_verbs<election, arguments> verbs{
+      app, exit_code, "election", "One leader among candidates, with epochs"};
+  verbs.add_program(
+      "run",
+      "Be a candidate until a signal comes; prints `elected epoch=N` when elected",
+      {takes::option(
+           "--candidate",
+           &arguments::candidate,
+           "Name that others see; default: host name and process",
+           {.type_name = "TEXT"}),
+       takes::option(
+           "--session-timeout",
+           &arguments::session_timeout,
+           "After this long without contact, the leadership is lost")},
+      run);
+  verbs.add(
+      "leader",
+      "Print the leader and its epoch; exit code 1 if there is none",
+      {takes::level, takes::no_as_answer},
+      print_leader);
+  verbs.add(
+      "candidates",
+      "Print the leader and those who wait, in order",
+      {takes::no_header, takes::level},
+      print_candidates);
+  verbs.add_follow("watch", "Print each change: log index, leader, epoch", print_changes);
 }
 
 // Two writes.

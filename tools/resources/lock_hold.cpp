@@ -31,13 +31,13 @@ bool has_input_ended() {
   return ::read(STDIN_FILENO, &byte, 1) <= 0;
 }
 
-int fail_without_input(const lock_run_arguments& a) {
+int fail_without_input(const lock_arguments& a) {
   say("Standard input had ended before the lock was granted, so that nothing could release it "
       "later: it is not held. Keep the input open, or use `atomix lock run NAME -- COMMAND`.");
   return a.failed;
 }
 
-int hold_lock(const awaited_lock& l, const lock_run_arguments& a, const stop_signals& signals) {
+int hold_lock(const awaited_lock& l, const lock_arguments& a, const stop_signals& signals) {
   // There is no event for a job that comes to the foreground.
   constexpr std::chrono::milliseconds background_patience{500};
   while (!l.loss().is_lost()) {
@@ -58,7 +58,7 @@ int hold_lock(const awaited_lock& l, const lock_run_arguments& a, const stop_sig
 
 }  // namespace
 
-int lock_hold(const lock_run_arguments& a) {
+int lock_hold(const lock_arguments& a) {
   if (has_input_ended()) return fail_without_input(a);
   const stop_signals signals;
   return with_client(a, signals, [&](const client& c) {
@@ -74,7 +74,7 @@ int lock_hold(const lock_run_arguments& a) {
       return fail_without_input(a);
     }
     print_record(a.output, {{"token", l.token().value()}});
-    // Nobody knows the token, so that nobody can use the lock.
+    // The token was not printed, so the lock is of no use.
     if (has_output_failed()) {
       l.release(a.timeout);
       return a.failed;

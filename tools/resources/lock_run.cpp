@@ -13,7 +13,7 @@ namespace {
 
 class lock_for_command final : public held_for_command {
  public:
-  lock_for_command(const client& c, const lock_run_arguments& a) : lock_(c, a) {}
+  lock_for_command(const client& c, const lock_arguments& a) : lock_(c, a) {}
 
   std::optional<int> acquire(const signal_source& signals) override {
     return lock_.acquire(signals);
@@ -31,7 +31,7 @@ class lock_for_command final : public held_for_command {
 
 }  // namespace
 
-int lock_run(const lock_run_arguments& a) {
+int lock_run(const lock_arguments& a) {
   return run_while_held(
       a, a.command, [&a](const client& c) { return std::make_unique<lock_for_command>(c, a); });
 }

@@ -3,17 +3,16 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
-#include <string>
-#include <vector>
 
-#include "tools/cli/call.hpp"
+#include "tools/resources/resource_verbs.hpp"
 
 namespace atomix::tools {
 
-struct lock_run_arguments : call_arguments {
+struct lock_arguments : verb_arguments {
   std::optional<std::chrono::milliseconds> wait;  ///< absent: for ever
-  std::vector<std::string> command;
+  std::uint64_t token = 0;
 };
 
 /// Acquires the lock, runs the command with ATOMIX_FENCE in its environment, and releases once the
@@ -22,10 +21,10 @@ struct lock_run_arguments : call_arguments {
 /// can hold the lock. Call it before the process has threads. Returns the command's exit code; 128
 /// + signal if one ended it; 127 if it was not found, 126 if it could not be executed; 75 if the
 /// lock was (nearly) lost; 1 if the lock was not acquired.
-[[nodiscard]] int lock_run(const lock_run_arguments& a);
+[[nodiscard]] int lock_run(const lock_arguments& a);
 
 /// Acquires the lock, prints its token and holds it until a line or the end of standard input, or a
 /// signal. Same exit codes. An input that has ended before the grant is an error.
-[[nodiscard]] int lock_hold(const lock_run_arguments& a);
+[[nodiscard]] int lock_hold(const lock_arguments& a);
 
 }  // namespace atomix::tools

@@ -21,7 +21,7 @@ future<std::optional<lock_grant>> ask(
 
 }  // namespace
 
-awaited_lock::awaited_lock(const client& c, const lock_run_arguments& a)
+awaited_lock::awaited_lock(const client& c, const lock_arguments& a)
     : arguments_(a), lock_(c.get<lock>(a.name)) {
   c.on_state_change([loss = loss_](session_state now) { loss->session_is(now); });
   losses_ = lock_.on_lost([loss = loss_](const lock_grant&) { loss->lock_is_lost(); });

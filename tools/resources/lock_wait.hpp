@@ -17,7 +17,7 @@ namespace atomix::tools {
 /// A lock that is asked for once, and then held.
 class awaited_lock {
  public:
-  awaited_lock(const client& c, const lock_run_arguments& a);
+  awaited_lock(const client& c, const lock_arguments& a);
 
   /// Returns the exit code if there is no grant: 128 + signal, or after saying why, 1
   /// if it was not free and `failed` of the arguments if the call failed.
@@ -29,7 +29,7 @@ class awaited_lock {
   void release(std::chrono::milliseconds patience) const;
 
  private:
-  const lock_run_arguments& arguments_;
+  const lock_arguments& arguments_;
   // The session's thread may tell something while this is destroyed.
   std::shared_ptr<lock_loss> loss_ = std::make_shared<lock_loss>();
   lock lock_;

@@ -3,35 +3,18 @@
 #include "resources/queue/queue.hpp"
 
 #include "tools/cli/bench_operation.hpp"
-#include "tools/cli/commands.hpp"
 #include "tools/cli/read_in_parts.hpp"
-#include "tools/cli/value_argument.hpp"
 #include "tools/resources/resource_verbs.hpp"
+#include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::queue_command {
 namespace {
 
-struct arguments : follow_arguments {
-  std::string element;
+struct arguments : verb_arguments {
   std::uint64_t limit = queue_config{}.elements_max;
-  std::chrono::milliseconds wait{0};
-  consistency level = consistency::atomic;
+  std::optional<std::chrono::milliseconds> wait;
 };
 using strings = queue<>;
-
-void element_or_no(CLI::App& verb, arguments& into) {
-  add_value(verb, into.element, "The element");
-  into.failed = exit_no_answer;
-}
-
-// "No" is an answer: a failure needs another exit code.
-void may_be_empty(CLI::App& /*verb*/, arguments& into) {
-  into.failed = exit_no_answer;
-}
-
-void queried(CLI::App& verb, arguments& into) {
-  add_consistency(verb, into.level);
-}
 
 int show_taken(const arguments& a, const absl::StatusOr<std::string>& taken) {
   if (!taken.ok()) return show(a, taken.status());
@@ -62,23 +45,10 @@ int take_or_stop(const arguments& a) {
   return is_over && (code == exit_ok || taken->get().ok()) ? show_taken(a, taken->get()) : code;
 }
 
-void add_take(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<arguments>();
-  CLI::App& verb = add_verb(
-      noun,
-      "take",
-      "Remove and print the first element, or wait for one; exit code 1 if none came in time",
-      *a);
-  a->failed = exit_no_answer;
-  add_duration(verb, "--wait", a->wait, "Give up after this long")->default_str("for ever");
-  verb.callback([a, &verb, &exit_code] {
-    if (verb.count("--wait") == 0) {
-      exit_code = take_or_stop(*a);
-      return;
-    }
-    exit_code = with_client(*a, [&](const client& c) {
-      return show(*a, await(c.get<strings>(a->name).take(a->wait), a->wait + a->timeout));
-    });
+int take(const arguments& a) {
+  if (!a.wait) return take_or_stop(a);
+  return with_client(a, [&](const client& c) {
+    return show(a, await(c.get<strings>(a.name).take(*a.wait), *a.wait + a.timeout));
   });
 }
 
@@ -88,12 +58,7 @@ int print_elements(const strings& q, const arguments& a) {
     return await(
         q.elements(behind == nullptr ? index_t{} : behind->place, count, a.level), a.timeout);
   });
-  if (!all.ok()) return show(a, all.status());
-  std::vector<record> lines;
-  for (const auto& each : *all)
-    lines.push_back({{"value", each.element}});
-  print_table(a.output, {"value"}, lines);
-  return exit_ok;
+  return show_table(a, all, {"value"}, [](const element& e) { return table_row{e.element}; });
 }
 
 int configure(const strings& q, const arguments& a) {
@@ -102,101 +67,64 @@ int configure(const strings& q, const arguments& a) {
   return show(a, absl::StatusOr<std::uint64_t>{now->elements_max});
 }
 
-const char* kind_of(queue_change kind) {
-  switch (kind) {
-    case queue_change::added:
-      return "added";
-    case queue_change::removed:
-      return "removed";
-    case queue_change::cleared:
-      return "cleared";
-  }
-  return "changed";
+subscription print_changes(const strings& of, const arguments& /*a*/, const line_sink& print) {
+  return of.on_change([print](const strings::event& e) {
+    print({{"index", e.index.value()}, change_of(e), or_null("value", e.element)});
+  });
 }
 
-record line_of(const strings::event& e) {
-  return {
-      {"index", e.index.value()},
-      {"change", std::string(kind_of(e.kind))},
-      e.element ? field{"value", *e.element} : field{"value", {}}};
-}
-
-subscription print_changes(const strings& of, const line_sink& print) {
-  return of.on_change([print](const strings::event& e) { print(line_of(e)); });
-}
-
-using queue_verbs = resource_verbs<strings, arguments>;
-
-void add_writes(queue_verbs& verbs) {
+void add_writes(resource_verbs<strings, arguments>& verbs) {
   verbs.add(
-      "offer",
-      "Add an element at the end",
-      [](CLI::App& verb, arguments& into) { add_value(verb, into.element, "The element"); },
-      [](const strings& q, const arguments& a) { return finish(a, q.offer(a.element)); });
+      "offer", "Add an element at the end", {takes::value("The element")}, [](auto& q, auto& a) {
+        return finish(a, q.offer(a.value));
+      });
   verbs.add(
       "poll",
       "Remove and print the first element; exit code 1 if there is none",
-      may_be_empty,
-      [](const strings& q, const arguments& a) { return finish(a, q.poll()); });
+      {takes::no_as_answer},
+      [](auto& q, auto& a) { return finish(a, q.poll()); });
   verbs.add(
       "remove",
       "Remove the first element that is equal; exit code 1 if there is none",
-      element_or_no,
-      [](const strings& q, const arguments& a) { return finish(a, q.remove(a.element)); });
-  verbs.add("clear", "Remove all elements", no_options, [](const strings& q, const arguments& a) {
-    return finish(a, q.clear());
-  });
+      {takes::value("The element"), takes::no_as_answer},
+      [](auto& q, auto& a) { return finish(a, q.remove(a.value)); });
+  verbs.add(
+      "clear", "Remove all elements", {}, [](auto& q, auto& a) { return finish(a, q.clear()); });
   verbs.add(
       "configure",
       "Limit the number of elements, unless that was done before; print the limit",
-      [](CLI::App& verb, arguments& into) {
-        verb.add_option("--limit", into.limit, "Maximum number of elements")->capture_default_str();
-      },
+      {takes::option(
+          "--limit", &arguments::limit, "Maximum number of elements", {.shows_default = true})},
       configure);
-}
-
-void add_queries(queue_verbs& verbs) {
-  verbs.add(
-      "peek",
-      "Print the first element, which stays; exit code 1 if there is none",
-      [](CLI::App& verb, arguments& into) {
-        queried(verb, into);
-        may_be_empty(verb, into);
-      },
-      [](const strings& q, const arguments& a) { return finish(a, q.peek(a.level)); });
-  verbs.add(
-      "contains",
-      "Whether an element is there; exit code 1 if not",
-      [](CLI::App& verb, arguments& into) {
-        element_or_no(verb, into);
-        queried(verb, into);
-      },
-      [](const strings& q, const arguments& a) {
-        return finish(a, q.contains(a.element, a.level));
-      });
-  verbs.add(
-      "size", "Print the number of elements", queried, [](const strings& q, const arguments& a) {
-        return finish(a, q.size(a.level));
-      });
-  verbs.add(
-      "values",
-      "Print all elements in order",
-      [](CLI::App& verb, arguments& into) {
-        queried(verb, into);
-        add_no_header(verb, into.output);
-      },
-      print_elements);
+  verbs.add_program(
+      "take",
+      "Remove and print the first element, or wait for one; exit code 1 if none came in time",
+      {takes::option("--wait", &arguments::wait, "Give up after this long"), takes::no_as_answer},
+      take);
 }
 
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App& noun = add_noun(app, "queue", "A replicated queue, first in, first out");
-  queue_verbs verbs{noun, exit_code};
+  resource_verbs<strings, arguments> verbs{
+      app, exit_code, "queue", "A replicated queue, first in, first out"};
   add_writes(verbs);
-  add_take(noun, exit_code);
-  add_queries(verbs);
-  verbs.add_follow_verb("watch", "Print each change: log index, kind, element", print_changes);
+  verbs.add(
+      "peek",
+      "Print the first element, which stays; exit code 1 if there is none",
+      {takes::level, takes::no_as_answer},
+      [](auto& q, auto& a) { return finish(a, q.peek(a.level)); });
+  verbs.add(
+      "contains",
+      "Whether an element is there; exit code 1 if not",
+      {takes::value("The element"), takes::level, takes::no_as_answer},
+      [](auto& q, auto& a) { return finish(a, q.contains(a.value, a.level)); });
+  verbs.add("size", "Print the number of elements", {takes::level}, [](auto& q, auto& a) {
+    return finish(a, q.size(a.level));
+  });
+  verbs.add(
+      "values", "Print all elements in order", {takes::level, takes::no_header}, print_elements);
+  verbs.add_follow("watch", "Print each change: log index, kind, element", print_changes);
   verbs.add_delete();
 }
 

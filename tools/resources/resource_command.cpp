@@ -8,6 +8,7 @@
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::resource_command {
 namespace {
@@ -21,12 +22,7 @@ class any_resource : public handle {
 
 int list(const client& c, const call_arguments& a) {
   const auto all = await(c.resources(), a.timeout);
-  if (!all.ok()) return show(a, all.status());
-  std::vector<record> lines;
-  for (const resource_name& one : *all)
-    lines.push_back({{"name", one.name}, {"type", one.type}});
-  print_table(a.output, {"name", "type"}, lines);
-  return exit_ok;
+  return show_table(a, all, {"name", "type"}, [](auto& r) { return table_row{r.name, r.type}; });
 }
 
 int remove(const client& c, const call_arguments& a) {

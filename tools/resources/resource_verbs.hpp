@@ -1,63 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The verbs of a resource type, as most types have them: each makes one call of a handle.
+/// \file The verbs of a resource type: `atomix TYPE VERB NAME ...`. Only resource_verbs.cpp needs
+/// CLI11, which is slow to compile.
 #pragma once
 
+#include <chrono>
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
-#include <utility>
+#include <variant>
+#include <vector>
 
-#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
 #include "tools/cli/follow.hpp"
 
 namespace atomix::tools {
 
-/// `Arguments` is a `follow_arguments` with what the verbs of this type take.
-template <class Handle, class Arguments>
-class resource_verbs {
+/// What the verbs of many types take. A type with other options derives from it.
+struct verb_arguments : follow_arguments {
+  std::string value;
+  std::chrono::milliseconds ttl{0};
+  consistency level = consistency::atomic;
+  std::vector<std::string> command;
+};
+
+/// Adds one option to a verb.
+using verb_option = std::function<void(CLI::App& verb, verb_arguments& into)>;
+using verb_options = std::vector<verb_option>;
+
+namespace takes {
+
+/// `VALUE`, `--stdin` or `--file`.
+[[nodiscard]] verb_option value(const char* description);
+void ttl(CLI::App& verb, verb_arguments& into);
+/// `--consistency`.
+void level(CLI::App& verb, verb_arguments& into);
+void no_header(CLI::App& verb, verb_arguments& into);
+/// `--count` and `--resume`.
+void follow_options(CLI::App& verb, verb_arguments& into);
+/// `-- COMMAND...`. The verb must be listed in tools/cli/kept_arguments.cpp.
+void command(CLI::App& verb, verb_arguments& into);
+/// Exit code 1 is the answer "no", so a failed call has another one.
+void no_as_answer(CLI::App& verb, verb_arguments& into);
+/// The verb continues in a new session after an outage.
+void new_sessions(CLI::App& verb, verb_arguments& into);
+
+struct style {
+  bool is_required = false;
+  bool is_hidden = false;
+  bool shows_default = false;
+  const char* type_name = nullptr;     ///< null: that of CLI11
+  std::vector<std::string> choices{};  ///< for a string; empty: any text
+};
+/// A `bool` is a flag. An optional duration is "for ever" by default.
+using target = std::variant<
+    bool*,
+    std::int64_t*,
+    std::uint64_t*,
+    std::string*,
+    std::optional<std::string>*,
+    std::chrono::milliseconds*,
+    std::optional<std::chrono::milliseconds>*>;
+void add_option(
+    CLI::App& verb, const char* name, target into, const char* description, const style& how);
+
+/// `name` is `--flag`, or `NAME` for a positional argument.
+template <class T, class Arguments>
+[[nodiscard]] verb_option option(
+    const char* name, T Arguments::*into, const char* description, const style& how = {}) {
+  return [=](CLI::App& verb, verb_arguments& all) {
+    add_option(verb, name, &(static_cast<Arguments&>(all).*into), description, how);
+  };
+}
+template <class T, class Arguments>
+[[nodiscard]] verb_option required(const char* name, T Arguments::*into, const char* description) {
+  return option(name, into, description, {.is_required = true});
+}
+
+}  // namespace takes
+
+/// The part of `resource_verbs` that does not depend on the type.
+class verb_list {
  public:
-  using options = void (*)(CLI::App& verb, Arguments& into);
-  using call = int (*)(const Handle& resource, const Arguments& given);
-  using print_changes = subscription (*)(const Handle& of, const line_sink& print);
+  /// Adds the command `type` to `app`. The verb that runs sets `exit_code`.
+  verb_list(CLI::App& app, int& exit_code, const char* type, const char* description);
 
-  resource_verbs(CLI::App& noun, int& exit_code) : noun_(noun), exit_code_(exit_code) {}
-
-  /// `take` adds what the verb takes besides the name of the resource.
-  void add(const std::string& name, const std::string& description, options take, call make) {
-    const auto a = std::make_shared<Arguments>();
-    CLI::App& verb = add_verb(noun_, name, description, *a);
-    take(verb, *a);
-    on_call<Arguments>(verb, a, exit_code_, [make](const client& c, const Arguments& given) {
-      return make(c.get<Handle>(given.name), given);
-    });
-  }
-  void add_delete() {
-    add(
-        "delete",
-        "Delete the resource with its listeners",
-        [](CLI::App&, Arguments&) {},
-        [](const Handle& resource, const Arguments& a) {
-          return finish(a, static_cast<const handle&>(resource).remove());
-        });
-  }
-  void add_follow_verb(
-      const std::string& name, const std::string& description, print_changes subscribe) {
-    const auto a = std::make_shared<Arguments>();
-    CLI::App& verb = add_verb(noun_, name, description, *a);
-    add_follow(verb, *a);
-    verb.callback([a, subscribe, &exit_code = exit_code_] {
-      exit_code = follow(*a, [&](const client& c, const line_sink& print) {
-        return subscribe(c.get<Handle>(a->name), print);
-      });
-    });
-  }
+ protected:
+  void add_verb(
+      const char* name,
+      const char* description,
+      const verb_options& options,
+      const std::shared_ptr<verb_arguments>& into,
+      std::function<int()> run);
 
  private:
   CLI::App& noun_;
   int& exit_code_;
 };
 
-/// For `add`: nothing besides the name.
-template <class Arguments>
-void no_options(CLI::App& /*verb*/, Arguments& /*into*/) {}
+/// Help lists verbs and options in the order in which they are added.
+template <class Handle, class Arguments = verb_arguments>
+class resource_verbs : public verb_list {
+ public:
+  using verb_list::verb_list;
+
+  /// `call` gets the handle in a new session, and returns the exit code.
+  void add(
+      const char* name,
+      const char* description,
+      const verb_options& options,
+      int (*call)(const Handle&, const Arguments&)) {
+    const auto a = std::make_shared<Arguments>();
+    add_verb(name, description, options, a, [a, call] {
+      return with_client(*a, [&](const client& c) { return call(c.get<Handle>(a->name), *a); });
+    });
+  }
+  /// `run` opens its own session, for example to handle signals.
+  void add_program(
+      const char* name,
+      const char* description,
+      const verb_options& options,
+      int (*run)(const Arguments&)) {
+    const auto a = std::make_shared<Arguments>();
+    add_verb(name, description, options, a, [a, run] { return run(*a); });
+  }
+  /// Prints events until a signal or `--count` ends it.
+  void add_follow(
+      const char* name,
+      const char* description,
+      subscription (*subscribe)(const Handle&, const Arguments&, const line_sink& print),
+      verb_options options = {}) {
+    const auto a = std::make_shared<Arguments>();
+    options.emplace_back(takes::follow_options);
+    add_verb(name, description, options, a, [a, subscribe] {
+      return follow(*a, [&](const client& c, const line_sink& print) {
+        return subscribe(c.get<Handle>(a->name), *a, print);
+      });
+    });
+  }
+  void add_delete(const verb_options& options = {}) {
+    add("delete", "Delete the resource with its listeners", options, [](auto& resource, auto& a) {
+      return finish(a, static_cast<const handle&>(resource).remove());
+    });
+  }
+};
 
 }  // namespace atomix::tools

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/resources/resource_verbs.hpp"
+
+#include <utility>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/kept_arguments.hpp"
+#include "tools/cli/quantities.hpp"
+#include "tools/cli/strict_arguments.hpp"
+#include "tools/cli/value_argument.hpp"
+
+namespace atomix::tools {
+namespace takes {
+namespace {
+
+struct option_adder {
+  CLI::App& verb;
+  const char* name;
+  const char* description;
+  const std::vector<std::string>& choices;
+
+  template <class T>
+  CLI::Option* operator()(T* into) const {
+    return verb.add_option(name, *into, description);
+  }
+  CLI::Option* operator()(bool* into) const { return verb.add_flag(name, *into, description); }
+  CLI::Option* operator()(std::string* into) const {
+    CLI::Option* added = verb.add_option(name, *into, description);
+    return choices.empty() ? added : added->check(one_of(choices));
+  }
+  CLI::Option* operator()(std::chrono::milliseconds* into) const {
+    return add_duration(verb, name, *into, description);
+  }
+  CLI::Option* operator()(std::optional<std::chrono::milliseconds>* into) const {
+    const auto store = [into](const std::string& text) {
+      *into = parse_duration(text).value();
+    };
+    return verb.add_option_function<std::string>(name, store, description)
+        ->type_name("DURATION")
+        ->default_str("for ever")
+        ->check(
+            [](const std::string& t) { return std::string(parse_duration(t).status().message()); });
+  }
+};
+
+}  // namespace
+
+void add_option(
+    CLI::App& verb, const char* name, target into, const char* description, const style& how) {
+  CLI::Option* added = std::visit(option_adder{verb, name, description, how.choices}, into);
+  if (how.is_required) added->required();
+  if (how.is_hidden) added->group("");
+  if (how.shows_default) added->capture_default_str();
+  if (how.type_name != nullptr) added->type_name(how.type_name);
+}
+
+verb_option value(const char* description) {
+  return [description](CLI::App& verb, verb_arguments& into) {
+    add_value(verb, into.value, description);
+  };
+}
+
+void ttl(CLI::App& verb, verb_arguments& into) {
+  add_ttl(verb, into.ttl);
+}
+
+void level(CLI::App& verb, verb_arguments& into) {
+  add_consistency(verb, into.level);
+}
+
+void no_header(CLI::App& verb, verb_arguments& into) {
+  add_no_header(verb, into.output);
+}
+
+void follow_options(CLI::App& verb, verb_arguments& into) {
+  add_follow(verb, into);
+}
+
+void command(CLI::App& verb, verb_arguments& into) {
+  verb.add_option("COMMAND", into.command, "After `--`: the program and its arguments; no shell")
+      ->required();
+}
+
+void no_as_answer(CLI::App& /*verb*/, verb_arguments& into) {
+  into.failed = exit_no_answer;
+}
+
+void new_sessions(CLI::App& /*verb*/, verb_arguments& into) {
+  into.reopen = true;
+}
+
+}  // namespace takes
+
+verb_list::verb_list(CLI::App& app, int& exit_code, const char* type, const char* description)
+    : noun_(add_noun(app, type, description)), exit_code_(exit_code) {}
+
+void verb_list::add_verb(
+    const char* name,
+    const char* description,
+    const verb_options& options,
+    const std::shared_ptr<verb_arguments>& into,
+    std::function<int()> run) {
+  CLI::App& verb = tools::add_verb(noun_, name, description, *into);
+  for (const verb_option& add : options)
+    add(verb, *into);
+  const CLI::Option* command = verb.get_option_no_throw("COMMAND");
+  verb.callback([into, command, &exit_code = exit_code_, run = std::move(run)] {
+    if (command != nullptr) {
+      into->name = without_mark(into->name);
+      // Not the values that CLI11 has converted: it takes "{}" for an empty list.
+      into->command.clear();
+      for (const std::string& argument : command->results())
+        into->command.push_back(without_mark(argument));
+    }
+    exit_code = run();
+  });
+}
+
+}  // namespace atomix::tools
