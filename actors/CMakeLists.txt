@@ -21,11 +21,12 @@ set(with_probes
     rules/membership_newcomers.cpp
     rules/membership_reports.cpp
     rules/replica_state.cpp
-    session/session_answers.cpp
-    session/session_delivery.cpp
-    session/session_end.cpp
-    session/session_link.cpp
-    session/session_traffic.cpp
+    session/delivery_order.cpp
+    session/leader_link.cpp
+    session/leader_search.cpp
+    session/live_session.cpp
+    session/pending_calls.cpp
+    session/session_lifecycle.cpp
     snapshots/snapshot_fetcher.cpp
     snapshots/snapshot_keeper.cpp
     snapshots/snapshot_sender.cpp)

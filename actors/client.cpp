@@ -2,6 +2,7 @@
 #include "actors/client.hpp"
 
 #include "actors/base/name_check.hpp"
+#include "actors/base/parse.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 #include "actors/session/state_notifier.hpp"
@@ -24,7 +25,7 @@ namespace atomix {
 
 namespace {
 
-constexpr std::chrono::milliseconds close_patience{1500};
+constexpr std::chrono::milliseconds close_timeout{1500};
 // What the cluster can remember of one session (resources/host/session_table.hpp).
 constexpr std::size_t outstanding_limit = resources::session_limits{}.replies_max;
 
@@ -38,17 +39,17 @@ struct client::parts {
   client_options options;
   std::atomic<bool> closed{false};
 
-  /// Calls from now on fail. The result comes with the cluster's word on it.
+  /// Calls from now on fail. The result comes with the cluster's answer.
   [[nodiscard]] future<void> begin_close() const {
     const promise<void> done;
     session->close([done] { done.set(absl::OkStatus()); });
     return done.get_future();
   }
-  // Waits for the cluster's word, except on the thread that would bring it.
+  // Waits for the cluster's answer, except on the thread that receives it.
   void close() {
     if (closed.exchange(true)) return;
     const auto done = begin_close();
-    if (!runtime->is_here()) (void)done.get_for(close_patience);
+    if (!runtime->is_here()) (void)done.get_for(close_timeout);
   }
   static void end(std::unique_ptr<parts> p) {
     if (!p->runtime->is_within()) {
@@ -58,7 +59,7 @@ struct client::parts {
     // A callback cannot wait for the end of its own thread: another one does.
     auto closing = p->begin_close();
     std::thread{[closing = std::move(closing), p = std::move(p)] {
-      (void)closing.get_for(close_patience);
+      (void)closing.get_for(close_timeout);
       p->queues.finish();
     }}.detach();
   }
@@ -89,13 +90,13 @@ absl::StatusOr<actors::session_options> translate(const client_options& options)
   return out;
 }
 
-/// Waits until the session is connected, or over, or patience ends.
-session_state wait_for_session(actors::session& session, std::chrono::milliseconds patience) {
+/// Waits until the session is connected, or over, or the timeout has passed.
+session_state wait_for_session(actors::session& session, std::chrono::milliseconds timeout) {
   const promise<session_state> settled;
   const auto listener = session.watch_state([settled](session_state now) {
     if (now == session_state::connected || now == session_state::closed) settled.set(now);
   });
-  const auto result = settled.get_future().get_for(patience);
+  const auto result = settled.get_future().get_for(timeout);
   session.forget(listener);
   return result && result->ok() ? **result : session_state::connecting;
 }
@@ -141,8 +142,8 @@ absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
   p->runtime->call([&](caf::actor_system& system, const actors::world& world) {
     p->session = actors::start_session(system, world, *translated);
   });
-  const auto patience = options.connect_timeout;
-  if (wait_for_session(*p->session, patience) == session_state::connected)
+  const auto timeout = options.connect_timeout;
+  if (wait_for_session(*p->session, timeout) == session_state::connected)
     return client{std::move(p)};
   const auto server_errors = p->session->server_errors();
   if (p->session->state() == session_state::closed)
@@ -150,7 +151,7 @@ absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
   parts::end(std::move(p));
   return absl::UnavailableError(absl::StrCat(
       "no session within ",
-      patience.count(),
+      timeout.count(),
       " ms: ",
       server_errors.empty() ? "no server answered" : absl::StripSuffix(server_errors, "."),
       ". Are a majority of the replicas running, and are these their addresses?"));
@@ -177,10 +178,10 @@ session_state client::state() const {
   return parts_->session->state();
 }
 void client::on_state_change(state_listener listener) const {
-  const auto news =
+  const auto notifier =
       std::make_shared<actors::state_notifier>(parts_->session->notices(), std::move(listener));
-  parts_->session->watch_state([news](session_state now) { news->add(now); });
-  news->tell_here();
+  parts_->session->watch_state([notifier](session_state now) { notifier->add(now); });
+  notifier->notify_here();
 }
 
 void client::close() {
@@ -194,11 +195,10 @@ future<std::vector<resource_name>> query_catalog(
   const promise<std::vector<resource_name>> p{session.callbacks()};
   session.query({name, ""}, "", consistency::atomic, [p](absl::StatusOr<outcome> r) {
     if (!r.ok()) return p.set(r.status());
-    log::Catalog catalog;
-    if (!catalog.ParseFromString(r->result))
-      return p.set(absl::InternalError("the server's list of resources is malformed"));
+    const auto catalog = actors::parse<log::Catalog>(r->result);
+    if (!catalog) return p.set(absl::InternalError("the server's list of resources is malformed"));
     std::vector<resource_name> names;
-    for (const auto& entry : catalog.resources())
+    for (const auto& entry : catalog->resources())
       names.push_back({entry.name(), entry.type()});
     p.set(std::move(names));
   });

@@ -62,10 +62,10 @@ class client {
   [[nodiscard]] absl::StatusOr<client> another() const;
   /// Asks one server (which needs no leader for it).
   [[nodiscard]] static absl::StatusOr<member_status> status_of(
-      const std::string& server, std::chrono::milliseconds patience, const tls_options& tls = {});
+      const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
   /// The same with `holders`, as far as this client may read them.
   [[nodiscard]] static absl::StatusOr<member_status> overview_of(
-      const std::string& server, std::chrono::milliseconds patience, const tls_options& tls = {});
+      const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
   /// Asks the server, which must lead, to hand leadership over to the member called `to`; empty: to
   /// the one that is best prepared. The name of the member that leads now.
@@ -75,18 +75,18 @@ class client {
   [[nodiscard]] static absl::StatusOr<std::string> transfer_leadership(
       const std::string& server,
       const std::string& to,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
   /// Asks the server for a snapshot of everything that the log did up to entry `at_least`, and
   /// gives its bytes to `take` in order; `size` is that of the whole. `take` may end it with an
   /// error. Errors: failed_precondition – why the server has none; deadline_exceeded – no part came
-  /// within `patience`; data_loss – it arrived damaged, and the server replaces it: begin again;
+  /// within `timeout`; data_loss – it arrived damaged, and the server replaces it: begin again;
   /// those of `take`.
   [[nodiscard]] static absl::Status save_snapshot(
       const std::string& server,
       std::uint64_t at_least,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       const std::function<absl::Status(std::string_view part, std::uint64_t size)>& take,
       const tls_options& tls = {});
 
@@ -98,7 +98,7 @@ class client {
   [[nodiscard]] static absl::Status remove_member(
       const std::string& server,
       const std::string& name,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
   client(client&&) noexcept;

@@ -18,7 +18,7 @@ namespace {
 absl::StatusOr<wire::Response> ask_for(
     const std::string& server,
     wire::Request what,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls) {
   const auto address = net::parse_address(server);
   if (!address.ok()) return address.status();
@@ -31,11 +31,11 @@ absl::StatusOr<wire::Response> ask_for(
     question = actors::ask_member(
         *world.network, *address, std::move(what), [answer](const auto& r) { answer.set(r); });
   });
-  const auto result = answer.get_future().get_for(patience);
+  const auto result = answer.get_future().get_for(timeout);
   runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });
   if (result) return *result;
   return absl::DeadlineExceededError(
-      absl::StrCat(server, " did not answer within ", patience.count(), " ms"));
+      absl::StrCat(server, " did not answer within ", timeout.count(), " ms"));
 }
 
 absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r) {
@@ -47,27 +47,27 @@ absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r)
 }  // namespace
 
 absl::StatusOr<member_status> client::status_of(
-    const std::string& server, std::chrono::milliseconds patience, const tls_options& tls) {
+    const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;
   what.mutable_status();
-  return status_in(ask_for(server, std::move(what), patience, tls));
+  return status_in(ask_for(server, std::move(what), timeout, tls));
 }
 
 absl::StatusOr<member_status> client::overview_of(
-    const std::string& server, std::chrono::milliseconds patience, const tls_options& tls) {
+    const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;
   what.mutable_status()->set_with_holders(true);
-  return status_in(ask_for(server, std::move(what), patience, tls));
+  return status_in(ask_for(server, std::move(what), timeout, tls));
 }
 
 absl::StatusOr<std::string> client::transfer_leadership(
     const std::string& server,
     const std::string& to,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls) {
   wire::Request what;
   what.mutable_transfer_leadership()->set_to(to);
-  const auto answer = ask_for(server, std::move(what), patience, tls);
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
   if (!answer.ok()) return answer.status();
   const auto& outcome = answer->leadership_transferred();
   if (outcome.code() == 0) return outcome.leader();
@@ -77,11 +77,11 @@ absl::StatusOr<std::string> client::transfer_leadership(
 absl::Status client::remove_member(
     const std::string& server,
     const std::string& name,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls) {
   wire::Request what;
   what.mutable_remove_member()->set_name(name);
-  const auto answer = ask_for(server, std::move(what), patience, tls);
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
   if (!answer.ok()) return answer.status();
   const auto& outcome = answer->member_removed();
   if (outcome.code() == 0) return absl::OkStatus();

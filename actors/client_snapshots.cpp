@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `client::save_snapshot`: one connection, many parts under way, each checked as it arrives.
+// `client::save_snapshot`: one connection, many parts in flight, each checked as it arrives.
 #include "actors/base/member_question.hpp"
 #include "actors/client.hpp"
 #include "actors/runtime/runtime.hpp"
@@ -23,9 +23,9 @@ class snapshot_download {
   snapshot_download(
       const net::address& server,
       std::shared_ptr<net::tls_credentials> tls,
-      std::chrono::milliseconds patience)
+      std::chrono::milliseconds timeout)
       : server_(server.to_string()),
-        patience_(patience),
+        timeout_(timeout),
         runtime_(actors::disk_use::none, nullptr, std::move(tls)) {
     runtime_.call([&](caf::actor_system&, const actors::world& world) {
       connection_ = std::make_unique<actors::member_connection>(*world.network, server);
@@ -56,9 +56,9 @@ class snapshot_download {
   }
 
  private:
-  // 16 MiB under way allow 100 MB/s at a round trip of 150 ms.
+  // 16 MiB in flight allow 100 MB/s at a round trip of 150 ms.
   static constexpr std::uint32_t part_bytes = 1U << 20U;
-  static constexpr std::size_t parts_under_way = 16;
+  static constexpr std::size_t parts_in_flight = 16;
 
   void ask() {
     const promise<wire::Response> answer;
@@ -74,7 +74,7 @@ class snapshot_download {
   void ask_ahead(const wire::SnapshotPart& latest) {
     request_.set_index(latest.index());
     const std::uint64_t step = latest.data().size();
-    while (answers_.size() < parts_under_way && request_.offset() + step < latest.size()
+    while (answers_.size() < parts_in_flight && request_.offset() + step < latest.size()
            && latest.offset() + step < latest.size()) {
       request_.set_offset(request_.offset() + step);
       ask();
@@ -83,11 +83,11 @@ class snapshot_download {
 
   absl::StatusOr<wire::SnapshotPart> next_answer() {
     if (answers_.empty()) return absl::InternalError("the server sent parts of different sizes");
-    auto answer = answers_.front().get_for(patience_);
+    auto answer = answers_.front().get_for(timeout_);
     answers_.pop_front();
     if (!answer) {
       return absl::DeadlineExceededError(
-          absl::StrCat(server_, " did not answer within ", patience_.count(), " ms"));
+          absl::StrCat(server_, " did not answer within ", timeout_.count(), " ms"));
     }
     if (!answer->ok()) return answer->status();
     return std::move(*(*answer)->mutable_snapshot());
@@ -118,7 +118,7 @@ class snapshot_download {
   }
 
   const std::string server_;
-  const std::chrono::milliseconds patience_;
+  const std::chrono::milliseconds timeout_;
   actors::runtime runtime_;
   std::unique_ptr<actors::member_connection> connection_;  // used on the runtime's thread
   wire::SnapshotRequest request_;                          // the last one
@@ -131,14 +131,14 @@ class snapshot_download {
 absl::Status client::save_snapshot(
     const std::string& server,
     std::uint64_t at_least,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const part_consumer& take,
     const tls_options& tls) {
   const auto address = net::parse_address(server);
   if (!address.ok()) return address.status();
   auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();
-  return snapshot_download{*address, *std::move(credentials), patience}.run(at_least, take);
+  return snapshot_download{*address, *std::move(credentials), timeout}.run(at_least, take);
 }
 
 }  // namespace atomix

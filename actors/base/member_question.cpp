@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/base/member_question.hpp"
 
+#include "actors/base/parse.hpp"
 #include "actors/base/refusal.hpp"
 
 #include <utility>
@@ -38,16 +39,15 @@ void member_connection::send_questions(std::string bytes) {
 
 void member_connection::received(net::connection_id, std::vector<net::frame> frames) {
   for (const auto& f : frames) {
-    const auto bytes = f.payload.view();
-    const auto size = static_cast<int>(bytes.size());
-    wire::Refusal refusal;
-    if (f.type == net::frame_type::refusal && refusal.ParseFromArray(bytes.data(), size))
-      end(status_from_wire(refusal.code(), refusal.message()));
-    wire::ResponseBatch batch;
-    if (f.type != net::frame_type::responses || !batch.ParseFromArray(bytes.data(), size)) continue;
-    // All clients hear of a new leader; that answers nothing.
-    for (auto& r : *batch.mutable_responses())
-      if (!r.has_redirect()) tell(std::move(r));
+    const auto refusal =
+        f.type == net::frame_type::refusal ? parse<wire::Refusal>(f) : std::nullopt;
+    if (refusal) end(status_from_wire(refusal->code(), refusal->message()));
+    auto batch =
+        f.type == net::frame_type::responses ? parse<wire::ResponseBatch>(f) : std::nullopt;
+    if (!batch) continue;
+    // All clients get a redirect to a new leader. It answers no question.
+    for (auto& r : *batch->mutable_responses())
+      if (!r.has_redirect()) answer_next(std::move(r));
   }
 }
 
@@ -55,7 +55,7 @@ void member_connection::closed(net::connection_id, const absl::Status& why) {
   end(why);
 }
 
-void member_connection::tell(const absl::StatusOr<wire::Response>& result) {
+void member_connection::answer_next(const absl::StatusOr<wire::Response>& result) {
   if (waiting_.empty()) return;
   const member_answer done = std::move(waiting_.front());
   waiting_.pop_front();

@@ -22,7 +22,7 @@ class member_connection final : private net::connection_handler {
   member_connection(net::transport& network, const net::address& server);
   ~member_connection() override;
 
-  /// Tells `done` once: the answer, or why the connection ended.
+  /// Calls `done` once, with the answer or with why the connection ended.
   void ask(wire::Request what, member_answer done);
 
  private:
@@ -30,7 +30,7 @@ class member_connection final : private net::connection_handler {
   void received(net::connection_id connection, std::vector<net::frame> frames) override;
   void closed(net::connection_id connection, const absl::Status& why) override;
   void send_questions(std::string bytes);
-  void tell(const absl::StatusOr<wire::Response>& result);
+  void answer_next(const absl::StatusOr<wire::Response>& result);
   void end(const absl::Status& why);
 
   net::transport& network_;
@@ -41,8 +41,8 @@ class member_connection final : private net::connection_handler {
   std::deque<member_answer> waiting_;
 };
 
-/// Dials, asks, tells `done` once, on the actors' thread. The result keeps the question alive;
-/// dropping it ends it. Lives on the actors' thread.
+/// Dials, asks, and calls `done` once. Dropping the result cancels the question. All of it happens
+/// on the actors' thread.
 [[nodiscard]] std::shared_ptr<void> ask_member(
     net::transport& network, const net::address& server, wire::Request what, member_answer done);
 

@@ -1,113 +1,117 @@
 // SPDX-License-Identifier: Apache-2.0
+// The actor of a session, which gives messages and the time to `session_lifecycle`, and the proxy
+// through which users reach it.
 #include "actors/session/session.hpp"
 
-#include "actors/session/session_answers.hpp"
-#include "actors/session/session_deadlines.hpp"
-#include "actors/session/session_end.hpp"
-#include "actors/session/session_link.hpp"
-#include "actors/session/session_state.hpp"
-#include "actors/session/session_traffic.hpp"
-
-#include <absl/strings/str_cat.h>
+#include "actors/base/alarm.hpp"
+#include "actors/base/connection.hpp"
+#include "actors/session/direct_port.hpp"
+#include "actors/session/session_lifecycle.hpp"
+#include "actors/session/session_mailbox.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 namespace atomix::actors {
+
+struct calls_due {};
+struct session_tick {
+  std::uint64_t alarm = 0;
+};
+struct session_close {};
+struct events_handled {};
+
+}  // namespace atomix::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::calls_due)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_tick)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_close)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::events_handled)
+
+namespace atomix::actors {
 namespace {
 
-void on_frames(session_self self, inbound& in) {
-  auto& s = self->state;
-  if (in.connection != s.link.connection || s.link.phase == link_phase::idle) return;
-  const auto now = now_ms(self);
-  // After a long pause, replies may belong to a session that the cluster considers expired.
-  if (end_if_overdue(self, now)) return;
-  s.link.heard_ms = now;
-  for (const auto& f : in.frames) {
-    if (in.connection != s.link.connection || s.link.phase == link_phase::idle) return;
-    const auto bytes = f.payload.view();
-    const auto size = static_cast<int>(bytes.size());
-    if (f.type == net::frame_type::responses) {
-      wire::ResponseBatch batch;
-      if (batch.ParseFromArray(bytes.data(), size)) on_responses(self, batch);
-    } else if (f.type == net::frame_type::server_hello) {
-      wire::ServerHello hello;
-      if (hello.ParseFromArray(bytes.data(), size)) on_server_hello(self, hello);
-    } else if (f.type == net::frame_type::refusal) {
-      wire::Refusal refusal;
-      if (refusal.ParseFromArray(bytes.data(), size)) on_refusal(self, refusal);
-    }
+using session_actor = caf::typed_actor<
+    caf::reacts_to<connection_opened>,
+    caf::reacts_to<inbound>,
+    caf::reacts_to<connection_closed>,
+    caf::reacts_to<calls_due>,
+    caf::reacts_to<session_tick>,
+    caf::reacts_to<session_close>,
+    caf::reacts_to<events_handled>,
+    caf::reacts_to<send_request>,
+    caf::reacts_to<serve_requests>,
+    caf::reacts_to<open_port>>;
+
+struct session_actor_state {
+  static constexpr const char* name = "session";
+
+  net::transport* network = nullptr;
+  std::shared_ptr<session_mailbox> mailbox;
+  std::optional<forwarding_handler<session_actor>> handler;
+  std::optional<session_lifecycle> lifecycle;
+  direct_actor port;  // null until it is needed
+  alarm next_tick;
+
+  ~session_actor_state() {
+    if (port) caf::anon_send_exit(port, caf::exit_reason::user_shutdown);
   }
+};
+
+using session_self = session_actor::stateful_pointer<session_actor_state>;
+
+/// False if the actor is gone.
+template <class Message>
+bool send_to_session(const caf::weak_actor_ptr& session, Message message) {
+  const auto to = caf::actor_cast<session_actor>(session);
+  if (to) caf::anon_send(to, std::move(message));
+  return static_cast<bool>(to);
 }
 
-void on_gone(session_self self, const connection_closed& c) {
+/// Gives one input to the lifecycle, then sleeps until the next message or deadline.
+template <class Input, class... Arguments>
+void run_turn(session_self self, Input input, const Arguments&... arguments) {
   auto& s = self->state;
-  if (c.connection != s.link.connection || s.link.phase == link_phase::idle) return;
-  on_link_ended(self, c.why);
-}
-
-// Ends the turn. The session sleeps until the next message or deadline.
-void finish_turn(session_self self) {
-  offer_room(self);
-  flush(self);
-  auto& s = self->state;
-  if (is_over(s)) return;
-  const std::chrono::milliseconds due{deadlines::next(s)};
+  ((*s.lifecycle).*input)(arguments..., now_ms(self));
+  const auto due_ms = s.lifecycle->finish_turn();
+  if (!due_ms) return self->quit();
+  const std::chrono::milliseconds due{*due_ms};
   s.next_tick.set<session_tick>(self, session_actor{self}, alarm::time_point{due});
 }
 
 template <class Order>
 void pass_to_port(session_self self, Order& order) {
   auto& s = self->state;
-  if (!s.port) s.port = self->home_system().spawn(direct_behavior, s.world, s.options.callbacks);
+  if (!s.port)
+    s.port = self->home_system().spawn(direct_behavior, s.network, s.mailbox->options().callbacks);
   self->send(s.port, std::move(order));
 }
 
 session_actor::behavior_type session_behavior(
-    session_self self,
-    const world& world,
-    const session_options& options,
-    const std::shared_ptr<session_mailbox>& mailbox) {
+    session_self self, const world& world, const std::shared_ptr<session_mailbox>& mailbox) {
   auto& s = self->state;
-  s.world = world;
-  s.options = options;
+  s.network = world.network;
   s.mailbox = mailbox;
+  s.handler.emplace(session_actor{self});
   // Sessions that share a world must not share a token: it identifies them until they get an id.
-  s.random = prng{world.seed ^ 0x73657373696f6eULL ^ (self->id() * 0x9e3779b97f4a7c15ULL)};
-  s.search.next = s.random.below(options.servers.size());
-  s.handler = std::make_unique<forwarding_handler<session_actor>>(session_actor{self});
+  const auto seed = world.seed ^ 0x73657373696f6eULL ^ (self->id() * 0x9e3779b97f4a7c15ULL);
+  const auto weak = caf::actor_cast<caf::weak_actor_ptr>(session_actor{self});
+  s.lifecycle.emplace(*world.network, *s.handler, *mailbox, seed, [weak] {
+    send_to_session(weak, events_handled{});
+  });
   s.next_tick.set<session_tick>(self, session_actor{self}, self->clock().now());
+  using life = session_lifecycle;
   return {
-      [=](inbound& in) {
-        on_frames(self, in);
-        finish_turn(self);
-      },
-      [=](const calls_due&) {
-        take_calls(self);
-        finish_turn(self);
-      },
-      [=](const connection_opened& c) {
-        on_opened(self, c.connection);
-        finish_turn(self);
-      },
-      [=](const connection_closed& c) {
-        on_gone(self, c);
-        finish_turn(self);
-      },
+      [=](const inbound& in) { run_turn(self, &life::on_frames, in.connection, in.frames); },
+      [=](const calls_due&) { run_turn(self, &life::take_calls); },
+      [=](const connection_opened& c) { run_turn(self, &life::on_opened, c.connection); },
+      [=](const connection_closed& c) { run_turn(self, &life::on_closed, c.connection, c.why); },
       [=](const session_tick& ring) {
-        if (!self->state.next_tick.rings(ring)) return;
-        on_tick(self);
-        finish_turn(self);
+        if (self->state.next_tick.rings(ring)) run_turn(self, &life::on_tick);
       },
-      [=](const session_close&) {
-        begin_close(self);
-        finish_turn(self);
-      },
-      [=](const events_taken&) {
-        acknowledge_awaited(self);
-        finish_turn(self);
-      },
+      [=](const session_close&) { run_turn(self, &life::begin_close); },
+      [=](const events_handled&) { run_turn(self, &life::on_events_handled); },
       [=](send_request& order) { pass_to_port(self, order); },
       [=](serve_requests& order) { pass_to_port(self, order); },
       [=](open_port& order) { pass_to_port(self, order); },
@@ -119,174 +123,75 @@ class direct_proxy final : public direct_port {
  public:
   explicit direct_proxy(caf::weak_actor_ptr session) : session_(std::move(session)) {}
   void open(const std::string& address, answer done) override {
-    if (!tell(open_port{address, done})) done(session_has_ended());
+    if (!send_to_session(session_, open_port{address, done})) done(session_has_ended());
   }
   void serve(const std::string& name, service handle) override {
-    static_cast<void>(tell(serve_requests{name, std::move(handle)}));
+    send_to_session(session_, serve_requests{name, std::move(handle)});
   }
   void request(
       const std::string& address,
       const std::string& name,
       std::string content,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       answer done) override {
-    const auto patience_ms =
-        static_cast<std::uint64_t>(std::max<std::int64_t>(patience.count(), 0));
-    if (!tell(send_request{address, name, std::move(content), patience_ms, done}))
+    const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(timeout.count(), 0));
+    if (!send_to_session(session_, send_request{address, name, std::move(content), ms, done}))
       done(session_has_ended());
   }
 
  private:
-  template <class Order>
-  [[nodiscard]] bool tell(Order order) {
-    const auto to = caf::actor_cast<session_actor>(session_);
-    if (to) caf::anon_send(to, std::move(order));
-    return static_cast<bool>(to);
-  }
   caf::weak_actor_ptr session_;
 };
 
 /// The users' end. Calls only fill the mailbox; one message wakes the actor, however many calls.
 class session_proxy final : public session {
  public:
-  session_proxy(
-      const session_actor& actor,
-      const session_options& options,
-      std::shared_ptr<session_mailbox> mailbox)
-      : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)),
-        options_(options),
-        mailbox_(std::move(mailbox)) {}
+  session_proxy(const session_actor& actor, std::shared_ptr<session_mailbox> mailbox)
+      : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)), mailbox_(std::move(mailbox)) {}
   ~session_proxy() override { close({}); }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
-    call({false, resource, std::move(operation), consistency::atomic, std::move(done)});
+    add({false, resource, std::move(operation), consistency::atomic, std::move(done)});
   }
   void query(
       const resource_name& resource,
       std::string operation,
       consistency level,
       completion done) override {
-    call({true, resource, std::move(operation), level, std::move(done)});
-  }
-  listener_id listen(const std::string& resource, event_listener listener) override {
-    const std::lock_guard lock{mailbox_->mutex};
-    const listener_id id{++mailbox_->last_listener};
-    mailbox_->listeners[resource][id] = std::move(listener);
-    return id;
-  }
-  listener_id watch_state(state_listener listener) override {
-    listener_id id;
-    session_state now{};
-    std::uint64_t number = 0;
-    const auto watcher = std::make_shared<state_watcher>();
-    watcher->listener = std::move(listener);
-    {
-      const std::lock_guard lock{mailbox_->mutex};
-      id = listener_id{++mailbox_->last_listener};
-      now = mailbox_->state;
-      number = mailbox_->state_number;
-      if (!is_over(*mailbox_)) mailbox_->watchers[id] = watcher;
-    }
-    watcher->tell(number, now);
-    return id;
-  }
-  void forget(listener_id listener) override {
-    // Destroy the listener outside the lock: it may own the last copy of a handle, whose
-    // destructor calls `forget` again.
-    std::shared_ptr<state_watcher> watcher;
-    event_listener ears;
-    const std::lock_guard lock{mailbox_->mutex};
-    if (const auto at = mailbox_->watchers.find(listener); at != mailbox_->watchers.end()) {
-      watcher = std::move(at->second);
-      mailbox_->watchers.erase(at);
-    }
-    for (auto i = mailbox_->listeners.begin(); i != mailbox_->listeners.end(); ++i) {
-      const auto at = i->second.find(listener);
-      if (at == i->second.end()) continue;
-      ears = std::move(at->second);
-      i->second.erase(at);
-      if (i->second.empty()) mailbox_->listeners.erase(i);
-      return;
-    }
-  }
-  void close(std::function<void()> done) override {
-    {
-      const std::lock_guard lock{mailbox_->mutex};
-      mailbox_->closing = true;
-      if (!is_over(*mailbox_)) {
-        if (done) mailbox_->closers.push_back(std::move(done));
-        return tell(session_close{});
-      }
-    }
-    if (done) done();
+    add({true, resource, std::move(operation), level, std::move(done)});
   }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
-    {
-      const std::lock_guard lock{mailbox_->mutex};
-      auto& m = *mailbox_;
-      if (!is_over(m) && !m.closing) {
-        m.room.push_back(std::move(then));
-        if (!std::exchange(m.calls_queued, true)) tell(calls_due{});
-        return;
-      }
-    }
-    then(session_has_ended());
+    mailbox_->wait_for_room(std::move(then), [this] { send_to_session(actor_, calls_due{}); });
   }
+  void close(std::function<void()> done) override {
+    mailbox_->close(std::move(done), [this] { send_to_session(actor_, session_close{}); });
+  }
+  listener_id listen(const std::string& resource, event_listener listener) override {
+    return mailbox_->listen(resource, std::move(listener));
+  }
+  listener_id watch_state(state_listener listener) override {
+    return mailbox_->watch_state(std::move(listener));
+  }
+  void forget(listener_id listener) override { mailbox_->forget(listener); }
   [[nodiscard]] std::shared_ptr<direct_port> direct() override {
     return std::make_shared<direct_proxy>(actor_);
   }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
-    return options_.callbacks;
+    return mailbox_->options().callbacks;
   }
   [[nodiscard]] std::shared_ptr<callback_queue> notices() const override {
-    return options_.notices;
+    return mailbox_->options().notices;
   }
-  [[nodiscard]] session_id id() const override {
-    const std::lock_guard lock{mailbox_->mutex};
-    return mailbox_->id;
-  }
-  [[nodiscard]] session_state state() const override {
-    const std::lock_guard lock{mailbox_->mutex};
-    return mailbox_->state;
-  }
-  [[nodiscard]] std::string server_errors() const override {
-    const std::lock_guard lock{mailbox_->mutex};
-    std::string all;
-    for (const auto& [server, why] : mailbox_->server_errors)
-      absl::StrAppend(&all, all.empty() ? "" : "; ", server.to_string(), ": ", why);
-    return all;
-  }
+  [[nodiscard]] session_id id() const override { return mailbox_->id(); }
+  [[nodiscard]] session_state state() const override { return mailbox_->state(); }
+  [[nodiscard]] std::string server_errors() const override { return mailbox_->server_errors(); }
 
  private:
-  // Called under the lock while the session is alive, so the actor is alive too.
-  template <class Message>
-  void tell(Message m) {
-    if (const auto to = caf::actor_cast<session_actor>(actor_)) caf::anon_send(to, std::move(m));
-  }
-
-  void call(session_call c) {
-    absl::Status refused;
-    {
-      const std::lock_guard lock{mailbox_->mutex};
-      auto& m = *mailbox_;
-      const auto bytes = m.calls_bytes + size_of(c);
-      // The actor limits the calls it has taken; this limits those that wait for an open session.
-      const bool fits = m.calls.size() < options_.outstanding_max
-                        && (m.calls.empty() || bytes <= options_.outstanding_bytes_max);
-      const bool ends = is_over(m) || m.closing;
-      if (!ends && fits) {
-        m.calls.push_back(std::move(c));
-        m.calls_bytes = bytes;
-        if (!std::exchange(m.calls_queued, true)) tell(calls_due{});
-        return;
-      }
-      refused = ends ? session_has_ended() : too_many_calls(options_);
-    }
-    c.done(refused);
+  void add(session_call&& call) {
+    mailbox_->add(std::move(call), [this] { send_to_session(actor_, calls_due{}); });
   }
 
   caf::weak_actor_ptr actor_;
-  session_options options_;
   std::shared_ptr<session_mailbox> mailbox_;
 };
 
@@ -294,16 +199,14 @@ class session_proxy final : public session {
 
 std::shared_ptr<session> start_session(
     caf::actor_system& system, const world& world, const session_options& options) {
-  auto mailbox = std::make_shared<session_mailbox>();
-  mailbox->reopens = options.reopen;
-  const auto actor = system.spawn(session_behavior, world, options, mailbox);
-  return std::make_shared<session_proxy>(actor, options, std::move(mailbox));
+  const auto mailbox = std::make_shared<session_mailbox>(options);
+  return std::make_shared<session_proxy>(system.spawn(session_behavior, world, mailbox), mailbox);
 }
 
 std::shared_ptr<session> ended_session() {
-  auto mailbox = std::make_shared<session_mailbox>();
-  mailbox->state = session_state::closed;
-  return std::make_shared<session_proxy>(session_actor{}, session_options{}, std::move(mailbox));
+  const auto mailbox = std::make_shared<session_mailbox>(session_options{});
+  mailbox->set_state(session_state::closed, session_id{});
+  return std::make_shared<session_proxy>(session_actor{}, mailbox);
 }
 
 }  // namespace atomix::actors

@@ -4,39 +4,17 @@
 #pragma once
 
 #include "actors/base/world.hpp"
+#include "actors/session/session_options.hpp"
 
-#include "net/address.hpp"
 #include "resources/handle/invoker.hpp"
 
 #include <caf/fwd.hpp>
 
-#include <chrono>
-#include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
-#include <vector>
 
 namespace atomix::actors {
-
-struct session_options {
-  std::vector<net::address> servers;  ///< any members; the others are learned from them
-  std::string cluster;                ///< empty: any
-  /// The session expires if the cluster hears nothing from it for this long. [500 ms, 1 h]
-  std::uint64_t timeout_ms = 5000;
-  std::uint64_t ping_ms = 150;     ///< pings a silent server this often; sooner while calls wait
-  std::uint64_t silence_ms = 550;  ///< tries another server after this much silence; > ping_ms
-  std::size_t outstanding_max = 65'536;            ///< unanswered calls; more are refused
-  std::size_t outstanding_bytes_max = 32U << 20U;  ///< and their bytes
-  std::size_t operation_bytes_max = 4U << 20U;     ///< larger operations are refused
-  std::size_t frame_bytes_max = 1U << 20U;         ///< of requests; a larger one is sent alone
-  /// After the session has expired, open the next one: handles and listeners go on in it. False:
-  /// the end is final.
-  bool reopen = true;
-  bool ends_if_rejected = false;  ///< if all servers reject the certificate at the first opening
-  /// Where users' callbacks run. Null, here and below: on the session's thread.
-  std::shared_ptr<callback_queue> callbacks;
-  std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run
-};
 
 /// An `invoker` that can be closed. With `reopen` it stands for several sessions: a new one follows
 /// each that expires. It closes with its last `shared_ptr`; resource handles hold one too.

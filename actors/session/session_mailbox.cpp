@@ -1,54 +1,257 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/session_mailbox.hpp"
 
+#include "raft/base/check.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <iterator>
+#include <utility>
+
 namespace atomix::actors {
 
-void state_watcher::tell(std::uint64_t number, session_state state) {
-  const std::lock_guard lock{mutex};
-  if (number <= told) return;
-  told = number;
-  listener(state);
-}
-
-bool is_over(const session_mailbox& mailbox) {
-  return mailbox.state == session_state::closed
-         || (mailbox.state == session_state::expired && !mailbox.reopens);
-}
-
-// The mailbox knows the state before any watcher does: a new watcher is not told twice.
-void enter_state(session_mailbox& mailbox, session_id id, session_state now) {
-  std::vector<std::shared_ptr<state_watcher>> watchers;
-  decltype(mailbox.listeners) ended;  // may own handles, which own the session
-  std::uint64_t number = 0;
-  {
-    const std::lock_guard lock{mailbox.mutex};
-    if (mailbox.state == now || is_over(mailbox)) return;
-    mailbox.state = now;
-    mailbox.id = id;
-    number = ++mailbox.state_number;
-    for (const auto& [listener, watcher] : mailbox.watchers)
-      watchers.push_back(watcher);
-    if (is_over(mailbox)) {
-      mailbox.watchers.clear();
-      ended.swap(mailbox.listeners);
-    }
+/// Gives one listener the states in order, each at most once. The first one comes on the user's
+/// thread, while the actor may already bring the next.
+class session_mailbox::watcher {
+ public:
+  explicit watcher(state_listener listener) : listener_(std::move(listener)) {}
+  void notify(std::uint64_t version, session_state state) {
+    const std::lock_guard lock{mutex_};
+    if (version <= version_) return;
+    version_ = version;
+    listener_(state);
   }
-  for (const auto& watcher : watchers)
-    watcher->tell(number, now);
+
+ private:
+  std::mutex mutex_;
+  std::uint64_t version_ = 0;
+  state_listener listener_;
+};
+
+void session_mailbox::unsent_calls::fail(const absl::Status& why) const {
+  for (const auto& call : calls)
+    call.done(why);
+  for (const auto& then : waiting_for_room)
+    then(why);
 }
 
-void tell_closers(session_mailbox& mailbox) {
-  std::vector<std::function<void()>> closers;
-  {
-    const std::lock_guard lock{mailbox.mutex};
-    closers.swap(mailbox.closers);
+void session_mailbox::add(session_call&& call, waker wake) {
+  std::unique_lock lock{mutex_};
+  const auto bytes = calls_bytes_ + call.bytes();
+  // `live_session` limits the calls that it has taken; this limits those that wait for it.
+  const bool fits = calls_.size() < options_.outstanding_max
+                    && (calls_.empty() || bytes <= options_.outstanding_bytes_max);
+  const bool ends = is_over_locked() || is_closing_;
+  if (ends || !fits) {
+    lock.unlock();
+    return call.done(ends ? session_has_ended() : too_many_calls(options_));
   }
+  calls_.push_back(std::move(call));
+  calls_bytes_ = bytes;
+  if (!std::exchange(is_woken_, true)) wake();
+}
+
+void session_mailbox::wait_for_room(room_listener then, waker wake) {
+  std::unique_lock lock{mutex_};
+  if (is_over_locked() || is_closing_) {
+    lock.unlock();
+    return then(session_has_ended());
+  }
+  waiting_for_room_.push_back(std::move(then));
+  if (!std::exchange(is_woken_, true)) wake();
+}
+
+void session_mailbox::close(std::function<void()> done, waker wake) {
+  std::unique_lock lock{mutex_};
+  is_closing_ = true;
+  if (!is_over_locked()) {
+    if (done) closers_.push_back(std::move(done));
+    return wake();
+  }
+  lock.unlock();
+  if (done) done();
+}
+
+listener_id session_mailbox::listen(const std::string& resource, event_listener listener) {
+  const std::lock_guard lock{mutex_};
+  last_listener_ = last_listener_.next();
+  listeners_[resource][last_listener_] = std::move(listener);
+  return last_listener_;
+}
+
+listener_id session_mailbox::watch_state(state_listener listener) {
+  const auto added = std::make_shared<watcher>(std::move(listener));
+  std::unique_lock lock{mutex_};
+  const listener_id id = last_listener_ = last_listener_.next();
+  const auto version = state_version_;
+  const auto state = state_;
+  if (!is_over_locked()) watchers_[id] = added;
+  lock.unlock();
+  added->notify(version, state);
+  return id;
+}
+
+void session_mailbox::forget(listener_id listener) {
+  // A listener may own the last copy of a handle, whose destructor calls `forget` again.
+  decltype(watchers_)::node_type removed_watcher;
+  decltype(listeners_)::mapped_type::node_type removed;
+  const std::lock_guard lock{mutex_};
+  removed_watcher = watchers_.extract(listener);
+  for (auto i = listeners_.begin(); i != listeners_.end(); ++i) {
+    removed = i->second.extract(listener);
+    if (removed.empty()) continue;
+    if (i->second.empty()) listeners_.erase(i);
+    return;
+  }
+}
+
+session_id session_mailbox::id() const {
+  const std::lock_guard lock{mutex_};
+  return id_;
+}
+
+session_state session_mailbox::state() const {
+  const std::lock_guard lock{mutex_};
+  return state_;
+}
+
+std::string session_mailbox::server_errors() const {
+  const std::lock_guard lock{mutex_};
+  std::string all;
+  for (const auto& [server, why] : server_errors_)
+    absl::StrAppend(&all, all.empty() ? "" : "; ", server.to_string(), ": ", why);
+  return all;
+}
+
+std::vector<session_call> session_mailbox::take_calls() {
+  const std::lock_guard lock{mutex_};
+  is_woken_ = false;
+  calls_bytes_ = 0;
+  held_deadlines_ms_.clear();
+  return std::exchange(calls_, {});
+}
+
+session_mailbox::unsent_calls session_mailbox::take_unsent() {
+  const std::lock_guard lock{mutex_};
+  calls_bytes_ = 0;
+  held_deadlines_ms_.clear();
+  return {std::exchange(calls_, {}), std::exchange(waiting_for_room_, {})};
+}
+
+void session_mailbox::hold_calls(std::uint64_t now) {
+  const std::lock_guard lock{mutex_};
+  ATOMIX_CHECK(held_deadlines_ms_.size() <= calls_.size(), "held calls are in the mailbox");
+  is_woken_ = false;
+  held_deadlines_ms_.resize(calls_.size(), now + options_.timeout_ms);
+}
+
+std::uint64_t session_mailbox::held_deadline_ms() const {
+  const std::lock_guard lock{mutex_};
+  return held_deadlines_ms_.empty() ? no_deadline : held_deadlines_ms_.front();
+}
+
+void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
+  std::unique_lock lock{mutex_};
+  const auto count = std::erase_if(held_deadlines_ms_, [now](auto due) { return due <= now; });
+  const auto end = calls_.begin() + static_cast<std::ptrdiff_t>(count);
+  const std::vector overdue(std::make_move_iterator(calls_.begin()), std::make_move_iterator(end));
+  calls_.erase(calls_.begin(), end);
+  for (const auto& call : overdue)
+    calls_bytes_ -= call.bytes();
+  lock.unlock();
+  for (const auto& call : overdue) {
+    call.done(absl::UnavailableError(absl::StrCat(
+        "the cluster has been out of reach for ",
+        options_.timeout_ms,
+        " ms since this call, which was not sent: call again")));
+  }
+}
+
+// Half of the limits must be free: several calls may wait, and they are small.
+void session_mailbox::offer_room(std::size_t pending, std::size_t pending_bytes) {
+  std::unique_lock lock{mutex_};
+  const auto calls = pending + calls_.size();
+  const auto bytes = pending_bytes + calls_bytes_;
+  const bool is_half_full =
+      2 * calls >= options_.outstanding_max || 2 * bytes >= options_.outstanding_bytes_max;
+  if (calls != 0 && is_half_full) return;
+  const auto waiting = std::exchange(waiting_for_room_, {});
+  lock.unlock();
+  for (const auto& then : waiting)
+    then(absl::OkStatus());
+}
+
+void session_mailbox::publish(
+    const std::string& resource, index_t index, std::string_view event) const {
+  std::vector<event_listener> listeners;
+  std::unique_lock lock{mutex_};
+  const auto found = listeners_.find(resource);
+  if (found == listeners_.end()) return;
+  for (const auto& [id, listener] : found->second)
+    listeners.push_back(listener);
+  lock.unlock();
+  for (const auto& listener : listeners)
+    listener(index, event);
+}
+
+void session_mailbox::set_state(session_state next, session_id id) {
+  std::vector<std::shared_ptr<watcher>> watchers;
+  decltype(listeners_) dropped;  // may own handles, which own the session
+  std::unique_lock lock{mutex_};
+  if (state_ == next || is_over_locked()) return;
+  state_ = next;
+  id_ = id;
+  const auto version = ++state_version_;
+  for (const auto& [listener, each] : watchers_)
+    watchers.push_back(each);
+  if (is_over_locked()) {
+    watchers_.clear();
+    dropped.swap(listeners_);
+  }
+  lock.unlock();
+  for (const auto& each : watchers)
+    each->notify(version, next);
+}
+
+void session_mailbox::record_error(const net::address& server, std::string why) {
+  const std::lock_guard lock{mutex_};
+  server_errors_[server] = std::move(why);
+}
+
+void session_mailbox::confirm_close() {
+  std::unique_lock lock{mutex_};
+  ATOMIX_CHECK(is_over_locked(), "a close is confirmed only after the end of the session");
+  const auto closers = std::exchange(closers_, {});
+  lock.unlock();
   for (const auto& done : closers)
     done();
 }
 
+bool session_mailbox::is_closing() const {
+  const std::lock_guard lock{mutex_};
+  return is_closing_;
+}
+
+bool session_mailbox::is_over() const {
+  const std::lock_guard lock{mutex_};
+  return is_over_locked();
+}
+
+bool session_mailbox::is_over_locked() const {
+  return state_ == session_state::closed || (state_ == session_state::expired && !options_.reopen);
+}
+
 absl::Status session_has_ended() {
   return absl::FailedPreconditionError("the session has ended: connect again for a new one");
+}
+
+absl::Status too_many_calls(const session_options& options) {
+  return too_many_at_once(absl::ResourceExhaustedError(absl::StrCat(
+      "more than ",
+      options.outstanding_max,
+      " calls or ",
+      options.outstanding_bytes_max,
+      " bytes at once: wait for some of them")));
 }
 
 }  // namespace atomix::actors

@@ -2,18 +2,15 @@
 /// \file What the actor of a session and the threads of its users share.
 #pragma once
 
+#include "actors/session/session_options.hpp"
+
 #include "net/address.hpp"
 #include "resources/handle/invoker.hpp"
 
-#include <absl/status/status.h>
+#include <absl/functional/function_ref.h>
 
-#include <cstddef>
-#include <cstdint>
-#include <functional>
 #include <map>
-#include <memory>
 #include <mutex>
-#include <string>
 #include <vector>
 
 namespace atomix::actors {
@@ -25,42 +22,84 @@ struct session_call {
   std::string operation;
   consistency level = consistency::atomic;
   completion done;
+
+  [[nodiscard]] std::size_t bytes() const {
+    return operation.size() + resource.name.size() + resource.type.size();
+  }
 };
 
-/// Tells one listener of states, in order and none twice, whichever threads bring them: who starts
-/// to watch is told the present state on his own thread, while the next may be on its way.
-struct state_watcher {
-  std::mutex mutex;
-  std::uint64_t told = 0;  // number of the newest state told
-  state_listener listener;
-  void tell(std::uint64_t number, session_state state);
+/// Thread-safe. Completions and listeners run, and are destroyed, outside the lock: they may call
+/// the session again. `wake` runs under the lock and only before the end, so the actor is alive.
+class session_mailbox {
+ public:
+  using waker = absl::FunctionRef<void()>;
+  using room_listener = std::function<void(const absl::Status&)>;
+
+  /// Calls that have not left this client.
+  struct unsent_calls {
+    std::vector<session_call> calls;
+    std::vector<room_listener> waiting_for_room;
+    void fail(const absl::Status& why) const;
+  };
+
+  explicit session_mailbox(session_options options) : options_(std::move(options)) {}
+  [[nodiscard]] const session_options& options() const { return options_; }
+
+  // For users: see `session`.
+  /// Wakes the actor once for all calls until it takes them. Refuses calls beyond the limits.
+  void add(session_call&& call, waker wake);
+  void wait_for_room(room_listener then, waker wake);
+  void close(std::function<void()> done, waker wake);
+  listener_id listen(const std::string& resource, event_listener listener);
+  listener_id watch_state(state_listener listener);
+  void forget(listener_id listener);
+  [[nodiscard]] session_id id() const;
+  [[nodiscard]] session_state state() const;
+  [[nodiscard]] std::string server_errors() const;
+
+  // For the actor.
+  [[nodiscard]] std::vector<session_call> take_calls();
+  [[nodiscard]] unsent_calls take_unsent();
+  /// Leaves the calls here while no session is open, and notes when the new ones arrived.
+  void hold_calls(std::uint64_t now);
+  /// When the oldest held call has waited for the session timeout.
+  [[nodiscard]] std::uint64_t held_deadline_ms() const;
+  void refuse_overdue_calls(std::uint64_t now);
+  /// Notifies the calls that wait for room, if there is room beside these pending ones.
+  void offer_room(std::size_t pending, std::size_t pending_bytes);
+  void publish(const std::string& resource, index_t index, std::string_view event) const;
+  /// Notifies the watchers of a change. The final state drops all listeners, and never changes.
+  void set_state(session_state next, session_id id);
+  void record_error(const net::address& server, std::string why);
+  /// Calls the `done` of each `close`. Requires: `is_over`.
+  void confirm_close();
+  [[nodiscard]] bool is_closing() const;
+  /// The session has ended, and none follows.
+  [[nodiscard]] bool is_over() const;
+
+ private:
+  class watcher;
+  [[nodiscard]] bool is_over_locked() const;
+
+  const session_options options_;
+  mutable std::mutex mutex_;  // guards what is below
+  std::vector<session_call> calls_;
+  std::size_t calls_bytes_ = 0;
+  std::vector<std::uint64_t> held_deadlines_ms_;  // of the first calls; ascending
+  bool is_woken_ = false;
+  std::vector<room_listener> waiting_for_room_;
+  bool is_closing_ = false;
+  std::vector<std::function<void()>> closers_;
+  listener_id last_listener_;
+  std::map<std::string, std::map<listener_id, event_listener>> listeners_;
+  std::map<listener_id, std::shared_ptr<watcher>> watchers_;
+  session_state state_ = session_state::connecting;
+  std::uint64_t state_version_ = 1;
+  session_id id_;
+  std::map<net::address, std::string> server_errors_;  // the latest of each server
 };
 
-struct session_mailbox {
-  std::mutex mutex;
-  std::vector<session_call> calls;
-  std::size_t calls_bytes = 0;
-  bool calls_queued = false;                                   // a `calls_due` is on its way
-  std::vector<std::function<void(const absl::Status&)>> room;  // calls that wait for it
-  bool closing = false;                        // `close` was called: calls after it fail
-  std::vector<std::function<void()>> closers;  // who called it and wants to hear of the end
-  std::uint64_t last_listener = 0;
-  std::map<std::string, std::map<listener_id, event_listener>> listeners;
-  std::map<listener_id, std::shared_ptr<state_watcher>> watchers;
-  bool reopens = false;  // another session follows one that has expired
-  session_state state = session_state::connecting;
-  std::uint64_t state_number = 1;  // counts states, so that none is told out of turn
-  session_id id;
-  std::map<net::address, std::string> server_errors;  // why a server could not be used, lately
-};
-
-/// No session follows. Under the lock.
-[[nodiscard]] bool is_over(const session_mailbox& mailbox);
-/// Tells watchers of a state once, unless it is over. Then all listeners are dropped.
-void enter_state(session_mailbox& mailbox, session_id id, session_state now);
-/// For whom `close` was called. Requires: it is over.
-void tell_closers(session_mailbox& mailbox);
-/// For calls that come after the end.
 [[nodiscard]] absl::Status session_has_ended();
+[[nodiscard]] absl::Status too_many_calls(const session_options& options);
 
 }  // namespace atomix::actors

@@ -8,22 +8,22 @@ namespace atomix::actors {
 void state_notifier::add(session_state now) {
   {
     const std::lock_guard lock{mutex_};
-    untold_.push_back(now);
-    if (std::exchange(telling_, true)) return;
+    pending_.push_back(now);
+    if (std::exchange(is_notifying_, true)) return;
   }
-  run_on(notices_, [self = shared_from_this()] { self->tell_here(); });
+  run_on(notices_, [self = shared_from_this()] { self->notify_here(); });
 }
 
-void state_notifier::tell_here() {
+void state_notifier::notify_here() {
   std::unique_lock lock{mutex_};
-  while (!untold_.empty()) {
-    const session_state next = untold_.front();
-    untold_.pop_front();
+  while (!pending_.empty()) {
+    const session_state next = pending_.front();
+    pending_.pop_front();
     lock.unlock();
     listener_(next);
     lock.lock();
   }
-  telling_ = false;
+  is_notifying_ = false;
 }
 
 }  // namespace atomix::actors

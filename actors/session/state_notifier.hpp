@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Tells a user of the states of a session without holding up the thread that brings them.
+/// \file Notifies a user of the states of a session without blocking the session's thread.
 #pragma once
 
 #include "resources/handle/callback_queue.hpp"
@@ -20,16 +20,16 @@ class state_notifier : public std::enable_shared_from_this<state_notifier> {
 
   /// Does not wait for the listener.
   void add(session_state now);
-  /// Calls the listener for the states until now, on the caller's thread; those after it are told
+  /// Calls the listener for the states so far, on the caller's thread; for later ones it is called
   /// on `notices`. Must be called once.
-  void tell_here();
+  void notify_here();
 
  private:
   const std::shared_ptr<callback_queue> notices_;
   const state_listener listener_;
   std::mutex mutex_;  // guards what is below
-  std::deque<session_state> untold_;
-  bool telling_ = true;  // or about to, until `tell_here` is done
+  std::deque<session_state> pending_;
+  bool is_notifying_ = true;  // or about to, until `notify_here` is done
 };
 
 }  // namespace atomix::actors

@@ -206,7 +206,7 @@ scenario draw_scenario(scenario_limits limits) {
   drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
   drawn.network = draw_network(w.chance_for("network"));
   draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
-  // Clients allow for clocks that differ by a tenth (`session_deadlines`); these may by half of
+  // Clients allow for clocks that differ by a tenth (`session_lease`); these may by half of
   // that.
   if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
   drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));

@@ -57,7 +57,7 @@ constexpr number_field number_fields[] = {
     {"step_ns", 0, 200 * microsecond, may_be_absent},
     {"clients_reopen", 0, 1, may_be_absent},
     {"snapshot_bytes", 0, std::uint64_t{1} << 62U, may_be_absent},
-    // Clients allow for clocks that differ by a tenth (`session_deadlines`).
+    // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},
     {"delay_tail_ns", 0, 10 * millisecond, needed},

@@ -35,6 +35,11 @@ atomix_test(
           node/overdue_sessions_test.cpp
           peers/peers_test.cpp
           base/repeated_warnings_test.cpp
+          session/delivery_order_test.cpp
+          session/direct_port_test.cpp
+          session/leader_search_test.cpp
+          session/session_lease_test.cpp
+          session/session_mailbox_test.cpp
           session/session_time_test.cpp
           base/escaped_text_test.cpp
           base/turn_test.cpp

@@ -54,7 +54,7 @@ class scripted_server final : public net::transport {
     if (connection == last_) handler_ = nullptr;
   }
 
-  // On the runtime's thread. Who has closed the connection hears nothing any more.
+  // On the runtime's thread. Nothing arrives on a connection that the session has closed.
   void open() {
     if (handler_ != nullptr) handler_->opened(last_, "scripted");
   }
@@ -160,13 +160,12 @@ class scripted : public testing::Test {
     accept();
     open_session();
   }
-  static wire::Response reply(std::uint64_t sequence, std::uint64_t index, std::uint32_t code = 0) {
+  static wire::Response reply(std::uint64_t sequence, std::uint64_t index) {
     wire::Response r;
     auto* to = r.mutable_reply();
     to->set_session(id);
     to->set_sequence(sequence);
     to->set_index(index);
-    to->set_code(code);
     return r;
   }
   static wire::Response answer(std::uint64_t query, std::uint64_t index) {
@@ -217,7 +216,6 @@ class scripted : public testing::Test {
   scripted_server server;
   // What listeners and completions write to outlives the session.
   log_of<session_state> states;
-  log_of<session_state> late;
   log_of<std::string> told;
   log_of<int> closed;
   std::shared_ptr<actors::session> session;

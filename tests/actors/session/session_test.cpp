@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The client's end of a session against a server that the test plays.
+// `session_lifecycle`, `live_session` and `leader_link` in their actor, against a scripted server.
 #include "resources/session.pb.h"
 
 #include "tests/actors/session/scripted_server.hpp"
@@ -9,27 +9,8 @@ namespace {
 
 using strings = std::vector<std::string>;
 
-// Also when the next server that it asks lags behind.
-TEST_F(scripted, a_query_sees_what_the_session_has_seen) {
-  connect();
-  query("a", told, "first");
-  EXPECT_EQ(request(body::kQuery).query().seen_index(), id) << "its opening";
-  respond({answer(1, 12)});
-  ASSERT_TRUE(told.await("first ok"));
-  query("b", told, "second");
-  EXPECT_EQ(request(body::kQuery, 2).query().seen_index(), 12U);
-  respond({answer(2, 9)});
-  ASSERT_TRUE(told.await("second ok"));
-  command("c", told, "command");
-  (void)request(body::kCommand);
-  respond({reply(1, 20)});
-  ASSERT_TRUE(told.await("command ok"));
-  query("d", told, "third");
-  EXPECT_EQ(request(body::kQuery, 3).query().seen_index(), 20U);
-}
-
-// Whoever hears of a change and looks must see it.
-TEST_F(scripted, a_query_sees_what_the_session_was_told_of) {
+// A query after an event must see the change.
+TEST_F(scripted, a_query_sees_what_an_event_has_shown) {
   connect();
   session->listen("r", [&](index_t, std::string_view) { told.add("event"); });
   respond({event(1, 15, 0)});
@@ -52,14 +33,6 @@ TEST_F(scripted, calls_count_for_the_limit_until_they_are_answered) {
   }
 }
 
-TEST_F(scripted, codes_that_do_not_exist_are_unknown) {
-  connect();
-  command("a", told, "command");
-  (void)request(body::kCommand);
-  respond({reply(1, 10, 4'000'000'000U)});
-  EXPECT_TRUE(told.await("command UNKNOWN"));
-}
-
 // The cluster counts commands as signs of life. The client counts what was confirmed.
 TEST_F(scripted, keeps_its_session_alive_while_calls_are_under_way) {
   start(2'000);
@@ -79,8 +52,8 @@ TEST_F(scripted, leaves_a_server_that_has_fallen_silent) {
   EXPECT_GE(requests_of(body::kPing), 1U) << "it was asked whether it lives";
 }
 
-// What an earlier term of the same leader has forgotten is told to the new one.
-TEST_F(scripted, is_taken_up_again_when_its_leader_is_elected_again) {
+// A leader forgets its sessions between its terms.
+TEST_F(scripted, reattaches_when_its_leader_is_elected_again) {
   connect();
   answer_pings();
   (void)request(body::kKeepAlive);
@@ -89,7 +62,7 @@ TEST_F(scripted, is_taken_up_again_when_its_leader_is_elected_again) {
   (void)request(body::kAttach, 2);
 }
 
-TEST_F(scripted, is_taken_up_again_if_nobody_confirms_that_it_lives) {
+TEST_F(scripted, reattaches_if_no_keep_alive_is_confirmed) {
   connect();
   answer_pings();
   (void)request(body::kAttach, 2);
@@ -108,16 +81,7 @@ TEST_F(scripted, is_connected_again_only_when_the_cluster_has_confirmed_it) {
   EXPECT_TRUE(states.await([](const auto& all) { return all.back() == session_state::connected; }));
 }
 
-// A candidate's term is lost if its machine fails before it is durable: the cluster goes on below.
-TEST_F(scripted, does_not_hold_on_to_a_term_that_nobody_won) {
-  connect();
-  respond({pong(9, 0)});
-  ASSERT_TRUE(states.await(session_state::suspended));
-  respond({pong(2, 1)});
-  (void)request(body::kAttach, 2);
-}
-
-// It used to stay where it was, for as long as the new leader could not be dialled.
+// Even if the new leader cannot be dialled.
 TEST_F(scripted, leaves_a_server_that_does_not_lead_any_more) {
   connect();
   wire::Response away;
@@ -169,8 +133,7 @@ TEST_F(scripted, asks_again_for_an_event_that_was_lost_but_not_for_one_that_wait
   EXPECT_EQ(request(body::kAttach, 2).attach().events_seen(), 1U);
 }
 
-// All of it in one frame used to stop the client's process.
-TEST_F(scripted, takes_a_session_up_again_in_frames_of_bounded_size) {
+TEST_F(scripted, reattaches_in_frames_of_bounded_size) {
   connect();
   answer_pings();
   // 32 MiB may be on their way: one more is too much.
@@ -248,7 +211,7 @@ TEST_F(scripted, an_answer_that_is_as_old_as_a_session_may_become_opens_none) {
   EXPECT_EQ(states.all(), std::vector{session_state::connecting});
 }
 
-// Who calls as well as listens need not wait for the next keep-alive.
+// A client that sends commands need not wait for the next keep-alive.
 TEST_F(scripted, a_command_acknowledges_the_events_before_it) {
   connect();
   session->listen("r", [&](index_t, std::string_view) { told.add("event"); });
@@ -296,7 +259,7 @@ TEST_F(scripted, asks_again_for_the_oldest_answer_while_others_come) {
   }
 }
 
-TEST_F(scripted, tells_everybody_who_closes_it) {
+TEST_F(scripted, confirms_every_close) {
   connect();
   for (int i = 0; i < 3; ++i)
     session->close([this, i] { closed.add(i); });
@@ -310,8 +273,7 @@ TEST_F(scripted, tells_everybody_who_closes_it) {
   EXPECT_EQ(session->state(), session_state::closed);
 }
 
-// The word of the closing used to get lost with the actor, and who waited for it waited for ever.
-TEST_F(scripted, tells_who_closes_it_while_it_ends) {
+TEST_F(scripted, confirms_a_close_that_comes_while_it_ends) {
   connect();
   command("a", told, "unanswered");
   session->command(
@@ -355,7 +317,7 @@ TEST_F(scripted, a_refusal_by_every_server_ends_it) {
   EXPECT_EQ(session->server_errors(), "scripted:1: another cluster");
 }
 
-TEST_F(scripted, nobody_waits_for_a_session_whose_thread_is_gone) {
+TEST_F(scripted, calls_fail_when_its_thread_is_gone) {
   connect();
   command("a", told, "command");
   (void)request(body::kCommand);
@@ -364,15 +326,6 @@ TEST_F(scripted, nobody_waits_for_a_session_whose_thread_is_gone) {
   EXPECT_EQ(session->state(), session_state::closed);
   command("b", told, "late");
   EXPECT_EQ(told.all().back(), "late FAILED_PRECONDITION");
-}
-
-TEST_F(scripted, state_listeners_hear_each_state_once_and_the_present_one_first) {
-  connect();
-  session->watch_state([&](session_state s) { late.add(s); });
-  respond({pong(2, 0)});
-  ASSERT_TRUE(late.await(session_state::suspended));
-  EXPECT_EQ(
-      late.all(), (std::vector<session_state>{session_state::connected, session_state::suspended}));
 }
 
 }  // namespace

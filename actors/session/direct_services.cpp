@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/direct_services.hpp"
+
+#include "net/wire_codec.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+void direct_services::serve(const std::string& name, const direct_port::service& handle) {
+  services_[name] = handle;
+  if (!handle) services_.erase(name);
+}
+
+direct_port::service direct_services::admit(
+    net::connection_id connection, const wire::DirectRequest& request) {
+  constexpr std::size_t in_progress_max = 10'000;
+  const auto count = in_progress_.find(connection);
+  if (count == in_progress_.end()) return nullptr;
+  const bool is_full = ++count->second > in_progress_max;
+  const auto found = services_.find(request.service());
+  if (!is_full && found != services_.end()) return found->second;
+  const absl::Status why =
+      is_full ? absl::ResourceExhaustedError("the consumer has too many requests")
+              : absl::NotFoundError("this client does not consume the topic any more");
+  answer(connection, request.id(), why);
+  return nullptr;
+}
+
+void direct_services::answer(
+    net::connection_id connection, std::uint64_t id, const absl::StatusOr<std::string>& result) {
+  const auto count = in_progress_.find(connection);
+  if (count == in_progress_.end()) return;
+  --count->second;
+  wire::DirectReply reply;
+  reply.set_id(id);
+  reply.set_code(static_cast<std::uint32_t>(result.status().code()));
+  if (result.ok()) {
+    reply.set_content(*result);
+  } else {
+    reply.set_error(std::string(result.status().message()));
+  }
+  std::string frame;
+  net::append_message_frame(frame, net::frame_type::direct_reply, reply);
+  network_.send(connection, std::move(frame));
+}
+
+}  // namespace atomix::actors

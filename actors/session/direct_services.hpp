@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The services that a client offers directly to other clients, and the requests in progress
+/// on each accepted connection.
+#pragma once
+
+#include "net/transport.hpp"
+#include "net/wire.pb.h"
+#include "resources/handle/direct_port.hpp"
+
+#include <map>
+
+namespace atomix::actors {
+
+class direct_services {
+ public:
+  explicit direct_services(net::transport& network) : network_(network) {}
+
+  /// Null removes the service.
+  void serve(const std::string& name, const direct_port::service& handle);
+  void on_accepted(net::connection_id connection) { in_progress_.emplace(connection, 0); }
+  void on_closed(net::connection_id connection) { in_progress_.erase(connection); }
+  /// The service that must handle the request. Null if the request was refused.
+  [[nodiscard]] direct_port::service admit(
+      net::connection_id connection, const wire::DirectRequest& request);
+  void answer(
+      net::connection_id connection, std::uint64_t id, const absl::StatusOr<std::string>& result);
+
+ private:
+  net::transport& network_;
+  std::map<std::string, direct_port::service> services_;
+  std::map<net::connection_id, std::size_t> in_progress_;
+};
+
+}  // namespace atomix::actors

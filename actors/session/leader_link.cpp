@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/leader_link.hpp"
+
+#include "actors/base/batch_frames.hpp"
+#include "actors/base/escaped_text.hpp"
+
+#include "raft/base/check.hpp"
+#include "raft/base/probe.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+// In the first round each server gets little time: one that is down or cut off says nothing.
+constexpr std::uint64_t first_round_ms_max = 300;
+constexpr std::uint64_t dial_ms_max = 1000;
+constexpr std::uint64_t server_hello_ms_max = 500;
+constexpr std::uint64_t leaderless_ms_max = 1000;
+
+}  // namespace
+
+leader_link::leader_link(
+    net::transport& network,
+    net::connection_handler& handler,
+    session_mailbox& mailbox,
+    prng& random)
+    : network_(network),
+      handler_(handler),
+      mailbox_(mailbox),
+      options_(mailbox.options()),
+      search_(options_.servers, random),
+      ends_if_rejected_(options_.ends_if_rejected) {}
+
+void leader_link::enter(link_phase next, std::uint64_t now) {
+  at_.phase = next;
+  at_.phase_since_ms = now;
+}
+
+void leader_link::attach(std::uint64_t now) {
+  ATOMIX_CHECK(at_.phase != link_phase::idle, "a session attaches through a connection");
+  enter(link_phase::attached, now);
+}
+
+void leader_link::flush() {
+  if (out_.requests_size() == 0) return;
+  if (!has_hello()) return out_.Clear();
+  network_.send(
+      at_.connection, take_frames(net::frame_type::requests, out_, options_.frame_bytes_max));
+}
+
+void leader_link::close() {
+  out_.Clear();
+  if (at_.phase != link_phase::idle) network_.close(at_.connection);
+  at_ = {};
+}
+
+void leader_link::suspend_session() {
+  if (search_.has_session()) mailbox_.set_state(session_state::suspended, mailbox_.id());
+}
+
+void leader_link::dial(net::address server, std::uint64_t now) {
+  ATOMIX_CHECK(at_.phase == link_phase::idle, "a session has at most one connection");
+  enter(link_phase::dialling, now);
+  dial_due_ms_ = no_deadline;
+  at_.server = std::move(server);
+  at_.received_ms = now;
+  at_.connection = network_.dial(at_.server, handler_);
+}
+
+void leader_link::move_to(net::address server, std::uint64_t now) {
+  close();
+  suspend_session();
+  dial(std::move(server), now);
+}
+
+void leader_link::abandon(std::string why, std::uint64_t now) {
+  mailbox_.record_error(at_.server, std::move(why));
+  dial_due_ms_ = now + search_.on_failure(at_.server);
+  close();
+  suspend_session();
+  if (now >= dial_due_ms_) dial(search_.next_server(now), now);
+}
+
+void leader_link::on_opened(std::uint64_t now) {
+  if (at_.phase != link_phase::dialling) return;
+  enter(link_phase::awaiting_hello, now);
+  wire::ClientHello hello;
+  hello.set_cluster(options_.cluster);
+  at_.names_cluster = search_.has_session();
+  if (at_.names_cluster) hello.set_cluster_uuid(search_.cluster());
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::client_hello, hello);
+  network_.send(at_.connection, std::move(bytes));
+}
+
+// A server sends another hello when the members change.
+bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
+  const bool is_first = at_.phase == link_phase::awaiting_hello;
+  if (is_first) at_.server_id = node_id{hello.id()};
+  search_.learn_members(hello, at_.server_id, at_.server);
+  if (!is_first) return false;
+  enter(link_phase::awaiting_leader, now);
+  search_.on_answer(at_.server);
+  return on_leadership(hello.leadership(), now);
+}
+
+bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t now) {
+  using enum leader_search::news;
+  const auto news = search_.learn_leader(reported);
+  if (news == outdated || (news == unchanged && is_attached())) return false;
+  if (!at_.server_id.is_none() && at_.server_id == node_id{reported.leader()}) return true;
+  if (const auto* leader = search_.leader_address(now)) {
+    move_to(*leader, now);
+  } else if (is_attached()) {
+    // There is no leader that we can reach. This server may know one soon.
+    enter(link_phase::awaiting_leader, now);
+    suspend_session();
+  }
+  return false;
+}
+
+bool leader_link::on_closed(const absl::Status& why, std::uint64_t now) {
+  const bool is_rejected = absl::IsUnauthenticated(why) || absl::IsPermissionDenied(why);
+  // Retrying does not help with a server of another cluster.
+  const bool is_final = absl::IsFailedPrecondition(why) || (is_rejected && ends_if_rejected_);
+  if (is_final && !search_.has_session() && !at_.names_cluster && search_.on_refusal(at_.server)) {
+    mailbox_.record_error(at_.server, escaped(std::string(why.message()), sentence_bytes_max));
+    return false;
+  }
+  abandon(std::string(why.message()), now);
+  return true;
+}
+
+void leader_link::on_session_expired(std::uint64_t now) {
+  search_.on_session_expired();
+  ends_if_rejected_ = false;
+  if (has_hello()) move_to(at_.server, now);
+}
+
+void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
+  if (now >= dial_due_ms_) {
+    dial(search_.next_server(now), now);
+  } else if (now >= silence_deadline_ms()) {
+    sometimes(probe::server_silent);
+    // A server that had only the short timeout may just be far away.
+    if (at_.phase != link_phase::dialling || !search_.is_first_round())
+      search_.suspect(at_.server, now);
+    abandon(at_.server.to_string() + " accepts connections but does not answer", now);
+  } else if (now >= leader_deadline_ms()) {
+    sometimes(probe::server_without_leader);
+    abandon(at_.server.to_string() + " knows no leader it can reach", now);
+  } else if (now >= ping_due_ms(calls_since_ms)) {
+    at_.last_ping_ms = now;
+    if (at_.first_ping_ms <= at_.received_ms) at_.first_ping_ms = now;
+    out_.add_requests()->mutable_ping()->set_id(now);
+  }
+}
+
+std::uint64_t leader_link::deadline_ms(std::uint64_t calls_since_ms) const {
+  return std::min(
+      {dial_due_ms_, silence_deadline_ms(), leader_deadline_ms(), ping_due_ms(calls_since_ms)});
+}
+
+std::uint64_t leader_link::silence_deadline_ms() const {
+  if (at_.phase == link_phase::dialling)
+    return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : dial_ms_max);
+  if (at_.phase == link_phase::awaiting_hello) return at_.phase_since_ms + server_hello_ms_max;
+  // Silence counts from a ping: if this process was paused, it has sent none.
+  if (at_.first_ping_ms <= at_.received_ms) return no_deadline;
+  return at_.first_ping_ms + options_.silence_ms - options_.ping_ms;
+}
+
+std::uint64_t leader_link::leader_deadline_ms() const {
+  if (at_.phase != link_phase::awaiting_leader) return no_deadline;
+  return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : leaderless_ms_max);
+}
+
+// Sooner while a call waits: the client then leaves a stopped leader when the next one is elected.
+std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
+  if (!has_hello()) return no_deadline;
+  const std::uint64_t last = std::max(at_.received_ms, at_.last_ping_ms);
+  const std::uint64_t idle = last + options_.ping_ms;
+  if (calls_since_ms == no_deadline) return idle;
+  return std::min(idle, std::max(last, calls_since_ms) + options_.ping_ms / 3);
+}
+
+}  // namespace atomix::actors

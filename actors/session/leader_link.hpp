@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The one connection of a session. It moves from server to server, as `leader_search` says,
+/// until it reaches the leader.
+///
+///   idle -> dialling -> awaiting_hello -> awaiting_leader <-> attached
+///     ^--------- closed, silent or redirected ---------------------'
+#pragma once
+
+#include "actors/session/leader_search.hpp"
+#include "actors/session/session_mailbox.hpp"
+
+#include "net/transport.hpp"
+
+namespace atomix::actors {
+
+/// Reports errors of servers, and the state `suspended`, to the mailbox.
+class leader_link {
+ public:
+  /// All arguments outlive the link.
+  leader_link(
+      net::transport& network,
+      net::connection_handler& handler,
+      session_mailbox& mailbox,
+      prng& random);
+
+  [[nodiscard]] bool uses(net::connection_id connection) const {
+    return at_.phase != link_phase::idle && at_.connection == connection;
+  }
+  [[nodiscard]] bool is_attached() const { return at_.phase == link_phase::attached; }
+  /// Takes the connected server for the leader. The caller then opens or reattaches the session.
+  void attach(std::uint64_t now);
+  /// The requests of this turn. `flush` sends them, or drops them if no server has said hello.
+  [[nodiscard]] wire::RequestBatch& out() { return out_; }
+  void flush();
+  void close();
+
+  void on_opened(std::uint64_t now);
+  void on_received(std::uint64_t now) { at_.received_ms = now; }
+  /// Both follow the leader. True if the connected server leads, and the session must attach.
+  [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
+  [[nodiscard]] bool on_leadership(const wire::Leadership& reported, std::uint64_t now);
+  /// Tries the next server. False if all servers refuse to open a session.
+  [[nodiscard]] bool on_closed(const absl::Status& why, std::uint64_t now);
+  void on_session_confirmed() { search_.on_session_confirmed(); }
+  /// Connects again: what is still on its way belongs to the old session.
+  void on_session_expired(std::uint64_t now);
+
+  /// Dials, leaves a useless server, or pings, if that is due. `calls_since_ms`: since when a call
+  /// has waited for its answer, or `no_deadline`.
+  void on_tick(std::uint64_t now, std::uint64_t calls_since_ms);
+  [[nodiscard]] std::uint64_t deadline_ms(std::uint64_t calls_since_ms) const;
+
+ private:
+  enum class link_phase : std::uint8_t {
+    idle,
+    dialling,
+    awaiting_hello,
+    awaiting_leader,
+    attached
+  };
+  struct attempt {
+    link_phase phase = link_phase::idle;
+    net::connection_id connection;
+    net::address server;
+    node_id server_id;
+    bool names_cluster = false;  // our hello asked for the cluster of an open session
+    std::uint64_t phase_since_ms = 0;
+    std::uint64_t received_ms = 0;
+    std::uint64_t last_ping_ms = 0;
+    std::uint64_t first_ping_ms = 0;  // since `received_ms`, if it is later than that
+  };
+
+  [[nodiscard]] bool has_hello() const { return at_.phase >= link_phase::awaiting_leader; }
+  void enter(link_phase next, std::uint64_t now);
+  void suspend_session();
+  void dial(net::address server, std::uint64_t now);
+  void move_to(net::address server, std::uint64_t now);
+  void abandon(std::string why, std::uint64_t now);
+  [[nodiscard]] std::uint64_t silence_deadline_ms() const;
+  [[nodiscard]] std::uint64_t leader_deadline_ms() const;
+  [[nodiscard]] std::uint64_t ping_due_ms(std::uint64_t calls_since_ms) const;
+
+  net::transport& network_;
+  net::connection_handler& handler_;
+  session_mailbox& mailbox_;
+  const session_options& options_;
+  leader_search search_;
+  bool ends_if_rejected_;          // only until the first session expires
+  std::uint64_t dial_due_ms_ = 0;  // `no_deadline` while there is a connection
+  attempt at_;
+  wire::RequestBatch out_;
+};
+
+}  // namespace atomix::actors

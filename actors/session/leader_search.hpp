@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Where a session finds the leader: what it knows of the cluster, which server it tries
+/// next, and when (thesis 6.1, 6.2).
+#pragma once
+
+#include "net/address.hpp"
+#include "net/wire.pb.h"
+
+#include "raft/base/ids.hpp"
+#include "raft/base/prng.hpp"
+
+#include <map>
+#include <set>
+#include <vector>
+
+namespace atomix::actors {
+
+class leader_search {
+ public:
+  enum class news : std::uint8_t { outdated, unchanged, changed };
+
+  /// Requires: at least one server; `random` outlives the search.
+  leader_search(std::vector<net::address> servers, prng& random);
+
+  /// The leader if it is known, else each server in turn. Suspects only if all servers are.
+  [[nodiscard]] net::address next_server(std::uint64_t now);
+  /// Null if the leader is unknown or a suspect.
+  [[nodiscard]] const net::address* leader_address(std::uint64_t now) const;
+  /// Some server has not been tried since the last success.
+  [[nodiscard]] bool is_first_round() const { return failures_ < server_count(); }
+  /// The UUID of the cluster; empty if it is unknown.
+  [[nodiscard]] const std::string& cluster() const { return cluster_; }
+  [[nodiscard]] bool has_session() const { return has_session_; }
+
+  /// `hello` comes from the member `sender`, which was dialled at `address`.
+  void learn_members(const wire::ServerHello& hello, node_id sender, const net::address& address);
+  [[nodiscard]] news learn_leader(const wire::Leadership& reported);
+
+  /// Avoids a silent server until it answers or leads a later term, for a second at most.
+  void suspect(const net::address& server, std::uint64_t now);
+  void on_answer(const net::address& server) { suspects_.erase(server); }
+  /// Returns the pause before the next dial, which grows with the failures in a row.
+  [[nodiscard]] std::uint64_t on_failure(const net::address& server);
+  /// `server` will never open a session for us. True if all the given servers have said so.
+  [[nodiscard]] bool on_refusal(const net::address& server);
+  void on_session_confirmed();
+  void on_session_expired();
+
+ private:
+  struct suspicion {
+    std::uint64_t until_ms = 0;
+    term_t term;
+  };
+
+  [[nodiscard]] std::size_t server_count() const;
+
+  const std::vector<net::address> servers_;  // given by the user
+  prng& random_;
+  std::size_t next_;
+  std::size_t failures_ = 0;
+  bool has_session_ = false;
+  term_t term_;  // the latest that had a leader
+  node_id leader_;
+  std::string cluster_;
+  std::map<node_id, net::address> members_;
+  std::map<net::address, suspicion> suspects_;
+  std::set<net::address> refused_by_;
+};
+
+}  // namespace atomix::actors

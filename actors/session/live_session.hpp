@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One session that the cluster has opened: what it sends to the leader, and what it does
+/// with the responses.
+#pragma once
+
+#include "actors/session/delivery_order.hpp"
+#include "actors/session/leader_link.hpp"
+#include "actors/session/pending_calls.hpp"
+#include "actors/session/session_lease.hpp"
+
+namespace atomix::actors {
+
+class live_session {
+ public:
+  /// `link` and `mailbox` outlive the session.
+  live_session(session_id id, session_lease lease, leader_link& link, session_mailbox& mailbox)
+      : id_(id), lease_(lease), link_(link), mailbox_(mailbox), calls_(id) {}
+
+  /// Sends the call, now or when the session is attached. Refuses it if it exceeds a limit.
+  void add(session_call&& call, std::uint64_t now);
+  /// Announces the session to the connected server, and sends everything that has no answer.
+  void reattach(std::uint64_t now);
+  void begin_close(std::uint64_t now);
+
+  /// False if the cluster has ended the session.
+  [[nodiscard]] bool on_response(wire::Response& response, std::uint64_t now);
+  /// After each batch of responses. If another client waits for our acknowledgement, `on_handled`
+  /// runs behind the callbacks of the delivered events.
+  void deliver(std::uint64_t now, const std::function<void()>& on_handled);
+  /// Sends a keep-alive if at least `count_min` handled events are not acknowledged.
+  void acknowledge_events(std::uint64_t count_min, std::uint64_t now);
+  /// Reattaches if answers are overdue, else sends a keep-alive if one is due.
+  void resend_overdue(std::uint64_t now);
+
+  // The end of the session: `complete_held`, then `fail_unanswered`; or `abort` alone.
+  /// Before that, if answers that were held back for their order are too old to be trusted.
+  void discard_held(const absl::Status& error);
+  void complete_held();
+  void fail_unanswered(const absl::Status& why) { calls_.fail_unanswered(why); }
+  void abort(const absl::Status& why);
+
+  [[nodiscard]] session_id id() const { return id_; }
+  [[nodiscard]] std::size_t call_count() const { return calls_.count() + order_.held_answers(); }
+  [[nodiscard]] const pending_calls& calls() const { return calls_; }
+  [[nodiscard]] std::uint64_t expiry_ms() const { return lease_.expiry_ms(); }
+  [[nodiscard]] std::uint64_t close_deadline_ms() const { return close_deadline_ms_; }
+  /// The earliest of these two, and of the times for `resend_overdue`.
+  [[nodiscard]] std::uint64_t deadline_ms() const;
+
+ private:
+  [[nodiscard]] bool is_closing() const { return close_deadline_ms_ != no_deadline; }
+  [[nodiscard]] std::uint64_t calls_resend_due_ms() const;
+  void send_keep_alive(std::uint64_t now);
+  void send_close();
+  void on_query_reply(wire::QueryReply& reply, std::uint64_t now);
+  void on_kept(const wire::SessionKept& kept, std::uint64_t now);
+
+  const session_id id_;
+  session_lease lease_;
+  leader_link& link_;
+  session_mailbox& mailbox_;
+  pending_calls calls_;
+  delivery_order order_;
+  std::uint64_t attach_attempts_ = 0;
+  std::uint64_t close_deadline_ms_ = no_deadline;
+  bool is_acknowledgement_awaited_ = false;
+};
+
+}  // namespace atomix::actors

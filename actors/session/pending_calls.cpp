@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/pending_calls.hpp"
+
+#include "actors/base/refusal.hpp"
+
+#include "resources/session.pb.h"
+
+#include "raft/base/check.hpp"
+#include "raft/base/probe.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+wire::Consistency consistency_to_wire(consistency level) {
+  switch (level) {
+    case consistency::atomic:
+      return wire::ATOMIC;
+    case consistency::sequential:
+      return wire::SEQUENTIAL;
+    case consistency::local:
+      return wire::LOCAL;
+  }
+  return wire::ATOMIC;
+}
+
+template <class Reply>
+absl::StatusOr<outcome> take_outcome(Reply& reply) {
+  if (reply.code() != 0) return status_from_wire(reply.code(), reply.error());
+  return outcome{index_t{reply.index()}, std::move(*reply.mutable_result())};
+}
+
+}  // namespace
+
+void pending_calls::add_command(
+    session_call&& call, std::uint64_t events_seen, std::uint64_t now, wire::RequestBatch* out) {
+  if (commands_.empty()) command_since_ms_ = now;
+  log::Entry entry;
+  auto* c = entry.mutable_command();
+  c->set_session(session_.value());
+  c->set_replies_seen(last_completed());
+  c->set_events_seen(events_seen);
+  c->set_sequence(++last_sequence_);
+  c->set_resource(std::move(call.resource.name));
+  c->set_type(std::move(call.resource.type));
+  c->set_operation(std::move(call.operation));
+  commands_.push_back({last_sequence_, entry.SerializeAsString(), std::move(call.done)});
+  bytes_ += commands_.back().entry.size();
+  if (out != nullptr) send(commands_.back(), *out);
+}
+
+void pending_calls::add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out) {
+  if (queries_.empty()) query_since_ms_ = now;
+  log::Query what;
+  what.set_resource(std::move(call.resource.name));
+  what.set_type(std::move(call.resource.type));
+  what.set_operation(std::move(call.operation));
+  query& q = queries_[++last_query_];
+  q.request.set_id(last_query_);
+  q.request.set_session(session_.value());
+  q.request.set_after_sequence(last_sequence_);
+  q.request.set_consistency(consistency_to_wire(call.level));
+  q.request.set_query(what.SerializeAsString());
+  q.done = std::move(call.done);
+  bytes_ += q.request.query().size();
+  if (out != nullptr) send(q, *out);
+}
+
+void pending_calls::send(command& c, wire::RequestBatch& out) const {
+  c.was_sent = true;
+  auto* request = out.add_requests()->mutable_command();
+  request->set_session(session_.value());
+  request->set_sequence(c.sequence);
+  request->set_entry(c.entry);
+}
+
+void pending_calls::send(const query& q, wire::RequestBatch& out) const {
+  auto* request = out.add_requests()->mutable_query();
+  *request = q.request;
+  request->set_seen_index(seen_.value());
+}
+
+void pending_calls::resend_all(std::uint64_t now, wire::RequestBatch& out) {
+  command_since_ms_ = query_since_ms_ = now;
+  // Answered commands behind an unanswered one are sent too, as the server expects no gaps. It does
+  // not propose them twice.
+  const std::uint64_t first = first_unanswered();
+  for (auto& c : commands_)
+    if (c.sequence >= first) send(c, out);
+  for (const auto& [id, q] : queries_)
+    send(q, out);
+}
+
+bool pending_calls::resend_from(std::uint64_t sequence, wire::RequestBatch& out) {
+  if (!commands_.empty() && sequence <= last_completed()) return false;
+  for (auto& c : commands_)
+    if (c.sequence >= sequence) send(c, out);
+  return true;
+}
+
+void pending_calls::on_reply(wire::Reply& reply, std::uint64_t now) {
+  observe(index_t{reply.index()});
+  if (reply.sequence() <= last_completed() || reply.sequence() > last_sequence_) return;
+  const auto position = reply.sequence() - last_completed() - 1;
+  if (position > 0 && !commands_.front().result) sometimes(probe::reply_overtakes);
+  command& c = commands_[position];
+  ATOMIX_CHECK(c.sequence == reply.sequence(), "pending commands have consecutive numbers");
+  if (c.result) return sometimes(probe::reply_repeated);
+  if (position == 0) command_since_ms_ = now;
+  // The server answers a query only after the commands before it, so their replies are progress.
+  if (!queries_.empty() && c.sequence <= queries_.begin()->second.request.after_sequence())
+    query_since_ms_ = now;
+  c.index = index_t{reply.index()};
+  c.result = take_outcome(reply);
+}
+
+std::optional<answered_query> pending_calls::on_reply(wire::QueryReply& reply, std::uint64_t now) {
+  const auto found = queries_.find(reply.id());
+  if (found == queries_.end()) return std::nullopt;
+  if (found == queries_.begin()) query_since_ms_ = now;
+  const index_t index{reply.index()};
+  if (reply.code() == 0) observe(index);
+  const auto removed = queries_.extract(found);
+  release_bytes(removed.mapped().request.query().size());
+  return answered_query{index, std::move(removed.mapped().done), take_outcome(reply)};
+}
+
+std::optional<index_t> pending_calls::next_reply() const {
+  if (commands_.empty() || !commands_.front().result) return std::nullopt;
+  return commands_.front().index;
+}
+
+void pending_calls::complete_next() {
+  ATOMIX_CHECK(next_reply().has_value(), "a command completes only with its reply");
+  auto c = std::move(commands_.front());
+  commands_.pop_front();
+  release_bytes(c.entry.size());
+  c.done(std::move(*c.result));
+}
+
+void pending_calls::release_bytes(std::size_t bytes) {
+  bytes_ -= bytes;
+  ATOMIX_CHECK(count() != 0 || bytes_ == 0, "only pending calls count for the limit of bytes");
+}
+
+void pending_calls::complete_held_replies() {
+  for (auto& c : commands_)
+    if (c.result) c.done(std::move(*c.result));
+}
+
+void pending_calls::discard_held_replies() {
+  for (auto& c : commands_)
+    c.result.reset();
+}
+
+void pending_calls::fail_unanswered(const absl::Status& why) {
+  for (auto& c : commands_)
+    if (!c.result) c.done(c.was_sent ? unknown_outcome(why) : why);
+  for (auto& [id, q] : queries_)
+    q.done(why);
+}
+
+std::uint64_t pending_calls::first_unanswered() const {
+  const auto first = std::ranges::find_if(commands_, [](const auto& c) { return !c.result; });
+  return first == commands_.end() ? last_sequence_ + 1 : first->sequence;
+}
+
+std::uint64_t pending_calls::waiting_since_ms() const {
+  return std::min(
+      commands_.empty() ? no_deadline : command_since_ms_,
+      queries_.empty() ? no_deadline : query_since_ms_);
+}
+
+}  // namespace atomix::actors

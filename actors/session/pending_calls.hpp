@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The commands and queries of a session that wait for an answer. Each is numbered and
+/// encoded once, and kept so that it can be sent again (thesis 6.3).
+#pragma once
+
+#include "actors/session/session_mailbox.hpp"
+
+#include "net/wire.pb.h"
+
+#include <deque>
+#include <map>
+#include <optional>
+
+namespace atomix::actors {
+
+struct answered_query {
+  index_t index;
+  completion done;
+  absl::StatusOr<outcome> result;
+};
+
+/// The commands have consecutive numbers, and complete in that order.
+class pending_calls {
+ public:
+  /// The id of a session is the index of its first entry, so the session has seen that index.
+  explicit pending_calls(session_id session) : session_(session), seen_(session.value()) {}
+
+  /// Both also send the call, unless `out` is null.
+  void add_command(
+      session_call&& call, std::uint64_t events_seen, std::uint64_t now, wire::RequestBatch* out);
+  void add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out);
+  /// Sends all calls again that have no answer, and restarts their timers.
+  void resend_all(std::uint64_t now, wire::RequestBatch& out);
+  /// Sends the commands from `sequence` on again. False if that one is completed already.
+  [[nodiscard]] bool resend_from(std::uint64_t sequence, wire::RequestBatch& out);
+
+  /// Keeps the reply for `complete_next`. Ignores repeated and unknown replies.
+  void on_reply(wire::Reply& reply, std::uint64_t now);
+  /// Removes the query. None if it is not pending.
+  [[nodiscard]] std::optional<answered_query> on_reply(wire::QueryReply& reply, std::uint64_t now);
+  /// Queries that are sent from now on see this index or a later one.
+  void observe(index_t index) { seen_ = std::max(seen_, index); }
+
+  /// The log index of the oldest command's reply; none if that has not arrived.
+  [[nodiscard]] std::optional<index_t> next_reply() const;
+  /// Requires: there is a `next_reply`.
+  void complete_next();
+
+  // At the end of the session: one of the first two, then `fail_unanswered`.
+  void complete_held_replies();
+  void discard_held_replies();
+  void fail_unanswered(const absl::Status& why);
+
+  [[nodiscard]] std::uint64_t last_completed() const { return last_sequence_ - commands_.size(); }
+  [[nodiscard]] std::uint64_t first_unanswered() const;
+  /// Since when a call has waited without progress; `no_deadline` if none waits.
+  [[nodiscard]] std::uint64_t waiting_since_ms() const;
+  [[nodiscard]] std::size_t count() const { return commands_.size() + queries_.size(); }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
+ private:
+  struct command {
+    std::uint64_t sequence = 0;
+    std::string entry;
+    completion done;
+    bool was_sent = false;  // then it may be applied
+    index_t index = {};     // of the result
+    std::optional<absl::StatusOr<outcome>> result = {};
+  };
+  struct query {
+    wire::Query request;
+    completion done;
+  };
+
+  void send(command& c, wire::RequestBatch& out) const;
+  void send(const query& q, wire::RequestBatch& out) const;
+  void release_bytes(std::size_t bytes);
+
+  session_id session_;
+  index_t seen_;  // the newest state of the cluster that an answer or event has shown
+  std::uint64_t last_sequence_ = 0;
+  std::uint64_t last_query_ = 0;
+  std::deque<command> commands_;
+  std::map<std::uint64_t, query> queries_;
+  std::size_t bytes_ = 0;  // of both
+  // When the oldest command or query became the oldest, or was sent again.
+  std::uint64_t command_since_ms_ = 0;
+  std::uint64_t query_since_ms_ = 0;
+};
+
+}  // namespace atomix::actors

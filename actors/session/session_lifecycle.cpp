@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/session_lifecycle.hpp"
+
+#include "actors/base/parse.hpp"
+#include "actors/base/refusal.hpp"
+
+#include "resources/session.pb.h"
+
+#include "raft/base/check.hpp"
+#include "raft/base/probe.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace atomix::actors {
+
+session_lifecycle::session_lifecycle(
+    net::transport& network,
+    net::connection_handler& handler,
+    session_mailbox& mailbox,
+    std::uint64_t seed,
+    std::function<void()> wake)
+    : mailbox_(mailbox),
+      wake_(std::move(wake)),
+      random_(seed),
+      link_(network, handler, mailbox, random_) {}
+
+session_lifecycle::~session_lifecycle() {
+  mailbox_.set_state(session_state::closed, live_ ? live_->id() : session_id{});
+  mailbox_.take_unsent().fail(session_has_ended());
+  // Held answers fail too: without a clock it is unknown whether the lease has ended.
+  const auto why = absl::AbortedError("this client was shut down before the answer came");
+  if (live_) live_->abort(unknown_outcome(why));
+  mailbox_.confirm_close();
+}
+
+void session_lifecycle::on_opened(net::connection_id connection, std::uint64_t now) {
+  if (link_.uses(connection)) link_.on_opened(now);
+}
+
+void session_lifecycle::on_frames(
+    net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now) {
+  // After a long pause, replies may belong to a session that the cluster considers expired.
+  if (!link_.uses(connection) || expire_if_overdue(now)) return;
+  link_.on_received(now);
+  for (const auto& frame : frames) {
+    if (!link_.uses(connection)) return;
+    if (frame.type == net::frame_type::responses) {
+      if (auto batch = parse<wire::ResponseBatch>(frame)) on_responses(*batch, now);
+    } else if (frame.type == net::frame_type::server_hello) {
+      const auto hello = parse<wire::ServerHello>(frame);
+      if (hello && link_.on_hello(*hello, now)) attach(now);
+    } else if (frame.type == net::frame_type::refusal) {
+      if (const auto refusal = parse<wire::Refusal>(frame))
+        on_closed(connection, status_from_wire(refusal->code(), refusal->message()), now);
+    }
+  }
+}
+
+void session_lifecycle::on_responses(wire::ResponseBatch& batch, std::uint64_t now) {
+  for (auto& r : *batch.mutable_responses()) {
+    if (r.has_pong() || r.has_redirect()) {
+      const auto& reported = r.has_pong() ? r.pong().leadership() : r.redirect().leadership();
+      if (link_.on_leadership(reported, now)) attach(now);
+    } else if (!live_) {
+      if (r.has_session_opened()) on_session_opened(r.session_opened(), now);
+    } else if (!live_->on_response(r, now)) {
+      return expire(now);  // the rest does not concern the next session
+    }
+  }
+  if (live_) live_->deliver(now, wake_);
+}
+
+void session_lifecycle::on_closed(
+    net::connection_id connection, const absl::Status& why, std::uint64_t now) {
+  if (link_.uses(connection) && !link_.on_closed(why, now)) stop(session_state::closed);
+}
+
+void session_lifecycle::on_tick(std::uint64_t now) {
+  if (expire_if_overdue(now)) return;
+  if (live_ && now >= live_->close_deadline_ms()) return stop(session_state::closed);
+  if (is_reopening_) mailbox_.refuse_overdue_calls(now);
+  link_.on_tick(now, calls_since_ms());
+  if (live_) return live_->resend_overdue(now);
+  if (link_.is_attached() && now >= request_sent_ms_ + resend_after_ms) {
+    sometimes(probe::calls_sent_again);
+    request_session(now);
+  }
+}
+
+void session_lifecycle::on_events_handled(std::uint64_t now) {
+  if (live_) live_->acknowledge_events(1, now);
+}
+
+// Commands carry the session's id, so they stay in the mailbox until there is one.
+void session_lifecycle::take_calls(std::uint64_t now) {
+  if (!live_) return mailbox_.hold_calls(now);
+  for (auto& call : mailbox_.take_calls())
+    live_->add(std::move(call), now);
+}
+
+void session_lifecycle::begin_close(std::uint64_t now) {
+  if (!live_) return stop(session_state::closed);
+  take_calls(now);  // they came before
+  live_->begin_close(now);
+}
+
+std::optional<std::uint64_t> session_lifecycle::finish_turn() {
+  mailbox_.offer_room(live_ ? live_->call_count() : 0, live_ ? live_->calls().bytes() : 0);
+  link_.flush();
+  const std::uint64_t link_ms = link_.deadline_ms(calls_since_ms());
+  if (live_) return std::min(link_ms, live_->deadline_ms());
+  if (mailbox_.is_over()) return std::nullopt;
+  return std::min(
+      {link_ms,
+       is_reopening_ ? mailbox_.held_deadline_ms() : no_deadline,
+       link_.is_attached() ? request_sent_ms_ + resend_after_ms : no_deadline});
+}
+
+std::uint64_t session_lifecycle::calls_since_ms() const {
+  return live_ ? live_->calls().waiting_since_ms() : no_deadline;
+}
+
+void session_lifecycle::attach(std::uint64_t now) {
+  if (live_) return live_->reattach(now);
+  request_session(now);
+}
+
+void session_lifecycle::request_session(std::uint64_t now) {
+  ATOMIX_CHECK(!live_, "a client has one session at a time");
+  const std::uint64_t timeout_ms = mailbox_.options().timeout_ms;
+  // The log may hold the first request with this token, so the lease counts from that one. When
+  // half of it has passed, ask for another session.
+  if (token_.empty() || now >= token_sent_ms_ + timeout_ms / 2) {
+    const std::array halves{random_.next(), random_.next()};
+    token_.assign(reinterpret_cast<const char*>(halves.data()), sizeof halves);
+    token_sent_ms_ = now;
+  }
+  link_.attach(now);
+  request_sent_ms_ = now;
+  log::Entry entry;
+  entry.mutable_open_session()->set_token(token_);
+  entry.mutable_open_session()->set_timeout_ms(timeout_ms);
+  auto* request = link_.out().add_requests()->mutable_open_session();
+  request->set_token(token_);
+  request->set_entry(entry.SerializeAsString());
+}
+
+void session_lifecycle::on_session_opened(const wire::SessionOpened& opened, std::uint64_t now) {
+  if (opened.token() != token_ || opened.session() == 0) return;
+  token_.clear();
+  const session_lease lease{token_sent_ms_, opened.timeout_ms()};
+  if (now >= lease.expiry_ms()) return request_session(now);
+  is_reopening_ = false;
+  live_ = std::make_unique<live_session>(session_id{opened.session()}, lease, link_, mailbox_);
+  link_.on_session_confirmed();
+  live_->reattach(now);
+  mailbox_.set_state(session_state::connected, live_->id());
+  take_calls(now);
+}
+
+bool session_lifecycle::expire_if_overdue(std::uint64_t now) {
+  if (!live_ || now < live_->expiry_ms()) return false;
+  sometimes(probe::session_gives_itself_up);
+  // A lock that a held answer grants may belong to another client by now.
+  live_->discard_held(
+      absl::AbortedError("the answer came, but waited for events until the session expired"));
+  expire(now);
+  return true;
+}
+
+void session_lifecycle::expire(std::uint64_t now) {
+  if (mailbox_.is_closing()) return stop(session_state::closed);
+  if (!mailbox_.options().reopen) return stop(session_state::expired);
+  end_calls(session_state::expired);
+  if (mailbox_.is_closing()) return stop(session_state::closed);  // a listener has closed it
+  sometimes(probe::session_reopened);
+  is_reopening_ = true;
+  mailbox_.set_state(session_state::connecting, session_id{});
+  link_.on_session_expired(now);
+  take_calls(now);
+}
+
+// Ends all calls made so far, the unsent ones too: a later call must not take effect where an
+// earlier one failed. Calls that listeners make on the new state are for the next session.
+void session_lifecycle::end_calls(session_state how) {
+  const auto last = std::move(live_);
+  // Before the state: a handle that got an answer after the end would wait for events for ever.
+  if (last) last->complete_held();
+  const auto unsent = mailbox_.take_unsent();
+  mailbox_.set_state(how, last ? last->id() : session_id{});
+  const absl::Status why = absl::AbortedError(
+      how == session_state::closed
+          ? "the session was closed before the answer came"
+          : "the session expired before the answer came: the cluster and this client were out of "
+            "touch for the session timeout, or its events were not taken");
+  if (last) last->fail_unanswered(why);
+  unsent.fail(why);
+}
+
+void session_lifecycle::stop(session_state how) {
+  end_calls(how);
+  mailbox_.take_unsent().fail(session_has_ended());  // other threads may have called meanwhile
+  link_.close();
+  mailbox_.confirm_close();
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/direct_requests.hpp"
+#include "actors/session/direct_services.hpp"
+
+#include "tests/actors/session/scripted_server.hpp"
+
+namespace atomix::actors::direct_port_test {
+namespace {
+
+struct silent_handler : net::connection_handler {
+  void opened(net::connection_id, const std::string&) override {}
+  void received(net::connection_id, std::vector<net::frame>) override {}
+  void closed(net::connection_id, const absl::Status&) override {}
+};
+
+TEST(direct_port_alone, only_a_request_that_was_sent_has_an_unknown_outcome) {
+  scripted_server network;
+  silent_handler handler;
+  std::vector<certainty> seen;
+  const auto note = [&](const auto& r) {
+    seen.push_back(certainty_of(r.status()));
+  };
+  direct_requests requests{network, handler};
+  EXPECT_EQ(requests.send({"a:1", "topic", "early", 10, note}, 0), 10U);
+  EXPECT_EQ(requests.send({"a:1", "topic", "late", 20, note}, 0), 20U);
+  EXPECT_EQ(requests.fail_overdue(10), 20U);
+  EXPECT_TRUE(requests.on_opened(net::connection_id{1}));
+  requests.on_closed(net::connection_id{1}, absl::UnavailableError("reset"));
+  EXPECT_EQ(seen, (std::vector{certainty::not_done, certainty::unknown}));
+}
+
+TEST(direct_port_alone, a_connection_has_a_bounded_number_of_requests_in_progress) {
+  scripted_server network;
+  direct_services services{network};
+  const net::connection_id from{1};
+  services.on_accepted(from);
+  EXPECT_FALSE(services.admit(from, {})) << "no such service";
+  services.serve("", [](const std::string&, const direct_port::answer&) {});
+  for (int i = 0; i < 10'000; ++i)
+    ASSERT_TRUE(services.admit(from, {}));
+  EXPECT_FALSE(services.admit(from, {}));
+  services.answer(from, 1, "done");
+  EXPECT_TRUE(services.admit(from, {}));
+}
+
+}  // namespace
+}  // namespace atomix::actors::direct_port_test

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/session_mailbox.hpp"
+
+#include <gtest/gtest.h>
+
+namespace atomix::actors {
+namespace {
+
+TEST(session_mailbox_alone, each_held_call_waits_for_the_session_timeout) {
+  session_mailbox mailbox{{}};
+  int wakes = 0;
+  int refused = 0;
+  const auto count = [&](const auto& r) {
+    refused += absl::IsUnavailable(r.status()) ? 1 : 0;
+  };
+  for (const std::uint64_t now : {100U, 200U}) {
+    for (int i = 0; i < 2; ++i)
+      mailbox.add({false, {}, "", {}, count}, [&] { ++wakes; });
+    mailbox.hold_calls(now);
+  }
+  EXPECT_EQ(wakes, 2) << "one for each pair of calls";
+  mailbox.refuse_overdue_calls(5199);
+  EXPECT_EQ(refused, 2);
+  EXPECT_EQ(mailbox.held_deadline_ms(), 5200U);
+  EXPECT_EQ(mailbox.take_calls().size(), 2U);
+}
+
+TEST(session_mailbox_alone, a_watcher_gets_the_present_state_and_each_change_until_the_end) {
+  using enum session_state;
+  session_mailbox mailbox{{}};
+  mailbox.set_state(connected, {});
+  std::vector<session_state> seen;
+  mailbox.watch_state([&](session_state s) { seen.push_back(s); });
+  for (const auto next : {connected, suspended, suspended, closed, connected})
+    mailbox.set_state(next, {});
+  EXPECT_EQ(seen, (std::vector{connected, suspended, closed}));
+}
+
+}  // namespace
+}  // namespace atomix::actors
