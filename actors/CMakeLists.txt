@@ -2,9 +2,9 @@ set(ATOMIX_LIBRARY_PROFILE actors)
 # The simulator plants bugs in these, or counts what they come by.
 set(with_probes
     applier/applier.cpp
-    applier/applier_capture.cpp
-    applier/applier_queries.cpp
-    applier/apply_plan.cpp
+    applier/log_applier.cpp
+    applier/snapshot_capture.cpp
+    applier/waiting_queries.cpp
     assembly/snapshot_backup.cpp
     gateway/gateway.cpp
     gateway/gateway_keep_alives.cpp

@@ -81,10 +81,10 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
   log_.entries.push_back(founding_entry(as));
   auto state = replay_log(machines_, *std::move(snapshot), std::move(log_.entries));
   if (!state.ok()) return state.status();
-  if (!state->silent_type.empty()) {
+  if (!state->unsavable_type.empty()) {
     return absl::FailedPreconditionError(absl::StrCat(
         "Resources of type '",
-        state->silent_type,
+        state->unsavable_type,
         "' cannot be saved: add state() to their machine."));
   }
   // From here on the directory never starts as a member of the old cluster.
@@ -92,7 +92,7 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
   if (auto s = raft::write_origin(*files_, directory_, from); !s.ok()) return s;
   snapshot_writing file{*files_, directory_, *std::move(state), true};
   for (;;) {
-    const auto is_complete = file.go_on();
+    const auto is_complete = file.write_next();
     if (!is_complete.ok() || *is_complete) return is_complete.status();
   }
 }

@@ -34,6 +34,9 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/local/local_port.hpp
     resources/state/lookup_cache.hpp
     resources/machine/machine.hpp
+    resources/machine/holder.hpp
+    resources/host/command_planner.hpp
+    resources/host/directory.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
     resources/handle/reply.hpp

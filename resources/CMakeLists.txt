@@ -5,7 +5,8 @@ endforeach()
 atomix_protos(atomix_resources_protos ${protos})
 
 # The simulator plants bugs in these, or counts what they come by.
-set(with_probes host/session_table.cpp election/machine.cpp lock/machine.cpp map/machine.cpp value/machine.cpp)
+set(with_probes host/command_planner.cpp host/session_table.cpp
+                election/machine.cpp lock/machine.cpp map/machine.cpp value/machine.cpp)
 file(GLOB_RECURSE common CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
 list(REMOVE_ITEM common ${with_probes})
 atomix_library(

@@ -1,356 +1,253 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/applier.hpp"
 
+#include "actors/applier/applier_view.hpp"
 #include "actors/applier/resource.hpp"
+#include "actors/base/alarm.hpp"
 #include "actors/base/exceptions.hpp"
-#include "actors/rules/peer_hello.hpp"
+#include "actors/base/free_memory.hpp"
+#include "actors/base/on_disk.hpp"
+#include "actors/rules/session_token.hpp"
 
-#include "resources/machine/state_hash.hpp"
+#include "resources/access/machine.hpp"
 
-#include "raft/base/check.hpp"
 #include "raft/base/fault_point.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
-#include <algorithm>
-#include <utility>
+#include <absl/strings/str_cat.h>
 
 namespace atomix::actors {
 namespace {
 
-void go_on(applier_self self);
-void resume(applier_self self, const resume_session& r);
+void proceed(applier_self self);
 
-/// A reply or event and where it belongs in the log.
-template <class Item>
-struct placed {
-  std::uint64_t resource = 0;
-  Item item;
-};
-
-template <class Item, class Member>
-std::vector<placed<Item>> in_log_order(applier_self self, run_in_flight& run, Member member) {
-  std::vector<placed<Item>> all;
-  for (auto& [number, results] : run.results) {
-    for (auto& item : results.*member)
-      all.push_back({number, std::move(item)});
-  }
-  const auto key = [id = self->state.self_id](const auto& one) {
-    // Planted: the order of a hash table, another one on each machine.
-    if (planted(bug::unordered_apply))
-      return std::pair{index_t{}, (one.resource * id.value()) >> 7U};
-    return std::pair{one.item.index, one.resource};
-  };
-  if (run.results.size() < 2) return all;
-  // Stable: what one entry published on one resource stays in its order.
-  std::stable_sort(
-      all.begin(), all.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
-  return all;
-}
-
-resources::cached_reply cached(resources::task_reply& r) {
-  return {r.sequence, r.index, r.code, std::move(r.error), std::move(r.result)};
-}
-
-// It applies what its log held at the start.
-bool is_replaying(const applier_state& s) {
-  return s.reached.id < s.last_at_start;
-}
-
-void complete_replies(applier_self self, run_in_flight& run) {
+void spawn_resource(applier_self self, resource_number number) {
   auto& s = self->state;
-  // Nobody waits here: a client that misses a reply proposes its command again.
-  if (!s.leads || is_replaying(s)) {
-    for (auto& [number, results] : run.results) {
-      for (auto& r : results.replies)
-        s.sessions.complete(r.session, cached(r));
-    }
-    return;
-  }
-  auto all = in_log_order<resources::task_reply>(self, run, &resources::batch_results::replies);
-  run.output.replies.reserve(run.output.replies.size() + all.size());
-  for (auto& [number, r] : all) {
-    run.output.replies.push_back({r.session, cached(r)});
-    s.sessions.complete(r.session, run.output.replies.back().reply);
-  }
+  const bool hash_states = s.world.observer != nullptr;
+  const resource_parts parts{number, applier_actor{self}, s.actors.gateway, hash_states};
+  resource_actor& actor = s.resource_actors[number];
+  actor = self->spawn(resource, parts, s.log.table().slots().at(number).host);
+  report_exceptions(actor, s.world.on_exception);
 }
 
-void publish_events(applier_self self, run_in_flight& run) {
+// Sends the access rules to peers and gateway, if the rules or the term have changed.
+void publish_access(applier_self self) {
   auto& s = self->state;
-  auto all = in_log_order<resources::task_event>(self, run, &resources::batch_results::events);
-  for (auto& [number, e] : all) {
-    const auto slot = s.slots.find(number);
-    if (slot == s.slots.end()) continue;
-    if (!s.sessions.publish(e.to, e.index, slot->second.name, std::move(e.event))) continue;
-    if (!s.leads) continue;
-    if (const auto* fresh = s.sessions.last_event(e.to))
-      run.output.events.push_back({e.to, *fresh});
+  const auto number = s.log.directory().find(resources::access::system_name);
+  if (!number && !s.has_tls) return;
+  const auto* const rules =
+      number ? resources::access::machine_in(*s.log.table().slots().at(*number).host) : nullptr;
+  // During a replay the rules may be missing, although access control is on.
+  const term_t term = s.log.has_caught_up(s.role) ? s.log.reached().id.term : term_t{};
+  const std::pair now{term, rules == nullptr ? index_t{} : rules->changed()};
+  if (std::exchange(s.published_access, now) == now) return;
+  access_guard guard;
+  guard.term = term;
+  if (rules != nullptr) guard.rules = rules->current();
+  self->send(s.actors.peers, guard);
+  if (s.role.leads && guard.rules.are_on()) {
+    for (const auto& [token, session] : s.log.sessions().by_token())
+      guard.owners.emplace(session, session_token::parse(token).principal);
   }
+  self->send(s.actors.gateway, std::move(guard));
 }
 
-// While a run is under way, or the state is being encoded or loaded, queries wait.
-void answer_waiting(applier_self self) {
-  if (self->state.run || self->state.is_paused) return;
-  for (auto& orders : std::exchange(self->state.queries, {}))
-    answer_queries(self, orders);
-}
-
-// Whatever was deleted was busy with that.
-void forget_dropped(applier_state& s, const run_in_flight& run) {
-  for (const std::uint64_t number : run.busy) {
-    const auto slot = s.slots.find(number);
-    if (slot->second.dropped_at.is_none()) continue;
-    note_state(s, slot->second, std::nullopt, 0);
-    s.slots.erase(slot);
-  }
-}
-
-// All members can read them, as far as the log was applied.
-bool snapshots_are_on(const applier_state& s) {
-  return s.features && s.features->contains(feature_snapshots);
-}
-
-// Of the log, if a snapshot is due.
-void tell_of_growth(applier_self self) {
+void report_if_snapshot_due(applier_self self) {
   auto& s = self->state;
   auto& next = s.next_snapshot;
-  if (!snapshots_are_on(s) || next.due_at == 0 || s.bytes_applied < next.due_at) return;
-  if (is_replaying(s)) return;  // a member that starts gets ready first
-  next.due_at = s.bytes_applied + next.reminder;
-  self->send(s.actors.snapshots, snapshot_due{s.applied, s.bytes_applied, s.leads});
+  if (!s.log.snapshots_are_on() || next.due_at == 0 || s.log.bytes_applied() < next.due_at) return;
+  if (s.log.is_replaying()) return;  // a snapshot would delay the start
+  next.due_at = s.log.bytes_applied() + next.reminder;
+  self->send(
+      s.actors.snapshots, snapshot_due{s.log.applied(), s.log.bytes_applied(), s.role.leads});
+}
+
+void perform(applier_self self, capture_step step) {
+  auto& s = self->state;
+  if (step.encode) {
+    sometimes(probe::snapshot_pauses_applier);
+    s.phase.begin_encoding();
+    on_disk(*s.world.disk, disk_lane::snapshots, applier_actor{self}, std::move(step.encode));
+  }
+  // Through the disk worker, so that the event loop serves its sockets between two slices.
+  if (step.wants_slice)
+    on_disk(*s.world.disk, disk_lane::snapshots, applier_actor{self}, [] { return slice_due{}; });
+  if (step.result) self->send(s.actors.snapshots, state_encoded{std::move(step.result)});
 }
 
 void finish_run(applier_self self) {
   auto& s = self->state;
-  auto run = std::move(*s.run);
-  s.run.reset();
+  s.phase.end_run();
   fault_point("applier.run_ended");
-  complete_replies(self, run);
-  publish_events(self, run);
-  forget_dropped(s, run);
-  ATOMIX_CHECK(
-      s.directory.users() <= s.sessions.size(),
-      "nothing is kept of what sessions used that are gone");
-  s.applied = run.clock.back().index;
-  // Who is behind may not know yet that they have been acknowledged.
-  if (s.backlog.empty()) run.output.overflowed = s.sessions.overflowed();
-  run.output.awaited = s.sessions.take_half_full();
-  if (s.world.observer != nullptr) s.world.observer->applied(s.self_id, state_now(s));
+  finished_run done = s.log.finish_run(s.role);
+  for (const resource_number number : done.deleted)
+    s.resource_actors.erase(number);
+  if (s.world.observer != nullptr) s.world.observer->applied(s.role.self, s.log.summary());
   publish_access(self);  // a rule is in force before its command is answered
-  if (s.leads) self->send(s.actors.gateway, std::move(run.output));
+  if (s.role.leads) self->send(s.actors.gateway, std::move(done.output));
+  auto overdue = s.role.leads ? s.log.sessions().overdue() : std::vector<session_id>{};
   self->send(
-      s.actors.node,
-      applied_upto{
-          s.applied, next_deadline(s), s.leads ? s.sessions.overdue() : std::vector<session_id>{}});
-  tell_of_growth(self);
-  go_on(self);
-}
-
-using shared_clock = std::shared_ptr<const std::vector<resources::clock_mark>>;
-
-// Time ends for a deleted resource with the entry that deleted it, on every replica alike.
-shared_clock clock_of(const resource_slot& slot, const shared_clock& all) {
-  if (slot.dropped_at.is_none()) return all;
-  auto mine = *all;
-  std::erase_if(mine, [&](const auto& mark) { return mark.index > slot.dropped_at; });
-  return std::make_shared<const std::vector<resources::clock_mark>>(std::move(mine));
+      s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), std::move(overdue)});
+  report_if_snapshot_due(self);
+  proceed(self);
 }
 
 void dispatch(applier_self self) {
   auto& s = self->state;
-  for (const auto& [deadline, number] : s.deadlines) {
-    if (deadline > s.run->clock.back().time) break;
-    s.run->busy.insert(number);
-  }
-  capture_before_run(self);
-  if (s.is_paused) return;
-  if (s.run->busy.empty()) return finish_run(self);
-  const auto all = std::make_shared<const std::vector<resources::clock_mark>>(s.run->clock);
-  s.run->awaited = s.run->busy.size();
-  for (const std::uint64_t number : s.run->busy) {
-    resource_slot& slot = s.slots.at(number);
-    self->send(slot.actor, resource_work{{clock_of(slot, all), std::exchange(slot.tasks, {})}});
-  }
-}
-
-// Who starts has much to apply: in parts the memory for one is used again for the next.
-std::vector<raft::entry> take_backlog(applier_state& s) {
-  constexpr std::size_t run_max = 16'384;
-  const auto end =
-      s.backlog.begin() + static_cast<std::ptrdiff_t>(std::min(run_max, s.backlog.size()));
-  std::vector<raft::entry> entries{
-      std::make_move_iterator(s.backlog.begin()), std::make_move_iterator(end)};
-  s.backlog.erase(s.backlog.begin(), end);
-  return entries;
+  perform(self, s.capture.before_run(s.log));
+  if (!s.phase.is_applying()) return;
+  s.log.dispatch([self](resource_number number, resources::batch work) {
+    self->send(self->state.resource_actors.at(number), resource_work{std::move(work)});
+  });
+  if (s.log.has_all_results()) finish_run(self);
 }
 
 void start_run(applier_self self) {
   auto& s = self->state;
-  if (s.run || s.is_paused || s.backlog.empty()) return;
-  const auto entries = take_backlog(s);
-  if (entries.size() > 1) sometimes(probe::entries_applied_together);
-  s.run.emplace();
-  plan(self, entries, *s.run);
+  if (!s.phase.is_idle() || !s.log.has_backlog()) return;
+  s.phase.begin_run();
+  std::optional<log_time> own_clock;
+  if (planted(bug::expiry_by_own_clock)) own_clock = log_time{now_ms(self)};
+  for (const resource_number created : s.log.plan_run(own_clock))
+    spawn_resource(self, created);
   dispatch(self);
 }
 
-// Between two runs.
-void go_on(applier_self self) {
-  auto& s = self->state;
-  if (s.run || s.is_paused) return;
-  if (s.to_install) return install(self);
-  for (const resume_session& r : std::exchange(s.resumes, {}))
-    resume(self, r);
-  const bool is_wanted = s.state_wanted && *s.state_wanted <= s.applied;
-  if (is_wanted && snapshots_are_on(s)) begin_capture(self);
-  if (s.capture && s.capture->is_slice_due && !s.is_paused) capture_slice(self);
-  answer_waiting(self);
-  start_run(self);
-}
-
-void on_results(applier_self self, resource_results& in) {
-  auto& s = self->state;
-  auto& slot = s.slots.at(in.resource);
-  note_state(
-      s, slot, in.results.next_deadline, resources::share_of_hash(in.resource, in.state_hash));
-  s.run->results.emplace_back(in.resource, std::move(in.results));
-  if (--s.run->awaited == 0) finish_run(self);
+void answer_queries(applier_self self) {
+  if (!self->state.phase.is_idle()) return;
+  self->state.queries.release(self->state.log, [self](ready_queries& ready) {
+    auto& s = self->state;
+    for (applied_output& reminder : ready.reminders)
+      self->send(s.actors.gateway, std::move(reminder));
+    if (!ready.answered.answers.empty()) self->send(s.actors.gateway, std::move(ready.answered));
+    for (auto& [number, queries] : ready.by_resource) {
+      self->send(
+          s.resource_actors.at(number),
+          resource_queries{s.log.applied(), s.log.reached().time, std::move(queries)});
+    }
+  });
 }
 
 void resume(applier_self self, const resume_session& r) {
   auto& s = self->state;
-  // Its events may be in the snapshot.
-  if (s.to_install || s.is_paused) return s.resumes.push_back(r);
-  applied_output out;
-  out.resumed.push_back({r.session, s.sessions.timeout_ms(r.session)});
-  for (auto& e : s.sessions.events_after(r.session, r.events_seen))
-    out.events.push_back({r.session, std::move(e)});
-  if (!out.events.empty()) sometimes(probe::events_sent_again);
-  self->send(s.actors.gateway, std::move(out));
+  if (!s.phase.has_sessions()) return s.resumes.push_back(r);
+  self->send(s.actors.gateway, s.log.missed_by(r));
 }
 
-// Also those that would wait for ever: for an index that the log will never reach, say.
-void forget_queries(applier_self self, net::connection_id connection) {
-  auto& waiting = self->state.queries;
-  for (auto& orders : waiting)
-    std::erase_if(orders.queries, [&](const auto& q) { return q.connection == connection; });
-  std::erase_if(waiting, [](const auto& orders) { return orders.queries.empty(); });
+// The disk worker frees the old state before it loads the new one: memory never holds both.
+void replace_state(applier_self self, std::shared_ptr<raft::snapshot_reader> from) {
+  auto& s = self->state;
+  s.capture.restart();
+  s.resource_actors.clear();
+  const auto done = std::make_shared<load_done>();
+  s.world.disk->run(
+      disk_lane::snapshots,
+      [done, old = s.log.release(), from = std::move(from), registry = s.log.planner().registry()] {
+        constexpr std::uint64_t large_bytes = 8U << 20U;
+        *old = {};
+        if (from->bytes() > large_bytes) return_free_memory();
+        done->state = load_state(*from, registry);
+      },
+      [done, log = s.world.log, me = applier_actor{self}] {
+        if (done->state.ok()) {
+          const index_t last = (*done->state)->start.id.index;
+          log(severity::info, absl::StrCat("installed snapshot ", last.value(), "."));
+        }
+        caf::anon_send(me, std::move(*done));
+      });
+}
+
+void continue_from(applier_self self, decoded_snapshot& snapshot) {
+  auto& s = self->state;
+  s.log.load(snapshot, s.world.observer != nullptr);
+  for (const auto& [number, slot] : s.log.table().slots())
+    spawn_resource(self, number);
+  if (s.world.observer != nullptr) s.world.observer->applied(s.role.self, s.log.summary());
+  publish_access(self);
+  self->send(s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), {}});
+}
+
+// Does all that waits for the applier to be idle.
+void proceed(applier_self self) {
+  auto& s = self->state;
+  if (!s.phase.is_idle()) return;
+  if (auto snapshot = s.phase.begin_loading()) return replace_state(self, std::move(snapshot));
+  for (const resume_session& r : std::exchange(s.resumes, {}))
+    resume(self, r);
+  perform(self, s.capture.between_runs(s.log));
+  answer_queries(self);
+  start_run(self);
 }
 
 void on_loaded(applier_self self, const load_done& in) {
-  if (!in.state.ok()) return self->send(self->state.actors.node, log_failed{in.state.status()});
-  self->state.is_paused = false;
-  take_over(self, **in.state);
-  go_on(self);
+  auto& s = self->state;
+  if (!in.state.ok()) return self->send(s.actors.node, log_failed{in.state.status()});
+  s.phase.end_loading();
+  continue_from(self, **in.state);
+  proceed(self);
 }
 
 void on_encoded(applier_self self, part_encoded& in) {
-  auto& s = self->state;
-  s.is_paused = false;
-  if (!in.label.empty())
-    s.capture->parts.add(std::move(in.label), resources::sliced_state{std::move(in.state)});
-  if (s.run) return dispatch(self);
-  go_on(self);
-}
-
-void add_entries(applier_self self, committed_entries& in) {
-  auto& backlog = self->state.backlog;
-  if (!backlog.empty()) sometimes(probe::applier_behind);
-  std::move(in.entries.begin(), in.entries.end(), std::back_inserter(backlog));
-  start_run(self);
+  self->state.phase.end_encoding();
+  self->state.capture.add(std::move(in));
+  if (self->state.phase.is_applying()) return dispatch(self);
+  proceed(self);
 }
 
 }  // namespace
 
-log_time next_deadline(const applier_state& s) {
-  std::optional<log_time> first = s.sessions.next_deadline();
-  if (!s.deadlines.empty() && (!first || s.deadlines.begin()->first < *first))
-    first = s.deadlines.begin()->first;
-  return first.value_or(log_time{});
-}
-
-applied_state state_now(const applier_state& s) {
-  applied_state now{s.applied, s.sessions.state_hash(), s.hash_of_resources, s.sessions.size()};
-  now.hash = (now.hash ^ now.resources) * 0x100000001b3ULL;
-  return now;
-}
-
-void note_state(
-    applier_state& s,
-    resource_slot& slot,
-    std::optional<log_time> deadline,
-    std::uint64_t hash_share) {
-  if (slot.deadline) s.deadlines.erase({*slot.deadline, slot.number});
-  if (deadline) s.deadlines.emplace(*deadline, slot.number);
-  s.hash_of_resources += hash_share - slot.hash_share;
-  slot.deadline = deadline;
-  slot.hash_share = hash_share;
-}
-
-resource_slot& open_slot(
-    applier_self self,
-    resources::resource_number number,
-    std::shared_ptr<resources::machine_host> host) {
-  auto& s = self->state;
-  auto& slot = s.slots[number];
-  slot.number = number;
-  slot.name = s.directory.at(number).name;
-  slot.host = host;
-  slot.last_capture = s.captures;
-  slot.actor = self->spawn(
-      resource,
-      resource_parts{number, applier_actor{self}, s.actors.gateway, s.world.observer != nullptr},
-      std::move(host));
-  report_exceptions(slot.actor, s.world.on_exception);
-  return slot;
-}
-
 applier_actor::behavior_type applier(
     applier_self self, const world& world, const applier_parts& parts) {
   self->state.world = world;
-  self->state.self_id = parts.id;
-  self->state.registry = parts.registry;
-  self->state.slice_bytes = parts.slice_bytes;
+  self->state.role.self = parts.id;
+  self->state.log = log_applier{parts.registry, parts.limits, parts.last_at_start};
+  self->state.capture = snapshot_capture{parts.slice_bytes};
   self->state.has_tls = parts.has_tls;
-  self->state.last_at_start = parts.last_at_start;
-  self->state.sessions = resources::session_table{parts.limits};
   self->state.begins_with = parts.begins_with;
   return {
-      [=](committed_entries& in) { add_entries(self, in); },
-      [=](resource_results& in) { on_results(self, in); },
+      [=](committed_entries& in) {
+        self->state.log.add(std::move(in.entries));
+        start_run(self);
+      },
+      [=](resource_results& in) {
+        self->state.log.add_results(std::move(in));
+        if (self->state.log.has_all_results()) finish_run(self);
+      },
       [=](query_orders& orders) {
-        self->state.queries.push_back(std::move(orders));
-        answer_waiting(self);
+        self->state.queries.add(std::move(orders));
+        answer_queries(self);
       },
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
-        if (const auto from = std::exchange(self->state.begins_with, {})) take_over(self, *from);
-        go_on(self);
+        if (const auto from = std::exchange(self->state.begins_with, {}))
+          continue_from(self, *from);
+        proceed(self);
       },
-      [=](const asker_gone& a) { forget_queries(self, a.connection); },
+      [=](const asker_gone& a) { self->state.queries.forget(a.connection); },
       [=](const resume_session& r) { resume(self, r); },
       [=](const leadership& now) {
-        self->state.leads = now.leader == self->state.self_id;
+        self->state.role.leads = now.leader == self->state.role.self;
         self->state.queries.clear();  // all clients ask again
       },
-      [=](const number_renewed& now) { self->state.self_id = now.self; },
+      [=](const number_renewed& now) { self->state.role.self = now.self; },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
       [=](const encode_state& order) {
-        if (!self->state.capture) self->state.state_wanted = order.at_least;
-        go_on(self);
+        self->state.capture.request(order.at_least);
+        proceed(self);
       },
       [=](const slice_due&) {
-        if (self->state.capture) self->state.capture->is_slice_due = true;
-        go_on(self);
+        self->state.capture.allow_slice();
+        proceed(self);
       },
       [=](part_encoded& in) { on_encoded(self, in); },
       [=](state_installed& in) {
-        self->state.to_install = std::move(in.state);
-        self->state.backlog.clear();
-        go_on(self);
+        self->state.phase.install(std::move(in.state));
+        self->state.log.drop_backlog();
+        proceed(self);
       },
       [=](const load_done& in) { on_loaded(self, in); },
-      [=](const view_request& wanted) { return view_of(self->state, wanted); },
+      [=](const view_request& wanted) { return view_of(self->state.log, wanted); },
   };
 }
 

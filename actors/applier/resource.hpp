@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file One replicated resource on one replica: a machine behind a mailbox whose order is the
-/// log's.
+/// \file The actor of one resource. It runs batches and queries on the machine, in log order.
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
@@ -9,7 +8,6 @@
 
 namespace atomix::actors {
 
-/// What a resource tells, and to whom.
 struct resource_parts {
   std::uint64_t number = 0;
   applier_actor applier;

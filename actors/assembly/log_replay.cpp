@@ -13,7 +13,7 @@
 namespace atomix::actors {
 namespace {
 
-/// The first one counts. Set on the actors' thread.
+/// Keeps the first outcome. Set on the actors' thread.
 class replay_outcome {
  public:
   void set(absl::StatusOr<encoded_snapshot> outcome) {
@@ -33,8 +33,8 @@ caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
   }};
 }
 
-/// To be called on another thread: it then treats broken invariants as the calling thread does.
-std::function<void()> pass_on_checks() {
+/// A thread that calls the result reports broken invariants to the listener of this thread.
+std::function<void()> check_listener_installer() {
 #ifdef ATOMIX_SIMULATION
   check_listener* const listener = listen_to_checks(nullptr);
   listen_to_checks(listener);
@@ -54,16 +54,16 @@ absl::StatusOr<encoded_snapshot> replay_log(
     std::shared_ptr<decoded_snapshot> snapshot,
     std::vector<raft::entry> entries) {
   const auto result = std::make_shared<replay_outcome>();
-  const auto take_over_checks = pass_on_checks();
+  const auto install_check_listener = check_listener_installer();
   runtime host{disk_use::posix, nullptr};  // for its helper threads: no file is used
   host.call([&](caf::actor_system& system, const world& real) {
-    take_over_checks();
+    install_check_listener();
     world world = real;
     world.on_exception = [result](const std::exception_ptr& thrown) {
       result->set(status_of_exception(thrown));
     };
     host.on_exception(world.on_exception);
-    // The applier's other colleagues stay null: messages to them are dropped.
+    // The other actors stay null: messages to them are dropped.
     replica_refs all;
     all.snapshots = caf::actor_cast<snapshots_actor>(system.spawn(state_receiver, result));
     all.applier =

@@ -9,9 +9,9 @@
 
 namespace atomix::actors {
 
-/// The state after `entries`, which follow `snapshot` (null: none). Blocks while threads of its own
-/// work. Requires: snapshots are on after the last entry.
-/// Errors: unknown – an exception, as of a machine, or for lack of memory.
+/// The state after `entries`, which follow `snapshot` (null: none). Blocks until the replay has
+/// ended. Requires: snapshots are on after the last entry.
+/// Errors: unknown – a machine threw an exception, or memory ran out.
 [[nodiscard]] absl::StatusOr<encoded_snapshot> replay_log(
     const resources::machine_registry& machines,
     std::shared_ptr<decoded_snapshot> snapshot,

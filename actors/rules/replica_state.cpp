@@ -16,7 +16,7 @@
 namespace atomix::actors {
 namespace {
 
-absl::Status of_another_program(const std::string& path, const std::string& what) {
+absl::Status shape_mismatch(const std::string& path, const std::string& what) {
   return absl::FailedPreconditionError(absl::StrCat(
       path,
       ": this program describes the state of ",
@@ -52,7 +52,7 @@ class state_loader {
     into_.bytes = from_.bytes();
     const auto shape = part();
     if (!shape.ok()) return shape.status();
-    if (*shape != shape_of_tables()) return of_another_program(path_, "sessions");
+    if (*shape != shape_of_tables()) return shape_mismatch(path_, "sessions");
     const auto replica = part();
     if (!replica.ok()) return replica.status();
     auto all = std::tie(into_.sessions, into_.directory);
@@ -76,7 +76,7 @@ class state_loader {
     const std::string& type = into_.directory.at(label.number).type;
     std::shared_ptr<resources::machine_host> host = registry_.make(type);
     if (host == nullptr || host->state_shape() != label.shape)
-      return of_another_program(path_, absl::StrCat("resources of type '", type, "'"));
+      return shape_mismatch(path_, absl::StrCat("resources of type '", type, "'"));
     if (!into_.machines.emplace(label.number, host).second) return malformed(path_);
     return read_into(*host);
   }
@@ -131,17 +131,17 @@ absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
   return load_state(**reader, registry);
 }
 
-absl::StatusOr<bool> snapshot_writing::go_on() {
+absl::StatusOr<bool> snapshot_writing::write_next() {
   const std::string draft = absl::StrCat(directory_, "/taken.snapshot.new");
   auto is_complete = write_some(draft);
   if (is_complete.ok()) return is_complete;
-  // On a full disk the log needs the room.
+  // On a full disk the log needs the space.
   writer_.reset();
   files_.remove(draft).IgnoreError();
   return is_complete;
 }
 
-absl::Status snapshot_writing::write_piece(std::size_t& room) {
+absl::Status snapshot_writing::write_piece(std::size_t& budget) {
   std::vector<std::string>& part = state_.parts.front();
   if (piece_ == 0 && offset_ == 0) {
     std::uint64_t size = 0;
@@ -149,10 +149,10 @@ absl::Status snapshot_writing::write_piece(std::size_t& room) {
       size += piece.size();
     if (auto s = writer_->begin_part(size); !s.ok()) return s;
   }
-  const std::string_view bytes = std::string_view(part[piece_]).substr(offset_, room);
+  const std::string_view bytes = std::string_view(part[piece_]).substr(offset_, budget);
   if (auto s = writer_->append(bytes); !s.ok()) return s;
   offset_ += bytes.size();
-  room -= bytes.size();
+  budget -= bytes.size();
   if (offset_ < part[piece_].size()) return absl::OkStatus();
   std::string{}.swap(part[piece_]);
   offset_ = 0;
@@ -168,9 +168,9 @@ absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
     if (!writer.ok()) return writer.status();
     writer_ = *std::move(writer);
   }
-  for (std::size_t room = bytes_at_once; !state_.parts.empty();) {
-    if (room == 0) return false;
-    if (auto s = write_piece(room); !s.ok()) return s;
+  for (std::size_t budget = bytes_at_once; !state_.parts.empty();) {
+    if (budget == 0) return false;
+    if (auto s = write_piece(budget); !s.ok()) return s;
   }
   fault_point("snapshot.before_end");
   if (auto s = writer_->finish(); !s.ok()) return s;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file All that the log has done to a replica, as bytes and back: what snapshots hold.
+/// \file The replicated state of a replica as a snapshot: how it is written and loaded.
 ///
-/// The parts of a snapshot behind the first one: sessions and directory, then for each resource its
+/// The parts of a snapshot after the first one: sessions and directory, then for each resource its
 /// number with the shape of its state, and that state.
 #pragma once
 
@@ -29,19 +29,19 @@ namespace atomix::actors {
 
 using machine_map = std::map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
 
-/// What stands in front of a machine's state.
+/// Precedes a machine's state.
 struct machine_label {
   resources::resource_number number = 0;
   std::string shape;
   auto state() { return std::tie(number, shape); }
 };
-/// What stands in front of sessions and directory.
+/// Precedes sessions and directory.
 [[nodiscard]] std::string shape_of_tables();
 
 struct encoded_snapshot {
   raft::log_start start;
   std::deque<std::vector<std::string>> parts;  ///< each in pieces
-  std::string silent_type;  ///< of resources that cannot be saved; empty: all can, and are
+  std::string unsavable_type;  ///< not empty: there are no parts, as this type cannot be saved
 };
 
 struct decoded_snapshot {
@@ -61,7 +61,7 @@ struct decoded_snapshot {
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(
     raft::file_system& files, const std::string& path);
 
-/// A snapshot on its way to the disk, one MiB at a time: others use the disk as well.
+/// Writes a snapshot one MiB at a time, so that the log can use the disk in between.
 class snapshot_writing {
  public:
   snapshot_writing(
@@ -72,7 +72,7 @@ class snapshot_writing {
         durable_(durable) {}
 
   /// True: it is complete, durable and in place. Errors: nothing has changed.
-  [[nodiscard]] absl::StatusOr<bool> go_on();
+  [[nodiscard]] absl::StatusOr<bool> write_next();
   [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
   [[nodiscard]] std::uint64_t bytes() const { return writer_ ? writer_->bytes() : 0; }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Fetches the snapshot of another member, checks it and puts it in place. A part of
-/// `snapshot_keeper`, on whose thread it runs.
+/// \file Fetches the snapshot of another member, checks it and puts it in place.
 #pragma once
 
 #include "actors/snapshots/snapshot_transfer.hpp"
@@ -10,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace atomix::actors {
 
@@ -20,23 +20,27 @@ enum class snapshot_use : std::uint8_t {
 
 class snapshot_fetcher {
  public:
-  explicit snapshot_fetcher(snapshots_self self) : self_(self) {}
+  snapshot_fetcher(transfer_port& port, snapshot_directory directory)
+      : port_(port), directory_(std::move(directory)) {}
 
-  /// Begins a transfer. Called again and again while the snapshot is wanted: a transfer that has
-  /// not moved since the last call looks for lost frames.
+  /// Begins a download. Call it repeatedly while the snapshot is wanted: a download without
+  /// progress since the last call looks for lost frames.
   void fetch(node_id from, index_t at_least, snapshot_use use);
   void receive(node_id from, wire::SnapshotPart& part);
-  void note_stored(const part_stored& done);
-  void note_fetched(snapshot_fetched& done);
+  void on_stored(const part_stored& done);
+  /// True: the snapshot is in place.
+  [[nodiscard]] bool on_fetched(const snapshot_fetched& done);
 
   /// Since the last call of `fetch`.
-  [[nodiscard]] bool is_moving() const { return now_ && (now_->has_moved || now_->is_storing); }
-  [[nodiscard]] bool is_receiving() const { return now_ && now_->window; }
+  [[nodiscard]] bool makes_progress() const {
+    return download_ && (download_->has_progress || download_->is_storing);
+  }
+  [[nodiscard]] bool is_receiving() const { return download_ && download_->window; }
 
  private:
   using time_point = snapshot_window::time_point;
 
-  struct transfer {
+  struct download {
     std::uint64_t number = 0;  // results of the disk worker for an earlier one do not count
     node_id from;
     index_t at_least;
@@ -44,27 +48,30 @@ class snapshot_fetcher {
     index_t index;                          // of the snapshot, once the sender has named it
     std::optional<snapshot_window> window;  // likewise
     std::shared_ptr<transferred_file> file;
-    time_point ask_again_at;  // which snapshot there is
+    time_point ask_again_at;  // for the newest snapshot
     bool is_storing = false;
     bool is_complete = false;  // it is being checked
-    bool has_moved = true;
+    bool has_progress = true;
   };
 
   [[nodiscard]] wire::SnapshotRequest request_for(std::uint64_t offset) const;
-  void ask_which();
+  void send(std::string frames);
+  void ask_for_newest();
   void look_for_losses();
   void begin(const wire::SnapshotPart& first);
   void add(wire::SnapshotPart& part);
-  void go_on();
+  void proceed();
   void store(std::string bytes);
   void finish();
   void fail(const absl::Status& why);
   void abandon();
+  [[nodiscard]] std::string sender_name() const;
 
-  snapshots_self self_;
-  std::optional<transfer> now_;
-  std::uint64_t transfers_ = 0;
-  index_t installed_;      // the last one that was fetched for that
+  transfer_port& port_;
+  snapshot_directory directory_;
+  std::optional<download> download_;
+  std::uint64_t downloads_ = 0;
+  index_t installed_;      // the last one that was fetched for `install`
   unsigned failures_ = 0;  // in a row
   time_point retry_at_;
   // The last snapshot that arrived damaged, until its sender has answered the report.

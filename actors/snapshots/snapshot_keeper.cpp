@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_keeper.hpp"
 
+#include "actors/base/on_disk.hpp"
+#include "actors/base/parse.hpp"
+
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
@@ -14,109 +17,67 @@
 namespace atomix::actors {
 namespace {
 
+using stage = snapshot_keeper_state::stage;
+
 // How often a leader asks others for a snapshot before it takes one itself: once for each reminder.
 constexpr unsigned attempts_max = 8;
 
-/// By how much the log grows until the next one: members take them at different times.
-std::uint64_t distance(const snapshot_keeper_state& s) {
-  const std::uint64_t bytes = std::max(s.parts.log_bytes, s.parts.newest_bytes);
-  return bytes + bytes / 8 * (s.parts.self.value() % 4);
+void request_snapshot(snapshots_self self, index_t at_least) {
+  auto& s = self->state;
+  // An entry that may never come must not hold up a snapshot that needs less.
+  const bool needs_less = s.taking == stage::encoding && at_least < s.awaited;
+  if (s.taking != stage::idle && !needs_less) return;
+  s.taking = stage::encoding;
+  s.awaited = at_least;
+  self->send(s.actors.applier, encode_state{at_least});
 }
 
-void plan(snapshots_self self) {
+class keeper_port final : public transfer_port {
+ public:
+  explicit keeper_port(snapshots_self self) : self_(self) {}
+
+  [[nodiscard]] time_point now() const override { return self_->clock().now(); }
+  [[nodiscard]] std::string name_of(node_id member, const char* if_unknown) const override {
+    const auto& others = self_->state.others;
+    const auto found = std::ranges::find(others, member, &known_member::id);
+    return found == others.end() ? if_unknown : found->name;
+  }
+  void log(severity level, const std::string& sentence) override {
+    self_->state.world.log(level, sentence);
+  }
+  void send(const snapshot_asker& to, std::string frames) override {
+    const replica_refs& actors = self_->state.actors;
+    if (to.client.is_none())
+      return self_->send(actors.peers, snapshot_frames{to.member, std::move(frames)});
+    self_->send(actors.gateway, client_frame{to.client, std::move(frames)});
+  }
+  void run(disk_lane lane, std::function<disk_result()> work) override {
+    const auto result = std::make_shared<disk_result>();
+    const auto deliver = [me = snapshots_actor{self_}]<class Message>(Message& done) {
+      if constexpr (!std::is_same_v<Message, std::monostate>) caf::anon_send(me, std::move(done));
+    };
+    self_->state.world.disk->run(
+        lane,
+        [result, work = std::move(work)] { *result = work(); },
+        [result, deliver] { std::visit(deliver, *result); });
+  }
+  void take_snapshot(index_t at_least) override { request_snapshot(self_, at_least); }
+  void set_idle_timer(std::chrono::seconds delay) override {
+    self_->delayed_send(snapshots_actor{self_}, delay, deliveries_due{});
+  }
+
+ private:
+  snapshots_self self_;
+};
+
+void plan_next(snapshots_self self) {
   const auto& s = self->state;
-  const std::uint64_t between = std::max<std::uint64_t>(distance(s), 1);
+  const std::uint64_t bytes = std::max({s.parts.log_bytes, s.parts.newest_bytes, std::uint64_t{1}});
+  // Members take their snapshots at different times.
+  const std::uint64_t between = bytes + bytes / 8 * (s.parts.self.value() % 4);
   self->send(
       s.actors.applier,
       snapshot_plan{s.bytes_covered + between, std::max<std::uint64_t>(between / 8, 1)});
-}
-
-/// Clients wait for a leader: another member is to take a snapshot for it. False: nobody does.
-bool ask_others(snapshots_self self, const snapshot_due& due) {
-  auto& s = self->state;
-  if (!due.leads || s.members.empty()) return false;
-  const bool is_under_way = s.fetcher->is_moving();
-  s.times_in_vain = is_under_way ? 0 : s.times_in_vain + 1;
-  if (s.times_in_vain > attempts_max) return false;
-  if (!is_under_way) ++s.asked;
-  const std::uint64_t had = std::min(s.parts.newest.index.value(), due.applied.value());
-  const index_t at_least{had + (due.applied.value() - had) / 2 + 1};
-  s.fetcher->fetch(s.members[s.asked % s.members.size()], at_least, snapshot_use::keep);
-  return true;
-}
-
-void on_due(snapshots_self self, const snapshot_due& due) {
-  auto& s = self->state;
-  // Whoever asked for a later entry may wait for ever; this snapshot cannot.
-  if (s.awaits_state) return self->send(s.actors.applier, encode_state{});
-  if (s.is_taking) return;
-  s.bytes_due = due.bytes_applied;
-  if (!ask_others(self, due)) take_snapshot(self, index_t{});
-}
-
-void complain_of_type(snapshots_self self, const std::string& type) {
-  auto& s = self->state;
-  if (!s.silent_types.insert(type).second) return;
-  s.world.log(
-      severity::warning,
-      absl::StrCat(
-          "no snapshots are taken, and the log keeps growing: resources of type '",
-          type,
-          "' do not describe their state. Add a member function state() to their machine (see "
-          "resources/state/state.hpp)."));
-}
-
-void write_on(snapshots_self self, const std::shared_ptr<snapshot_writing>& what) {
-  const auto done = std::make_shared<snapshot_written>();
-  done->what = what;
-  self->state.world.disk->run(
-      disk_lane::snapshots,
-      [done] { done->is_complete = done->what->go_on(); },
-      [done, me = snapshots_actor{self}] { caf::anon_send(me, std::move(*done)); });
-}
-
-void write(snapshots_self self, encoded_snapshot& state) {
-  auto& s = self->state;
-  // A repeated request may be answered twice. Two writers would share one file.
-  if (!std::exchange(s.awaits_state, false)) return;
-  if (!state.silent_type.empty()) {
-    s.is_taking = false;
-    s.sender->note_failure(
-        absl::StrCat("resources of type '", state.silent_type, "' do not describe their state"));
-    return complain_of_type(self, state.silent_type);
-  }
-  const bool durable = s.parts.durable && !planted(bug::log_cut_too_early);
-  write_on(
-      self,
-      std::make_shared<snapshot_writing>(
-          *s.world.files, s.parts.directory, std::move(state), durable));
-}
-
-void complain_of_disk(snapshots_self self, const absl::Status& why) {
-  const std::string cause{absl::StripSuffix(why.message(), ".")};
-  self->state.sender->note_failure(absl::StrCat("a snapshot could not be written: ", cause));
-  sometimes(probe::snapshot_not_written);
-  log_snapshot_event(
-      self,
-      severity::warning,
-      absl::StrCat(
-          "a snapshot could not be written: ",
-          cause,
-          ". The log is kept; it is tried again once that has grown."));
-}
-
-void on_written(snapshots_self self, const snapshot_written& done) {
-  auto& s = self->state;
-  if (done.is_complete.ok() && !*done.is_complete) return write_on(self, done.what);
-  s.is_taking = false;
-  if (!done.is_complete.ok()) return complain_of_disk(self, done.is_complete.status());
-  sometimes(probe::snapshot_taken);
-  log_snapshot_event(
-      self,
-      severity::info,
-      absl::StrCat(
-          "took snapshot ", done.what->last().index.value(), " (", done.what->bytes(), " bytes)."));
-  take_in(self, done.what->last(), done.what->bytes(), nullptr);
 }
 
 /// Removes the snapshots that no start will use: those before `older`, and a damaged one.
@@ -131,56 +92,8 @@ void remove_unneeded(
   }
 }
 
-void note_members(snapshot_keeper_state& s, const roster& known) {
-  s.parts.self = known.mine.id;
-  s.members.clear();
-  s.names.clear();
-  for (const known_member& m : known.members) {
-    if (m.id.is_none() || m.id == s.parts.self) continue;
-    s.members.push_back(m.id);
-    s.names[m.id] = m.name;
-  }
-}
-
-void hear_of_snapshots(snapshot_keeper_state& s, const snapshot_said& in) {
-  const auto bytes = in.said.payload.view();
-  const auto size = static_cast<int>(bytes.size());
-  if (in.said.type == net::frame_type::snapshot_request) {
-    wire::SnapshotRequest request;
-    if (request.ParseFromArray(bytes.data(), size))
-      s.sender->answer(wanted_by({in.from, {}}, request));
-  } else if (wire::SnapshotPart part; part.ParseFromArray(bytes.data(), size)) {
-    s.fetcher->receive(in.from, part);
-  }
-}
-
-snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
-  const auto& p = s.parts;
-  return {p.newest, p.newest_bytes, p.log->bytes(), s.is_taking || s.fetcher->is_receiving()};
-}
-
-}  // namespace
-
-void take_snapshot(snapshots_self self, index_t at_least) {
-  auto& s = self->state;
-  // An entry that may never come must not hold up a snapshot that needs less.
-  const bool needs_less = s.awaits_state && at_least < s.awaited;
-  if (s.is_taking && !needs_less) return;
-  s.is_taking = s.awaits_state = true;
-  s.awaited = at_least;
-  self->send(s.actors.applier, encode_state{at_least});
-}
-
-void log_snapshot_event(snapshots_self self, severity level, const std::string& sentence) {
-  self->state.world.log(level, sentence);
-}
-
-std::string member_name(snapshots_self self, node_id member) {
-  const auto known = self->state.names.find(member);
-  return known == self->state.names.end() ? "another member" : known->second;
-}
-
-void take_in(
+/// A snapshot is in place and durable. `state` reads it, if this member is to continue from it.
+void adopt(
     snapshots_self self,
     raft::entry_id last,
     std::uint64_t bytes,
@@ -196,9 +109,9 @@ void take_in(
     }
     s.parts.newest = last;
     s.bytes_covered = s.bytes_due;
-    s.times_in_vain = 0;
+    s.failed_attempts = 0;
     s.parts.newest_bytes = bytes;
-    plan(self);
+    plan_next(self);
   } else if (last.index == s.parts.newest.index) {
     s.parts.newest_bytes = bytes;
   }
@@ -208,36 +121,153 @@ void take_in(
         remove_unneeded(*files, directory, older.index, damaged);
       },
       [] {});
-  const raft::entry_id log_begins = s.sender->limit_cut(s.parts.older);
+  const raft::entry_id log_begins = s.sender->cut_point(s.parts.older);
   self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
-  s.sender->note_snapshot(last.index);
+  s.sender->on_snapshot(last.index, s.parts.newest);
 }
+
+/// A leader asks another member for the snapshot. False: it has to take one itself.
+bool ask_others(snapshots_self self, const snapshot_due& due) {
+  auto& s = self->state;
+  if (!due.leads || s.others.empty()) return false;
+  const bool is_under_way = s.fetcher->makes_progress();
+  s.failed_attempts = is_under_way ? 0 : s.failed_attempts + 1;
+  if (s.failed_attempts > attempts_max) return false;
+  if (!is_under_way) ++s.asked;
+  const std::uint64_t had = std::min(s.parts.newest.index.value(), due.applied.value());
+  const index_t at_least{had + (due.applied.value() - had) / 2 + 1};
+  s.fetcher->fetch(s.others[s.asked % s.others.size()].id, at_least, snapshot_use::keep);
+  return true;
+}
+
+void on_due(snapshots_self self, const snapshot_due& due) {
+  auto& s = self->state;
+  // The applier may wait for an entry that never comes. This snapshot must not wait.
+  if (s.taking == stage::encoding) return self->send(s.actors.applier, encode_state{});
+  if (s.taking == stage::writing) return;
+  s.bytes_due = due.bytes_applied;
+  if (!ask_others(self, due)) request_snapshot(self, index_t{});
+}
+
+void on_unsavable(snapshots_self self, const std::string& type) {
+  auto& s = self->state;
+  s.sender->on_failure(absl::StrCat("resources of type '", type, "' do not describe their state"));
+  if (!s.unsavable_types.insert(type).second) return;
+  s.world.log(
+      severity::warning,
+      absl::StrCat(
+          "no snapshots are taken, and the log keeps growing: resources of type '",
+          type,
+          "' do not describe their state. Add a member function state() to their machine (see "
+          "resources/state/state.hpp)."));
+}
+
+void write_next(snapshots_self self, std::shared_ptr<snapshot_writing> file) {
+  on_disk(
+      *self->state.world.disk,
+      disk_lane::snapshots,
+      snapshots_actor{self},
+      [file = std::move(file)] {
+        return snapshot_written{file, file->write_next()};
+      });
+}
+
+void on_encoded(snapshots_self self, encoded_snapshot& state) {
+  auto& s = self->state;
+  // A repeated request may be answered twice. Two writers would share one file.
+  if (s.taking != stage::encoding) return;
+  s.taking = state.unsavable_type.empty() ? stage::writing : stage::idle;
+  if (s.taking == stage::idle) return on_unsavable(self, state.unsavable_type);
+  const bool durable = s.parts.durable && !planted(bug::log_cut_too_early);
+  write_next(
+      self,
+      std::make_shared<snapshot_writing>(
+          *s.world.files, s.parts.directory, std::move(state), durable));
+}
+
+void on_write_failed(snapshots_self self, const absl::Status& why) {
+  const std::string cause{absl::StripSuffix(why.message(), ".")};
+  self->state.sender->on_failure(absl::StrCat("a snapshot could not be written: ", cause));
+  sometimes(probe::snapshot_not_written);
+  self->state.world.log(
+      severity::warning,
+      absl::StrCat(
+          "a snapshot could not be written: ",
+          cause,
+          ". The log is kept; it is tried again once that has grown."));
+}
+
+void on_written(snapshots_self self, const snapshot_written& done) {
+  auto& s = self->state;
+  if (done.is_complete.ok() && !*done.is_complete) return write_next(self, done.what);
+  s.taking = stage::idle;
+  if (!done.is_complete.ok()) return on_write_failed(self, done.is_complete.status());
+  sometimes(probe::snapshot_taken);
+  self->state.world.log(
+      severity::info,
+      absl::StrCat(
+          "took snapshot ", done.what->last().index.value(), " (", done.what->bytes(), " bytes)."));
+  adopt(self, done.what->last(), done.what->bytes(), nullptr);
+}
+
+void on_roster(snapshot_keeper_state& s, const roster& now) {
+  s.parts.self = now.mine.id;
+  s.others = now.members;
+  std::erase_if(s.others, [&](const auto& m) { return m.id.is_none() || m.id == s.parts.self; });
+}
+
+void on_frame(snapshot_keeper_state& s, const snapshot_said& in) {
+  if (in.said.type == net::frame_type::snapshot_request) {
+    if (const auto request = parse<wire::SnapshotRequest>(in.said))
+      s.sender->answer(wanted_by({in.from, {}}, *request));
+  } else if (auto part = parse<wire::SnapshotPart>(in.said)) {
+    s.fetcher->receive(in.from, *part);
+  }
+}
+
+void forget_client(snapshots_self self, net::connection_id connection) {
+  // The applier may wait for an entry that only this client wanted.
+  const auto at_least = self->state.sender->forget_client(connection);
+  if (at_least && self->state.taking == stage::encoding) request_snapshot(self, *at_least);
+}
+
+snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
+  const bool is_busy = s.taking != stage::idle || s.fetcher->is_receiving();
+  return {s.parts.newest, s.parts.newest_bytes, s.parts.log->bytes(), is_busy};
+}
+
+}  // namespace
 
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& world, const snapshot_keeper_parts& parts) {
   self->state.world = world;
   self->state.parts = parts;
-  self->state.fetcher.emplace(self);
-  self->state.sender.emplace(self);
+  self->state.port = std::make_unique<keeper_port>(self);
+  const snapshot_directory directory{world.files, parts.directory, parts.durable};
+  self->state.fetcher.emplace(*self->state.port, directory);
+  self->state.sender.emplace(*self->state.port, directory, parts.part_bytes, parts.newest);
   return {
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
-        plan(self);
+        plan_next(self);
       },
-      [=](const roster& known) { note_members(self->state, known); },
+      [=](const roster& now) { on_roster(self->state, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
-      [=](const state_encoded& in) { write(self, *in.state); },
+      [=](const state_encoded& in) { on_encoded(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
       [=](const snapshot_wanted& w) {
         self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);
       },
-      [=](const snapshot_said& in) { hear_of_snapshots(self->state, in); },
+      [=](const snapshot_said& in) { on_frame(self->state, in); },
       [=](part_wanted& what) { self->state.sender->answer(std::move(what)); },
-      [=](part_read& part) { self->state.sender->note_read(part); },
-      [=](const part_stored& done) { self->state.fetcher->note_stored(done); },
-      [=](snapshot_fetched& done) { self->state.fetcher->note_fetched(done); },
-      [=](const asker_gone& gone) { self->state.sender->forget_client(gone.connection); },
-      [=](const snapshot_checked& done) { self->state.sender->note_checked(done); },
+      [=](part_read& part) { self->state.sender->on_read(part); },
+      [=](const part_stored& done) { self->state.fetcher->on_stored(done); },
+      [=](snapshot_fetched& done) {
+        if (self->state.fetcher->on_fetched(done))
+          adopt(self, done.last, *done.bytes, std::move(done.state));
+      },
+      [=](const asker_gone& gone) { forget_client(self, gone.connection); },
+      [=](const snapshot_checked& done) { self->state.sender->on_checked(done); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
       [=](const view_request&) { return view_of_snapshots(self->state); },
   };

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Keeps a replica's snapshots: has them taken when the log has grown enough, written, and
-/// sent to members that lack what is gone from the log.
+/// \file The actor that requests a snapshot when the log has grown enough, writes it, and sends it
+/// to members that need entries which are gone from the log.
 ///
 ///   applier --due--> keeper --encode--> applier --state--> keeper --file--> node: the log is cut
 ///
-/// Encoding slows the applier down. So a leader, for whom clients wait, takes over a follower's
-/// file if it can. The two newest snapshots are kept, and the log from the older one on.
+/// Encoding slows the applier down, and clients wait for the leader. So a leader copies a
+/// follower's file if it can. The two newest snapshots are kept, and the log from the older one on.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -17,10 +17,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -28,8 +29,8 @@ struct snapshot_keeper_parts {
   node_id self;
   std::string directory;
   bool durable = true;
-  std::uint64_t log_bytes = 0;  ///< the log grows by so much at least between two snapshots
-  std::size_t part_bytes = 0;   ///< of what is sent at once
+  std::uint64_t log_bytes = 0;           ///< the least growth of the log between two snapshots
+  std::size_t part_bytes = 0;            ///< the most that one frame carries
   std::shared_ptr<const raft::log> log;  ///< for its size
   // What the directory holds.
   raft::entry_id newest;
@@ -43,33 +44,21 @@ struct snapshot_keeper_state {
   replica_refs actors;
   actors::world world;
   snapshot_keeper_parts parts;
-  std::vector<node_id> members;  // the others
-  std::map<node_id, std::string> names;
+  std::vector<known_member> others;
   std::uint64_t bytes_covered = 0;  // of the log, by the newest snapshot
-  std::uint64_t bytes_due = 0;      // when it was last said that one is due
-  bool is_taking = false;
-  bool awaits_state = false;  // for that, from the applier
-  index_t awaited;            // the entry that the applier waits for
-  // When this member led.
-  std::size_t asked = 0;       // members
-  unsigned times_in_vain = 0;  // since one had a snapshot, or was taking one
+  std::uint64_t bytes_due = 0;      // of the log, at the last `snapshot_due`
+  enum class stage : std::uint8_t { idle, encoding, writing } taking = stage::idle;
+  index_t awaited;  // the entry that the applier waits for before it encodes
+  // Of a leader that asks others for a snapshot.
+  std::size_t asked = 0;
+  unsigned failed_attempts = 0;  // in a row
+  std::unique_ptr<transfer_port> port;
   std::optional<snapshot_fetcher> fetcher;
   std::optional<snapshot_sender> sender;
-  std::set<std::string> silent_types;  // that were complained of
+  std::set<std::string> unsavable_types;  // that a warning has named
 };
 
-/// There is another snapshot, in place and durable. `state` reads it, if this member is to
-/// go on from there.
-void take_in(
-    snapshots_self self,
-    raft::entry_id last,
-    std::uint64_t bytes,
-    std::shared_ptr<raft::snapshot_reader> state);
-/// Takes one once this entry is applied, unless one is under way.
-void take_snapshot(snapshots_self self, index_t at_least);
-void log_snapshot_event(snapshots_self self, severity level, const std::string& sentence);
-[[nodiscard]] std::string member_name(snapshots_self self, node_id member);
-
+using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& world, const snapshot_keeper_parts& parts);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Answers members and clients that ask for parts of a snapshot, and replaces a file that
-/// turns out to be damaged. A part of `snapshot_keeper`, on whose thread it runs.
+/// turns out to be damaged.
 #pragma once
 
 #include "actors/snapshots/snapshot_transfer.hpp"
@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,28 +18,37 @@ namespace atomix::actors {
 
 class snapshot_sender {
  public:
-  explicit snapshot_sender(snapshots_self self) : self_(self) {}
+  snapshot_sender(
+      transfer_port& port,
+      snapshot_directory directory,
+      std::size_t part_bytes,
+      raft::entry_id newest)
+      : port_(port), directory_(std::move(directory)), part_bytes_(part_bytes), newest_(newest) {}
 
   void answer(part_wanted what);
-  void note_read(part_read& part);
-  void note_checked(const snapshot_checked& done);
-  /// A snapshot of this index was put in place.
-  void note_snapshot(index_t index);
+  void on_read(part_read& part);
+  void on_checked(const snapshot_checked& done);
+  /// The snapshot `placed` is in place. It may be older than the newest one.
+  void on_snapshot(index_t placed, raft::entry_id newest);
   /// No snapshot could be taken.
-  void note_failure(const std::string& why);
-  void forget_client(net::connection_id connection);
+  void on_failure(const std::string& why);
+  /// If it was the last client that waited for a snapshot: the index that one still has to reach.
+  [[nodiscard]] std::optional<index_t> forget_client(net::connection_id connection);
   void close_idle_files();
 
   [[nodiscard]] bool is_newest_damaged() const;
   /// The log is about to be cut after a new snapshot. Returns `wanted`, or an earlier entry if a
   /// member that fetches a snapshot needs what follows it.
-  [[nodiscard]] raft::entry_id limit_cut(raft::entry_id wanted);
+  [[nodiscard]] raft::entry_id cut_point(raft::entry_id wanted);
 
  private:
-  /// Whether it is a client, and its number.
-  using receiver = std::pair<bool, node_id>;
+  struct receiver {
+    bool is_client = false;
+    node_id id;
+    friend auto operator<=>(const receiver&, const receiver&) = default;
+  };
 
-  struct delivery {
+  struct upload {
     raft::entry_id last;
     std::string name;                        // of the receiver, for the log
     std::shared_ptr<transferred_file> file;  // null: closed
@@ -52,25 +62,27 @@ class snapshot_sender {
   };
 
   [[nodiscard]] static receiver receiver_of(const snapshot_asker& asker);
-  [[nodiscard]] bool begin_delivery(const part_wanted& what);
-  void promise_one(const part_wanted& what);
-  void read(const part_wanted& what, delivery& going);
-  void note_complete(const receiver& to, std::uint64_t bytes);
-  void note_report(const part_wanted& what);
+  [[nodiscard]] bool begin_upload(const part_wanted& what);
+  void await_snapshot(const part_wanted& what);
+  void read(const part_wanted& what, upload& up);
+  void complete(const receiver& to, std::uint64_t bytes);
+  void on_damage_report(const part_wanted& what);
   void check_file(index_t snapshot, const std::string& reporter);
   void answer_waiting();
   void refuse(const snapshot_asker& asker, const std::string& why);
-  void transmit(const snapshot_asker& asker, std::string frame);
   void watch_files();
 
-  snapshots_self self_;
-  std::map<receiver, delivery> going_;
+  transfer_port& port_;
+  snapshot_directory directory_;
+  std::size_t part_bytes_;
+  raft::entry_id newest_;
+  std::map<receiver, upload> uploads_;
   std::map<receiver, unsigned> reading_;  // requests that wait for the disk
   std::vector<part_wanted> waiting_;      // clients, for a snapshot that is being taken or checked
   index_t damaged_;
   bool is_checking_ = false;
   bool is_watching_ = false;
-  caf::actor_clock::time_point take_again_at_;  // for members, after a failure
+  transfer_port::time_point take_again_at_;  // for members, after a failure
 };
 
 }  // namespace atomix::actors

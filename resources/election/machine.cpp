@@ -61,6 +61,12 @@ void machine::query(query_context& c, const proto::GetLeader&) const {
   c.reply(leader());
 }
 
+std::optional<holder_view> machine::holder() const {
+  if (candidates_.empty()) return std::nullopt;
+  const candidate& first = candidates_.begin()->second;
+  return holder_view{first.session, first.text, epoch_.value(), candidates_.size()};
+}
+
 void machine::query(query_context& c, const proto::IsLeader& op) const {
   c.reply(answer(!epoch_.is_none() && epoch_ == index_t{op.epoch()}));
 }

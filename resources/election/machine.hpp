@@ -34,6 +34,7 @@ class machine {
   void query(query_context& c, const proto::GetLeader& op) const;
   void query(query_context& c, const proto::IsLeader& op) const;
   void query(query_context& c, const proto::GetCandidates& op) const;
+  [[nodiscard]] std::optional<holder_view> holder() const;
   void on_session_closed(commit_context& c, session_id session);
   void settle(commit_context& c);
   void on_deleted(commit_context& c);

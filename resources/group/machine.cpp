@@ -313,6 +313,17 @@ void machine::query(query_context& c, const proto::GetMembers&) const {
   c.reply(reply);
 }
 
+std::optional<holder_view> machine::holder() const {
+  if (members_.empty()) return std::nullopt;
+  std::map<index_t, holder_view::member> by_age;
+  for (const auto& [id, one] : members_)
+    by_age[one.joined] = {id, one.session.is_none()};
+  holder_view view{{}, leader_, term_.value(), members_.size()};
+  for (const auto& [joined, one] : by_age)
+    view.members.push_back(one);
+  return view;
+}
+
 void machine::query(query_context& c, const proto::GetTerm&) const {
   c.reply(term());
 }

@@ -67,6 +67,7 @@ class machine {
   void apply(commit_context& c, const proto::Reply& op);
   void query(query_context& c, const proto::GetMembers& op) const;
   void query(query_context& c, const proto::GetTerm& op) const;
+  [[nodiscard]] std::optional<holder_view> holder() const;
   void on_session_closed(commit_context& c, session_id session);
   void settle(commit_context& c);
   void on_deleted(commit_context& c);

@@ -17,7 +17,7 @@ resource_number directory::add(const std::string& name, const std::string& type)
 
 void directory::remove(resource_number number) {
   const auto found = entries_.find(number);
-  ATOMIX_CHECK(found != entries_.end(), "what is removed is there");
+  ATOMIX_CHECK(found != entries_.end(), "a removed resource exists");
   for (const session_id user : found->second.users)
     used_.at(user).erase(number);
   names_.erase(found->second.name);

@@ -28,17 +28,17 @@ class directory {
   struct entry {
     std::string name;
     std::string type;
-    std::set<session_id> users;  ///< that live
+    std::set<session_id> users;  ///< live sessions only
     auto state() { return std::tie(name, type, users); }
   };
 
   /// Requires: there is none of that name.
   resource_number add(const std::string& name, const std::string& type);
-  /// Requires: it is there.
+  /// Requires: it exists.
   void remove(resource_number number);
-  /// Hears of a command of `session`. Requires: it is there.
+  /// Records a command of `session`. Requires: the resource exists.
   void note_use(resource_number number, session_id session);
-  /// The session ended. Which resources it used.
+  /// Forgets the session. Returns the resources that it used.
   std::set<resource_number> end_session(session_id session);
 
   [[nodiscard]] std::optional<resource_number> find(std::string_view name) const;

@@ -3,6 +3,7 @@
 /// one resource actor; fed with batches in log order.
 #pragma once
 
+#include "resources/machine/holder.hpp"
 #include "resources/state/state_reader.hpp"
 
 #include "raft/base/ids.hpp"
@@ -90,25 +91,27 @@ class machine_host {
   [[nodiscard]] virtual batch_results run(const batch& work) = 0;
   [[nodiscard]] virtual query_result query(
       session_id session, log_time now, std::string_view operation) const = 0;
-  /// Whether the command only takes back what an earlier one did: see `has_undo`.
+  /// Whether the command only undoes an earlier one: see `has_undo`.
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
   /// Whether read access is enough for the command: see `has_read_commands`.
   [[nodiscard]] virtual bool only_reads(std::string_view /*operation*/) const { return false; }
+  /// See `has_holder`.
+  [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
   /// The earliest timer that is set.
   [[nodiscard]] std::optional<log_time> next_deadline() {
     return run({std::make_shared<const std::vector<clock_mark>>(), {}}).next_deadline;
   }
-  /// The same state as bytes, for `load`; none if the machine cannot tell it (see `walks_state`).
+  /// The same state as bytes, for `load`; none if the machine cannot be saved (see `walks_state`).
   [[nodiscard]] virtual std::optional<std::string> save() const { return std::nullopt; }
   /// Shows `walk` what `save` would write. False: this host only has `save`.
   [[nodiscard]] virtual bool walk_saved(state_walk& /*walk*/) const { return false; }
   /// What `save` writes, as text: only a host with the same one can load it. Empty: it writes
   /// nothing.
   [[nodiscard]] virtual std::string state_shape() const { return {}; }
-  /// Takes over what another host of this type saved. False if that is malformed: this host is of
-  /// no use then. Requires: nothing was run here.
+  /// Loads what another host of this type saved. False if that is malformed: this host is then
+  /// unusable. Requires: nothing was run here.
   [[nodiscard]] virtual bool load(std::string_view /*saved*/) { return false; }
   /// The same, piece by piece.
   [[nodiscard]] virtual bool read(state_reader& saved) { return load(saved.remainder()); }

@@ -21,7 +21,7 @@ class machine_registry {
  public:
   using factory = std::function<std::unique_ptr<machine_host>()>;
 
-  /// Adds a machine of the user's under its `type_name`; the last of a name counts.
+  /// Adds a machine of the user's under its `type_name`; it replaces one of the same name.
   template <replicated_machine M>
   machine_registry& add() {
     factories_.insert_or_assign(

@@ -159,7 +159,7 @@ admitted session_table::admit(session_id id, std::uint64_t sequence, index_t ind
   session* s = find_in_use(id);
   if (s == nullptr) return {};
   touch(id, *s, now);
-  // Sequences count from 1: 0 follows nothing and never will.
+  // Sequences count from 1.
   if (sequence == 0 || sequence > s->last_sequence + 1) return {admission::gap, nullptr};
   if (sequence == s->last_sequence + 1) {
     s->last_sequence = sequence;
@@ -198,8 +198,8 @@ const session_event* session_table::last_event(session_id id) const {
 bool session_table::publish(session_id to, index_t index, std::string resource, std::string event) {
   session* s = find(to);
   if (s == nullptr) return false;
-  // Counted even if nobody hears of it: how many came before the session was let go depends on how
-  // this replica batches.
+  // Counted even if it is not sent: how many came before `let_expire` depends on how this replica
+  // batches.
   const std::uint64_t number = ++s->events_published;
   if (s->expiring || s->gapped) return false;
   if (number <= s->events_seen) {
@@ -287,8 +287,7 @@ std::uint64_t session_table::last_sequence(session_id id) const {
 
 std::vector<session_event> session_table::events_after(session_id id, std::uint64_t number) const {
   const session* s = find(id);
-  if (s == nullptr) return {};
-  if (s->events.empty()) return {};
+  if (s == nullptr || s->events.empty()) return {};
   // Numbers have no gap, so the place of one is known.
   const std::uint64_t first = s->events.front().number;
   std::uint64_t skipped = number < first ? 0 : number - first + 1;
@@ -309,15 +308,6 @@ std::map<session_id, std::uint64_t> session_table::unacknowledged() const {
 bool session_table::is_acknowledged(session_id id, std::uint64_t event) const {
   const session* s = find(id);
   return s == nullptr || s->expiring || s->events_seen >= event;
-}
-
-std::vector<cached_reply> session_table::replies_from(session_id id, std::uint64_t sequence) const {
-  const session* s = find(id);
-  std::vector<cached_reply> found;
-  if (s == nullptr) return found;
-  for (const reply_slot& slot : s->replies)
-    if (slot.completed && slot.reply.sequence >= sequence) found.push_back(slot.reply);
-  return found;
 }
 
 std::optional<log_time> session_table::next_deadline() const {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The sessions of a replica, as the log says (thesis 6.3): who lives, which command was
-/// already applied, cached replies, unacknowledged events. Pure; owned by the applier.
+/// \file The sessions of a replica, as the log says (thesis 6.3): live sessions, applied
+/// commands, cached replies, unacknowledged events. Pure; owned by the applier.
 ///
 /// Replicas cut the log into batches as they like, and results arrive after the batch that caused
 /// them. So nothing here that decides may depend on when `complete` and `publish` are called: the
@@ -69,7 +69,7 @@ struct admitted {
 struct session_limits {
   /// Beyond it the oldest reply is forgotten: clients must not have more calls under way.
   std::uint64_t replies_max = 65'536;
-  /// Beyond either, or with a larger event, the session is told of by `overflowed`.
+  /// Beyond either, or with a larger event, `overflowed` lists the session.
   std::size_t events_max = 100'000;
   std::size_t events_bytes_max = 256U << 20U;
   std::size_t event_bytes_max = answer_bytes_max;
@@ -92,9 +92,9 @@ class session_table {
   /// Moves log time. Returns the sessions that expired at this entry, in order of id; they are
   /// gone.
   [[nodiscard]] std::vector<session_id> advance(log_time now);
-  /// A leader started its term: every session gets a full timeout from `now`, because time stood
-  /// still for us, not for clients (leader trouble never expires a healthy session). While leaders
-  /// change often that never ends: `overdue` names those that had it before.
+  /// A leader started its term: every session gets a full timeout from `now`, so that a leader
+  /// change never expires a healthy session. Frequent changes would extend it for ever: see
+  /// `overdue`.
   void grant_grace(log_time now);
 
   /// Opens a session with id `index`, or finds the one that `token` opened and keeps that alive.
@@ -105,10 +105,10 @@ class session_table {
       session_id id, std::uint64_t replies_seen, std::uint64_t events_seen, log_time now);
   /// False if there is no such session.
   [[nodiscard]] bool close(session_id id);
-  /// Nothing keeps the session alive from now on, and it hears of no more events: to its client,
-  /// who should be told, it is gone. Others get what it holds only when it expires, because its
-  /// client may hear of this late, but stops by its own clock before that. False if there is no
-  /// such session, or it was let go before.
+  /// From now on the session accepts no keep-alives and gets no events; its client should be told
+  /// that it has ended. It keeps what it holds until it expires: the client may learn of the end
+  /// late, but stops by its own clock before that. False if there is no such session, or it is
+  /// already expiring.
   [[nodiscard]] bool let_expire(session_id id);
 
   /// Exactly once: decides about command `sequence` in the entry at `index`. `fresh` counts it as
@@ -118,8 +118,8 @@ class session_table {
   void complete(session_id id, cached_reply reply);
   /// Adds an event for `to`; false if nobody waits for it: the session is gone, or has acknowledged
   /// it (another replica was faster, and the acknowledgement stands in the same batch). Also false
-  /// for an event that is too large to be sent, and for all behind it: a client never hears what
-  /// comes after a gap.
+  /// for an event that is too large to be sent, and for all behind it: a client gets no events
+  /// after a gap.
   /// Requires: called in order of index, and at one index in order of resource (timers of several
   /// resources may fire at one entry): the numbers of events must be the same on every replica.
   bool publish(session_id to, index_t index, std::string resource, std::string event);
@@ -129,18 +129,18 @@ class session_table {
   /// Sessions that stopped acknowledging their events. When a queue is found full depends on how
   /// this replica batches, so the leader lets them expire through the log.
   [[nodiscard]] std::vector<session_id> overflowed() const;
-  /// Sessions with new events since the last call for which more than half of what may wait does:
-  /// time to ask for an acknowledgement, before `overflowed` tells of them.
+  /// Sessions that got events since the last call, and whose queues are more than half full. They
+  /// should be asked to acknowledge before they overflow.
   [[nodiscard]] std::vector<session_id> take_half_full();
 
   [[nodiscard]] bool contains(session_id id) const;
   /// All sessions with lower ids, in order.
   [[nodiscard]] std::vector<session_id> below(session_id limit) const;
-  /// It lives, and was not let go: more of its commands may come.
+  /// It exists and is not expiring: more of its commands may come.
   [[nodiscard]] bool is_in_use(session_id id) const;
   [[nodiscard]] std::size_t size() const;
   [[nodiscard]] std::uint64_t timeout_ms(session_id id) const;  ///< 0: no such session
-  /// Sessions whose time is over if only the first new leader since their last sign of life counts,
+  /// Sessions whose time is over if only the first new leader since their last contact counts,
   /// in order of id. Their clients have given them up, each by its own clock, so the leader
   /// closes them through the log. Follows from the log, but replicas need not agree on it.
   [[nodiscard]] std::vector<session_id> overdue() const;
@@ -153,10 +153,8 @@ class session_table {
   [[nodiscard]] std::map<session_id, std::uint64_t> unacknowledged() const;
   /// Or the session has ended.
   [[nodiscard]] bool is_acknowledged(session_id id, std::uint64_t event) const;
-  /// Replies cached from `sequence` on, in order (a client that attached again missed them).
-  [[nodiscard]] std::vector<cached_reply> replies_from(session_id id, std::uint64_t sequence) const;
-  /// No session expires or gets overdue before this; moved closer to the truth by `advance`, and
-  /// always later than the time of the last one.
+  /// No session expires or gets overdue before this; `advance` makes it more exact, and
+  /// it is always later than the time of the last `advance`.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// Sessions in use, by the token that opened them.
   [[nodiscard]] const auto& by_token() const { return by_token_; }
@@ -177,7 +175,7 @@ class session_table {
     std::string token;
     std::uint64_t timeout_ms = 0;
     log_time deadline;
-    log_time due;         // the deadline, were there no grace but the first since a sign of life
+    log_time due;         // the deadline if only the first grace since the last contact counts
     bool graced = false;  // there was one since then
     log_time filed;  // where `by_deadline_` has it: never later than what comes next of the two
     std::uint64_t last_sequence = 0;
@@ -214,7 +212,7 @@ class session_table {
     return s.last_sequence - s.replies.size();
   }
   static void extend(session& s, log_time now);
-  /// Its client gives a sign of life.
+  /// Records a contact with its client.
   void touch(session_id id, session& s, log_time now);
   void note_overflow(session_id id, const session& s);
 

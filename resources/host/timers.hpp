@@ -38,7 +38,7 @@ class timers {
       result.push_back(*i);
     return result;
   }
-  /// Removes the timer; false if it was cancelled or moved since `due` told of it.
+  /// Removes the timer; false if it was cancelled or moved since `due` returned it.
   [[nodiscard]] bool take(const due_timer& timer) {
     if (order_.erase(timer) == 0) return false;
     deadlines_.erase(timer.second);

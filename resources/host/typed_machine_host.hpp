@@ -110,7 +110,7 @@ class typed_machine_host final : public machine_host {
       const auto at = std::lower_bound(clock.begin(), clock.end(), next.index, before_index);
       ATOMIX_CHECK(
           at != clock.end() && at->index == next.index, "the clock of a batch has all its tasks");
-      carry_out(context, *at, next);
+      run_task(context, *at, next);
       const auto following = std::next(i);
       if (closes(next) && (following == work.tasks.end() || !close_together(next, *following)))
         settle(context);
@@ -141,6 +141,11 @@ class typed_machine_host final : public machine_host {
     if constexpr (has_read_commands<M>)
       return is_one_of<commands>(typename M::read_commands{}, operation);
     return false;
+  }
+
+  [[nodiscard]] std::optional<holder_view> holder() const override {
+    if constexpr (has_holder<M>) return machine_.holder();
+    return std::nullopt;
   }
 
   [[nodiscard]] const M& machine() const { return machine_; }
@@ -217,7 +222,7 @@ class typed_machine_host final : public machine_host {
     return closes(one) && closes(other) && one.index == other.index;
   }
 
-  void carry_out(run_context& context, clock_mark mark, const task& next) {
+  void run_task(run_context& context, clock_mark mark, const task& next) {
     switch (next.kind) {
       case task_kind::command:
         context.enter(mark, &next);

@@ -17,15 +17,10 @@ absl::Status ended_status() {
   return absl::FailedPreconditionError("The session has ended. Open a new one.");
 }
 
-absl::StatusOr<outcome> outcome_of(resources::task_reply reply) {
-  if (reply.code != absl::StatusCode::kOk) return absl::Status(reply.code, reply.error);
-  return outcome{reply.index, std::move(reply.result)};
-}
-
 }  // namespace
 
 void local_invoker::command(const resource_name& resource, std::string operation, completion done) {
-  replica_->soon(
+  replica_->enqueue(
       [this, c = local_replica::call{this, resource, std::move(operation), std::move(done)}] {
         replica_->command(c);
       });
@@ -33,7 +28,7 @@ void local_invoker::command(const resource_name& resource, std::string operation
 
 void local_invoker::query(
     const resource_name& resource, std::string operation, consistency, completion done) {
-  replica_->soon(
+  replica_->enqueue(
       [this, c = local_replica::call{this, resource, std::move(operation), std::move(done)}] {
         replica_->query(c);
       });
@@ -65,7 +60,7 @@ void local_invoker::enter(session_state state) {
     if (watchers_.contains(id)) watcher(state);
 }
 
-void local_invoker::hear(const resources::session_event& event) {
+void local_invoker::deliver(const resources::session_event& event) {
   events_seen_ = event.number;
   const auto listeners = listeners_;
   for (const auto& [id, entry] : listeners) {
@@ -75,18 +70,18 @@ void local_invoker::hear(const resources::session_event& event) {
 }
 
 local_replica::local_replica(resources::machine_registry registry)
-    : registry_(std::move(registry)) {}
+    : planner_(std::move(registry)) {}
 
 std::shared_ptr<local_invoker> local_replica::connect(std::uint64_t timeout_ms) {
   std::shared_ptr<local_invoker> session{new local_invoker{*this, services_}};
   session->timeout_ms_ = timeout_ms;
   invokers_.push_back(session);
-  soon([this, session] { open(*session); });
+  enqueue([this, session] { open(*session); });
   return session;
 }
 
 void local_replica::reopen(const std::shared_ptr<local_invoker>& session) {
-  soon([this, session] { open(*session); });
+  enqueue([this, session] { open(*session); });
 }
 
 void local_replica::open(local_invoker& session) {
@@ -98,7 +93,7 @@ void local_replica::open(local_invoker& session) {
 }
 
 void local_replica::advance(std::uint64_t ms) {
-  soon([this, ms] {
+  enqueue([this, ms] {
     for (std::uint64_t left = ms; left > 0;) {
       const std::uint64_t step = std::min(left, step_ms);
       left -= step;
@@ -107,23 +102,23 @@ void local_replica::advance(std::uint64_t ms) {
       const std::vector<session_id> ended = sessions_.advance(now_);
       keep_alive();
       run_closings(ended);
-      tell_ended(ended, session_state::expired);
+      notify_ended(ended, session_state::expired);
     }
   });
 }
 
 void local_replica::expire(const std::shared_ptr<local_invoker>& session) {
-  soon([session] { session->enter(session_state::suspended); });
-  // It may have spoken just now: its whole timeout has to pass.
+  enqueue([session] { session->enter(session_state::suspended); });
+  // It may have sent something just now: its whole timeout has to pass.
   advance(std::max(session->timeout_ms_, resources::session_table::timeout_ms_min));
 }
 
 void local_replica::close(const std::shared_ptr<local_invoker>& session) {
-  soon([this, session] {
+  enqueue([this, session] {
     index_ = index_.next();
     if (!sessions_.close(session->id_)) return;
     run_closings({session->id_});
-    tell_ended({session->id_}, session_state::closed);
+    notify_ended({session->id_}, session_state::closed);
   });
 }
 
@@ -138,8 +133,8 @@ std::uint64_t local_replica::state_hash() const {
   return hash.value();
 }
 
-// What is called inside a completion or listener waits its turn: no reply overtakes another.
-void local_replica::soon(std::function<void()> work) {
+// A call inside a completion or listener runs after it, so no reply overtakes another.
+void local_replica::enqueue(std::function<void()> work) {
   waiting_.push_back(std::move(work));
   if (working_) return;
   working_ = true;
@@ -162,15 +157,17 @@ void local_replica::query(const call& c) {
   // Events are delivered with the command that caused them.
   if (c.operation == until_events_are_handled) return c.done(outcome{index_, {}});
   if (const absl::Status refused = check(c); !refused.ok()) return c.done(refused);
-  const auto host = host_of(c.resource);
-  if (!host.ok()) return c.done(host.status());
-  resources::query_result found = (*host)->query(c.from->id_, now_, c.operation);
+  auto to = planner_.plan_query(
+      directory_, {c.resource.name, c.resource.type}, c.from->id_, now_, c.operation);
+  if (std::holds_alternative<resources::resource_number>(to))
+    to = hosts_.at(c.resource.name)->query(c.from->id_, now_, c.operation);
+  auto& found = std::get<resources::query_result>(to);
   if (found.code != absl::StatusCode::kOk) return c.done(absl::Status(found.code, found.error));
   c.done(outcome{index_, std::move(found.result)});
 }
 
 absl::Status local_replica::check(const call& c) const {
-  if (c.resource.name.empty()) return absl::InvalidArgumentError("A resource needs a name.");
+  if (c.resource.name.empty()) return resources::command_planner::missing_name();
   return sessions_.contains(c.from->id_) ? absl::OkStatus() : ended_status();
 }
 
@@ -180,40 +177,21 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
   const std::uint64_t sequence = ++from.sequence_;
   if (sessions_.admit(from.id_, sequence, index_, now_).verdict != resources::admission::fresh)
     return ended_status();
-  const auto finish = [&](absl::StatusOr<outcome> reply) {
-    sessions_.complete(from.id_, {sequence, index_, reply.status().code(), {}, {}});
-    return reply;
-  };
-  const auto host = host_of(c.resource);
-  if (!host.ok()) return finish(host.status());
-  if (c.operation.empty()) {
-    static_cast<void>(
-        run_host(c.resource.name, **host, {{resources::task_kind::deleted, index_, {}, 0, {}}}));
-    hosts_.erase(c.resource.name);
-    return finish(outcome{index_, {}});
+  const std::string& name = c.resource.name;
+  resources::command_plan plan = planner_.plan(
+      directory_,
+      {name, c.resource.type},
+      {resources::task_kind::command, index_, from.id_, sequence, shared_bytes{c.operation}},
+      now_);
+  if (plan.created != nullptr) hosts_.emplace(name, std::move(plan.created));
+  if (plan.work.kind == resources::task_kind::deleted) {
+    run_host(name, *hosts_.at(name), {plan.work});
+    hosts_.erase(name);
   }
-  const resources::task work{
-      resources::task_kind::command, index_, from.id_, sequence, shared_bytes{c.operation}};
-  if (!hosts_.contains(c.resource.name) && (*host)->undoes(c.operation))
-    return finish(outcome_of(std::move(run_host(c.resource.name, **host, {work}).front())));
-  hosts_.try_emplace(c.resource.name, *host);
-  return finish(run(c.resource.name, &work));
-}
-
-// A fresh one, which nobody keeps yet, if there is none.
-absl::StatusOr<std::shared_ptr<resources::machine_host>> local_replica::host_of(
-    const resource_name& resource) const {
-  const auto found = hosts_.find(resource.name);
-  if (found != hosts_.end()) {
-    if (found->second->type_name() == resource.type) return found->second;
-    return absl::FailedPreconditionError(
-        "Inconsistent resource type: \"" + resource.name + "\" is a "
-        + std::string(found->second->type_name()) + ", not a " + resource.type + ".");
-  }
-  std::shared_ptr<resources::machine_host> host = registry_.make(resource.type);
-  if (host == nullptr)
-    return absl::InvalidArgumentError("There is no resource type \"" + resource.type + "\".");
-  return host;
+  resources::task_reply reply = plan.reply ? *std::move(plan.reply) : run_command(name, plan.work);
+  sessions_.complete(from.id_, {sequence, index_, reply.code, {}, {}});
+  if (reply.code != absl::StatusCode::kOk) return absl::Status(reply.code, reply.error);
+  return outcome{reply.index, std::move(reply.result)};
 }
 
 void local_replica::keep_alive() {
@@ -224,15 +202,14 @@ void local_replica::keep_alive() {
   }
 }
 
-// Shows the present entry to all resources, and to one of them its command.
-absl::StatusOr<outcome> local_replica::run(
-    const std::string& name, const resources::task* command) {
-  absl::StatusOr<outcome> reply = outcome{index_, {}};
-  for (const auto& [host_name, host] : hosts_) {
-    std::vector<resources::task> tasks;
-    if (command != nullptr && host_name == name) tasks.push_back(*command);
-    for (resources::task_reply& each : run_host(host_name, *host, std::move(tasks)))
-      reply = outcome_of(std::move(each));
+// The other resources see the entry too, so that their timers fire.
+resources::task_reply local_replica::run_command(
+    const std::string& name, const resources::task& command) {
+  resources::task_reply reply;
+  for (const auto& [each, host] : hosts_) {
+    auto replies =
+        run_host(each, *host, std::vector<resources::task>(each == name ? 1 : 0, command));
+    if (!replies.empty()) reply = std::move(replies.front());
   }
   return reply;
 }
@@ -240,10 +217,12 @@ absl::StatusOr<outcome> local_replica::run(
 void local_replica::run_closings(const std::vector<session_id>& ended) {
   std::vector<resources::task> tasks;
   tasks.reserve(ended.size());
-  for (const session_id session : ended)
+  for (const session_id session : ended) {
+    directory_.end_session(session);
     tasks.push_back({resources::task_kind::session_closed, index_, session, 0, {}});
+  }
   for (const auto& [name, host] : hosts_)
-    static_cast<void>(run_host(name, *host, tasks));
+    run_host(name, *host, tasks);
   deliver_events();
 }
 
@@ -262,11 +241,11 @@ void local_replica::deliver_events() {
   for (const auto& session : invokers) {
     if (session->state_ != session_state::connected) continue;
     for (const auto& event : sessions_.events_after(session->id_, session->events_seen_))
-      session->hear(event);
+      session->deliver(event);
   }
 }
 
-void local_replica::tell_ended(const std::vector<session_id>& ended, session_state how) {
+void local_replica::notify_ended(const std::vector<session_id>& ended, session_state how) {
   for (const session_id id : ended) {
     for (const auto& session : std::vector(invokers_))
       if (session->id_ == id) session->enter(how);

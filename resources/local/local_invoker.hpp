@@ -8,6 +8,7 @@
 #pragma once
 
 #include "resources/handle/invoker.hpp"
+#include "resources/host/command_planner.hpp"
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/session_table.hpp"
 #include "resources/local/local_port.hpp"
@@ -44,7 +45,7 @@ class local_invoker final : public invoker {
 
   [[nodiscard]] session_id id() const { return id_; }
   [[nodiscard]] session_state state() const { return state_; }
-  /// Of events and of its state, that were not forgotten: handles leave none behind.
+  /// How many listeners of events and of its state are registered.
   [[nodiscard]] std::size_t listeners() const { return listeners_.size() + watchers_.size(); }
 
  private:
@@ -52,7 +53,7 @@ class local_invoker final : public invoker {
   local_invoker(local_replica& replica, const std::shared_ptr<resources::local_services>& others)
       : replica_(&replica), port_(std::make_shared<resources::local_port>(others)) {}
   void enter(session_state state);
-  void hear(const resources::session_event& event);
+  void deliver(const resources::session_event& event);
 
   local_replica* replica_;
   std::shared_ptr<resources::local_port> port_;
@@ -67,7 +68,7 @@ class local_invoker final : public invoker {
 };
 
 /// What a replica does with committed entries, without the consensus before it: each call is an
-/// entry of its own. Outlives the invokers it gave away. Owned by one thread.
+/// entry of its own. Must outlive its invokers. Owned by one thread.
 class local_replica {
  public:
   explicit local_replica(resources::machine_registry registry = resources::builtin_machines());
@@ -76,10 +77,10 @@ class local_replica {
   [[nodiscard]] std::shared_ptr<local_invoker> connect(std::uint64_t timeout_ms = 10'000);
   /// Log time moves on; sessions keep themselves alive meanwhile. Timers fire on time.
   void advance(std::uint64_t ms);
-  /// The session falls silent until the replica gives it up: log time moves on by its timeout.
+  /// The session sends nothing until it expires: log time moves on by its timeout.
   void expire(const std::shared_ptr<local_invoker>& session);
   void close(const std::shared_ptr<local_invoker>& session);
-  /// An expired client starts over with a new session, as the client's policy may have it.
+  /// Gives an expired client a new session.
   void reopen(const std::shared_ptr<local_invoker>& session);
 
   [[nodiscard]] log_time now() const { return now_; }
@@ -95,23 +96,22 @@ class local_replica {
     completion done;
   };
 
-  void soon(std::function<void()> work);
+  void enqueue(std::function<void()> work);
   void open(local_invoker& session);
   void command(const call& c);
   void query(const call& c);
   [[nodiscard]] absl::StatusOr<outcome> apply(const call& c);
-  [[nodiscard]] absl::StatusOr<std::shared_ptr<resources::machine_host>> host_of(
-      const resource_name& resource) const;
   [[nodiscard]] absl::Status check(const call& c) const;
   void keep_alive();
-  absl::StatusOr<outcome> run(const std::string& name, const resources::task* command);
+  resources::task_reply run_command(const std::string& name, const resources::task& command);
   void run_closings(const std::vector<session_id>& ended);
   std::vector<resources::task_reply> run_host(
       const std::string& name, resources::machine_host& host, std::vector<resources::task> tasks);
   void deliver_events();
-  void tell_ended(const std::vector<session_id>& ended, session_state how);
+  void notify_ended(const std::vector<session_id>& ended, session_state how);
 
-  resources::machine_registry registry_;
+  resources::command_planner planner_;
+  resources::directory directory_;
   resources::session_table sessions_;
   std::map<std::string, std::shared_ptr<resources::machine_host>> hosts_;
   std::vector<std::shared_ptr<local_invoker>> invokers_;

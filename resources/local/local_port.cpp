@@ -28,7 +28,7 @@ void local_port::request(
     const std::string& address,
     const std::string& name,
     std::string content,
-    std::chrono::milliseconds /*patience*/,
+    std::chrono::milliseconds /*timeout*/,
     answer done) {
   const auto found = all_->by_address.find(address + " " + name);
   if (found == all_->by_address.end())

@@ -28,7 +28,7 @@ class local_port final : public direct_port {
       const std::string& address,
       const std::string& name,
       std::string content,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       answer done) override;
 
  private:

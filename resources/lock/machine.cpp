@@ -75,6 +75,11 @@ void machine::query(query_context& c, const proto::GetState&) const {
   c.reply(reply);
 }
 
+std::optional<holder_view> machine::holder() const {
+  if (!holder_) return std::nullopt;
+  return holder_view{holder_->by.session, {}, holder_->token.value(), waiting_.size()};
+}
+
 void machine::query(query_context& c, const proto::Check& op) const {
   c.reply(answer(holder_ && holder_->token == index_t{op.token()}));
 }

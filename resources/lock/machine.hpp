@@ -31,6 +31,7 @@ class machine {
   void apply(commit_context& c, const proto::Withdraw& op);
   void query(query_context& c, const proto::GetState& op) const;
   void query(query_context& c, const proto::Check& op) const;
+  [[nodiscard]] std::optional<holder_view> holder() const;
   void on_session_closed(commit_context& c, session_id session);
   void settle(commit_context& c);
   void on_deleted(commit_context& c);

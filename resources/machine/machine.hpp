@@ -10,6 +10,7 @@
 #pragma once
 
 #include "resources/machine/answer_limit.hpp"
+#include "resources/machine/holder.hpp"
 #include "resources/state/state.hpp"
 
 #include "raft/base/ids.hpp"
@@ -196,8 +197,8 @@ concept walks_state = requires(const M& m, state_walk& walk) {
 ///   void query(query_context&, const Query&) const;
 /// and its state, see `resources/state/state.hpp`:
 ///   auto state() { return std::tie(...); }
-/// It may also have `settle` (see `settles`), `on_deleted` (see `hears_deletion`) and `undo` (see
-/// `has_undo`).
+/// It may also have `settle` (see `settles`), `on_deleted` (see `hears_deletion`), `undo` (see
+/// `has_undo`) and `holder` (see `has_holder`).
 template <class M>
 concept replicated_machine =
     std::default_initializable<M> &&(describes_state<M> || walks_state<M>)&&requires(

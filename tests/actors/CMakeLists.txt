@@ -24,6 +24,7 @@ atomix_test(snapshots_test SOURCES restore_test.cpp snapshots/snapshot_window_te
 atomix_test(
   actors_alone_test
   SOURCES applier/applier_test.cpp
+          applier/applier_classes_test.cpp
           base/batch_frames_test.cpp
           health/cluster_health_test.cpp
           node/disk_comparison_test.cpp
@@ -37,5 +38,6 @@ atomix_test(
           base/repeated_warnings_test.cpp
           session/session_time_test.cpp
           base/escaped_text_test.cpp
+          snapshots/snapshot_transfer_test.cpp
           base/turn_test.cpp
   DEPENDS atomix_sim)

@@ -1,16 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The applier alone: what it tells the gateway of the entries that it is given.
+// The applier alone: what it sends the gateway for the entries that it applies.
 #include "actors/applier/applier.hpp"
 
-#include "actors/rules/peer_hello.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/engine/process.hpp"
-
-#include "resources/counter/counter.pb.h"
-#include "resources/counter/machine.hpp"
-#include "resources/session.pb.h"
-
-#include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -22,19 +15,14 @@
 #include <utility>
 #include <vector>
 
+#include "tests/actors/applier/log_builder.hpp"
 #include "tests/actors/hearing_node.hpp"
 
 namespace atomix::actors {
 namespace {
 
-gateway_actor::behavior_type hearing_gateway(gateway_actor::pointer, words* heard) {
+caf::behavior hearing_gateway(caf::event_based_actor*, words* heard) {
   return {
-      [](const replica_refs&) {},
-      [](const connection_opened&) {},
-      [](const inbound&) {},
-      [](const connection_closed&) {},
-      [](const leadership&) {},
-      [](const read_granted&) {},
       [=](const applied_output& out) {
         for (const auto& e : out.events)
           heard->push_back(absl::StrCat("event ", e.event.number));
@@ -47,37 +35,13 @@ gateway_actor::behavior_type hearing_gateway(gateway_actor::pointer, words* hear
         for (const auto& a : in.answers)
           heard->push_back(absl::StrCat("answer ", a.id));
       },
-      [](const handed_over&) {},
-      [](const roster&) {},
-      [](const member_removed&) {},
-      [](const client_frame&) {},
-      [](const keep_alives_due&) {},
-      [](const access_guard&) {},
-      [](const status_wanted&) {},
-      [](const turn_ends&) {},
   };
 }
 
-/// Keeps the state that it is given.
-snapshots_actor::behavior_type hearing_keeper(
-    snapshots_actor::pointer, std::shared_ptr<encoded_snapshot>* saved) {
-  return {
-      [](const replica_refs&) {},
-      [](const roster&) {},
-      [](const snapshot_due&) {},
-      [=](const state_encoded& in) { *saved = in.state; },
-      [](const snapshot_written&) {},
-      [](const snapshot_wanted&) {},
-      [](const snapshot_said&) {},
-      [](const part_wanted&) {},
-      [](const part_read&) {},
-      [](const part_stored&) {},
-      [](const snapshot_fetched&) {},
-      [](const asker_gone&) {},
-      [](const snapshot_checked&) {},
-      [](const deliveries_due&) {},
-      [](const view_request&) { return snapshot_view{}; },
-  };
+caf::behavior hearing_keeper(caf::event_based_actor*, std::shared_ptr<encoded_snapshot>* saved) {
+  return {[=](const state_encoded& in) {
+    *saved = in.state;
+  }};
 }
 
 class scripted_disk final : public disk_worker {
@@ -92,7 +56,7 @@ class scripted_disk final : public disk_worker {
 };
 
 /// One session, which listens to one counter and may have two events that it has not acknowledged.
-struct applier_test : testing::Test {
+struct applier_test : testing::Test, log_builder {
   using entries = std::vector<raft::entry>;
 
   words heard;
@@ -100,18 +64,12 @@ struct applier_test : testing::Test {
   sim::world at{1};
   sim::process life{at, "n1", sim::local_clock{}};
   applier_actor subject;
-  session_id session;
-
   scripted_disk disk;
   std::shared_ptr<encoded_snapshot> saved;
 
   applier_test() {
     begin(nullptr);
-    log::Entry open;
-    open.mutable_open_session()->set_timeout_ms(10'000);
-    raft::entry opening = entry_of(open);
-    session = session_id{opening.id.index.value()};
-    commit({opening});
+    commit({opening()});
     commit({command(resources::counter::proto::Listen{})});
     run();
   }
@@ -120,7 +78,7 @@ struct applier_test : testing::Test {
     subject = nullptr;
   }
 
-  /// A new one, which goes on from there.
+  /// Starts a new applier from the snapshot.
   void begin(std::shared_ptr<decoded_snapshot> from) {
     resources::session_limits limits;
     limits.events_max = 2;
@@ -131,61 +89,16 @@ struct applier_test : testing::Test {
         outside,
         applier_parts{node_id{1}, resources::builtin_machines(), limits, std::move(from)});
     replica_refs others;
-    others.gateway = life.system().spawn(hearing_gateway, &heard);
+    others.gateway = caf::actor_cast<gateway_actor>(life.system().spawn(hearing_gateway, &heard));
     others.node = life.system().spawn(hearing_node, &node_heard);
-    others.snapshots = life.system().spawn(hearing_keeper, &saved);
+    others.snapshots =
+        caf::actor_cast<snapshots_actor>(life.system().spawn(hearing_keeper, &saved));
     caf::anon_send(subject, std::move(others));
     caf::anon_send(subject, leadership{term_t{1}, node_id{1}});
   }
 
   void commit(entries all) { caf::anon_send(subject, committed_entries{std::move(all)}); }
   void run() { at.run_until(at.now() + 1 * sim::millisecond); }
-
-  [[nodiscard]] raft::entry entry_of(const log::Entry& e) {
-    raft::entry made;
-    made.id = {term_t{1}, index_t{++last_}};
-    made.time = log_time{last_};
-    made.data = shared_bytes{e.SerializeAsString()};
-    return made;
-  }
-  template <class Operation>
-  [[nodiscard]] raft::entry command(const Operation& operation, const std::string& name = "n") {
-    log::Entry e;
-    auto& c = *e.mutable_command();
-    c.set_session(session.value());
-    c.set_sequence(++sequence_);
-    c.set_resource(name);
-    c.set_type("counter");
-    c.set_operation(resources::encode_op<resources::counter::machine::commands>(operation));
-    return entry_of(e);
-  }
-  [[nodiscard]] raft::entry snapshots_on() {
-    resources::session_limits limits;
-    limits.events_max = 2;
-    raft::configuration all_can;
-    all_can.cluster = "c";
-    all_can.features = {feature_snapshots, feature_of_type("counter")};
-    all_can.limits = limits.by_name();
-    raft::entry change = entry_of({});
-    change.kind = raft::entry_kind::configuration;
-    change.data = shared_bytes{raft::encode(all_can)};
-    return change;
-  }
-  [[nodiscard]] raft::entry addition(const std::string& name = "n") {
-    resources::counter::proto::Add add;
-    add.set_delta(1);
-    return command(add, name);
-  }
-  [[nodiscard]] raft::entry acknowledgement(std::uint64_t events) {
-    log::Entry e;
-    e.mutable_keep_alive()->set_session(session.value());
-    e.mutable_keep_alive()->set_events_seen(events);
-    return entry_of(e);
-  }
-
- private:
-  std::uint64_t last_ = 0;
-  std::uint64_t sequence_ = 0;
 };
 
 // Clients acknowledge many events together. One that was never asked lost its session.
@@ -196,7 +109,7 @@ TEST_F(applier_test, asks_a_session_to_acknowledge_before_it_has_too_many_events
   EXPECT_EQ(heard, (words{"event 1", "event 2", "session 1 is asked to acknowledge"}));
 }
 
-TEST_F(applier_test, tells_of_a_session_that_does_not_take_its_events) {
+TEST_F(applier_test, reports_a_session_that_does_not_acknowledge_its_events) {
   commit({addition(), addition()});
   run();
   heard.clear();
@@ -217,15 +130,15 @@ TEST_F(applier_test, takes_what_several_sessions_have_seen_from_one_entry) {
   EXPECT_EQ(heard, (words{"event 1", "event 2", "event 3", "session 1 is asked to acknowledge"}));
 }
 
-// Whoever leads anew has much to apply, and healthy sessions' acknowledgements stand in it.
-TEST_F(applier_test, takes_no_session_for_full_while_more_of_the_log_waits) {
+// A new leader has a backlog, which contains the acknowledgements of healthy sessions.
+TEST_F(applier_test, reports_no_full_session_while_it_has_a_backlog) {
   commit({addition(), addition(), addition()});
   commit({acknowledgement(3)});  // comes while the first run is under way
   run();
   EXPECT_EQ(heard, (words{"event 1", "event 2", "event 3", "session 1 is asked to acknowledge"}));
 }
 
-TEST_F(applier_test, goes_on_from_a_snapshot_as_if_it_had_applied_the_log) {
+TEST_F(applier_test, continues_from_a_snapshot_as_if_it_had_applied_the_log) {
   commit({addition()});
   commit({addition()});
   caf::anon_send(subject, encode_state{});
@@ -237,7 +150,7 @@ TEST_F(applier_test, goes_on_from_a_snapshot_as_if_it_had_applied_the_log) {
   sim::disk media{prng{1}};
   ASSERT_TRUE(media.make_directory("d").ok());
   snapshot_writing writing{media, "d", *saved, true};
-  ASSERT_TRUE(*writing.go_on());
+  ASSERT_TRUE(*writing.write_next());
   auto loaded = load_state(media, "d/0000000000000005.snapshot", resources::builtin_machines());
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   begin(*std::move(loaded));

@@ -201,17 +201,19 @@ TEST_F(session_table_test, verdicts) {
   EXPECT_EQ(table.admit(session_id{99}, 1, index_t{300}, now).verdict, admission::unknown_session);
 }
 
-TEST_F(session_table_test, replies_complete_in_any_order_and_are_told_in_theirs) {
+TEST_F(session_table_test, replies_complete_in_any_order) {
   for (const std::uint64_t sequence : {1U, 2U, 3U})
     ASSERT_EQ(admit(sequence), admission::fresh);
   complete(3, "three");
   complete(1, "one");
   complete(9, "of nobody");
-  const auto found = table.replies_from(client, 1);
-  ASSERT_EQ(found.size(), 2U);
-  EXPECT_EQ(found[0].result, "one");
-  EXPECT_EQ(found[1].result, "three");
-  EXPECT_EQ(table.replies_from(client, 2).size(), 1U);
+  EXPECT_EQ(admit(2), admission::pending);
+  for (const auto& [sequence, result] : {std::pair{1U, "one"}, {3U, "three"}}) {
+    const admitted again = table.admit(client, sequence, index_t{200}, now);
+    ASSERT_EQ(again.verdict, admission::duplicate);
+    EXPECT_EQ(again.reply->result, result);
+  }
+  EXPECT_EQ(table.queues().front().used, 3U) << "the reply to no command is not kept";
 }
 
 TEST_F(session_table_test, a_reply_acknowledged_before_it_was_completed_here_is_dropped) {
@@ -219,7 +221,7 @@ TEST_F(session_table_test, a_reply_acknowledged_before_it_was_completed_here_is_
   ASSERT_TRUE(seen(1));
   complete(1);
   EXPECT_EQ(admit(1), admission::forgotten);
-  EXPECT_TRUE(table.replies_from(client, 1).empty());
+  EXPECT_EQ(table.queues().front().used, 0U);
 }
 
 TEST_F(session_table_test, acknowledging_more_than_there_was_does_no_harm) {

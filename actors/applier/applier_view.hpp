@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The applier's part of a member's status.
+#pragma once
+
+#include "actors/applier/log_applier.hpp"
+
+namespace atomix::actors {
+
+/// Reads machines directly: their actors run on the applier's thread.
+[[nodiscard]] applier_view view_of(const log_applier& state, const view_request& wanted);
+
+}  // namespace atomix::actors

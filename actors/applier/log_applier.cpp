@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/applier/log_applier.hpp"
+
+#include "actors/base/parse.hpp"
+
+#include "resources/session.pb.h"
+
+#include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+#include "raft/core/configuration.hpp"
+#include "raft/core/log_view.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+/// The replies or events of all resources, each with the number of its resource.
+template <class Item>
+std::vector<std::pair<resource_number, Item>> in_log_order(
+    std::vector<resource_results>& results,
+    std::vector<Item> resources::batch_results::*items,
+    node_id self) {
+  std::vector<std::pair<resource_number, Item>> all;
+  for (resource_results& one : results) {
+    for (Item& item : one.results.*items)
+      all.emplace_back(one.resource, std::move(item));
+  }
+  if (results.size() < 2) return all;
+  const auto key = [self](const auto& one) {
+    // Planted: the order of a hash table, which differs between replicas.
+    if (planted(bug::unordered_apply))
+      return std::pair{index_t{}, (one.first * self.value()) >> 7U};
+    return std::pair{one.second.index, one.first};
+  };
+  // Stable: the events of one entry on one resource keep their order.
+  std::stable_sort(
+      all.begin(), all.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
+  return all;
+}
+
+resources::cached_reply cached(resources::task_reply& r) {
+  return {r.sequence, r.index, r.code, std::move(r.error), std::move(r.result)};
+}
+
+}  // namespace
+
+log_applier::log_applier(
+    resources::machine_registry registry,
+    const resources::session_limits& limits,
+    raft::entry_id last_at_start)
+    : planner_(std::move(registry)), last_at_start_(last_at_start) {
+  tables_->sessions.use(limits);
+}
+
+void log_applier::add(std::vector<raft::entry> committed) {
+  if (!backlog_.empty()) sometimes(probe::applier_behind);
+  std::move(committed.begin(), committed.end(), std::back_inserter(backlog_));
+}
+
+std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_clock) {
+  ATOMIX_CHECK(has_backlog() && applied_ == reached_.id.index, "one run follows the other");
+  // A long replay is cut into runs, so that each reuses the memory of the last.
+  constexpr std::size_t run_max = 16'384;
+  const std::size_t count = std::min(run_max, backlog_.size());
+  if (count > 1) sometimes(probe::entries_applied_together);
+  const log_time last_time = backlog_[count - 1].time;
+  const bool by_last_time = planted(bug::replay_judged_by_now) && applied_.is_none();
+  clock_.reserve(count);
+  for (std::size_t i = 0; i < count; ++i, backlog_.pop_front()) {
+    const raft::entry& entry = backlog_.front();
+    // Sessions go by log time, so they end at the same entry on every replica.
+    const clock_mark at{entry.id.index, own_clock.value_or(entry.time)};
+    clock_.push_back({entry.id.index, entry.time});
+    reached_.id = entry.id;
+    reached_.time = entry.time;
+    bytes_applied_ += raft::log_view::cost(entry);
+    if (entry.kind == raft::entry_kind::term_start) tables_->sessions.grant_grace(at.time);
+    for (const session_id expired : tables_->sessions.advance(by_last_time ? last_time : at.time))
+      end_session({expired, false}, at.index);
+    if (entry.kind == raft::entry_kind::command) plan_entry(entry.data, at);
+    if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
+  }
+  table_.wake(last_time);
+  return std::exchange(created_, {});
+}
+
+void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
+  if (auto c = command_view::in(data)) return plan_command(*std::move(c), at);
+  const auto e = parse<log::Entry>(data.view());
+  if (!e) return;
+  switch (e->body_case()) {
+    case log::Entry::kOpenSession: {
+      const auto& o = e->open_session();
+      const session_id id = tables_->sessions.open(at.index, o.token(), o.timeout_ms(), at.time);
+      return output_.opened.push_back({o.token(), id, sessions().timeout_ms(id)});
+    }
+    case log::Entry::kCommand:
+      return plan_command(command_view::of(e->command()), at);
+    case log::Entry::kKeepAlive:
+      return plan_keep_alive(e->keep_alive(), at.time);
+    case log::Entry::kKeepAlives:
+      for (const log::KeepAlive& k : e->keep_alives().sessions())
+        plan_keep_alive(k, at.time);
+      return;
+    case log::Entry::kCloseSession:
+      return plan_close(e->close_session(), at.index);
+    case log::Entry::BODY_NOT_SET:
+      return;  // of a newer version: all replicas of this version skip it
+  }
+}
+
+void log_applier::plan_command(command_view c, clock_mark at) {
+  auto& [sessions, directory] = *tables_;
+  if (!sessions.keep_alive(c.session, c.replies_seen, c.events_seen, at.time)) {
+    sometimes(probe::command_after_session_end);
+    return output_.gone.push_back({c.session, false});
+  }
+  const auto admitted = sessions.admit(c.session, c.sequence, at.index, at.time);
+  if (admitted.verdict == resources::admission::duplicate)
+    return output_.replies.push_back({c.session, *admitted.reply});
+  // Pending: the reply follows. Forgotten: the client has it. Gap: the client sends again.
+  if (admitted.verdict != resources::admission::fresh) return;
+  resources::command_plan plan = planner_.plan(
+      directory,
+      {c.resource, c.type},
+      {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
+      at.time);
+  if (plan.created != nullptr) {
+    table_.add(plan.resource, std::string(c.resource), std::move(plan.created));
+    created_.push_back(plan.resource);
+  }
+  if (plan.resource != 0) table_.add_task(plan.resource, std::move(plan.work));
+  if (!plan.reply) return;
+  output_.replies.push_back({c.session, cached(*plan.reply)});
+  sessions.complete(c.session, output_.replies.back().reply);
+}
+
+void log_applier::plan_keep_alive(const log::KeepAlive& k, log_time now) {
+  const session_id session{k.session()};
+  if (!tables_->sessions.keep_alive(session, k.replies_seen(), k.events_seen(), now)) {
+    sometimes(probe::keep_alive_after_session_end);
+    return output_.gone.push_back({session, false});
+  }
+  const auto* last = sessions().last_event(session);
+  output_.kept.push_back({session, last == nullptr ? 0 : last->number, k.sent_ms()});
+}
+
+void log_applier::plan_close(const log::CloseSession& c, index_t index) {
+  const session_id session{c.session()};
+  // A leader closes overdue sessions. For their clients they have expired.
+  const bool by_client = !sessions().is_overdue(session);
+  if (!c.let_expire() && tables_->sessions.close(session))
+    return end_session({session, by_client}, index);
+  if (c.let_expire() && tables_->sessions.let_expire(session)) sometimes(probe::session_let_go);
+  output_.gone.push_back({session, false});
+}
+
+void log_applier::end_session(gone_session gone, index_t index) {
+  output_.gone.push_back(gone);
+  const auto used = tables_->directory.end_session(gone.session);
+  if (used.size() > 1) sometimes(probe::session_end_concerns_many);
+  for (const resource_number number : used)
+    table_.add_task(number, {resources::task_kind::session_closed, index, gone.session, 0, {}});
+}
+
+void log_applier::plan_configuration(const raft::entry& entry) {
+  auto c = raft::decode_configuration(entry.data.view());
+  if (!c.ok()) return;
+  use_configuration(*c);
+  if (planted(bug::stale_configuration) && !reached_.configured.is_none()) return;
+  reached_.configured = entry.id.index;
+  reached_.members = *std::move(c);
+}
+
+// The log decides which types exist, so replicas of different versions agree.
+void log_applier::use_configuration(const raft::configuration& c) {
+  if (c.cluster.empty()) return;  // of format 1
+  std::set<std::string, std::less<>> enabled;
+  for (const std::string& type : planner_.registry().type_names())
+    if (c.features.contains(feature_of_type(type))) enabled.insert(type);
+  planner_.enable_only(std::move(enabled));
+  snapshots_are_on_ = c.features.contains(feature_snapshots);
+  tables_->sessions.use(resources::session_limits::from(c.limits));
+}
+
+void log_applier::dispatch(const resource_table::batch_sink& send) {
+  if (!table_.busy().empty()) table_.dispatch(std::move(clock_), send);
+  clock_.clear();
+}
+
+void log_applier::add_results(resource_results results) {
+  ATOMIX_CHECK(!has_all_results(), "only busy resources have results");
+  table_.update(results.resource, results.results.next_deadline, results.state_hash);
+  results_.push_back(std::move(results));
+}
+
+finished_run log_applier::finish_run(const replica_role& role) {
+  ATOMIX_CHECK(has_all_results(), "a run ends when all its resources have answered");
+  complete_replies(role);
+  publish_events(role);
+  results_.clear();
+  finished_run done{std::exchange(output_, {}), table_.end_run()};
+  ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
+  ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
+  applied_ = reached_.id.index;
+  // The backlog may contain the acknowledgements.
+  if (!has_backlog()) done.output.overflowed = sessions().overflowed();
+  done.output.awaited = tables_->sessions.take_half_full();
+  return done;
+}
+
+void log_applier::complete_replies(const replica_role& role) {
+  // No client waits here. One that misses a reply sends its command again.
+  if (!role.leads || is_replaying()) {
+    for (resource_results& one : results_) {
+      for (resources::task_reply& r : one.results.replies)
+        tables_->sessions.complete(r.session, cached(r));
+    }
+    return;
+  }
+  auto all = in_log_order(results_, &resources::batch_results::replies, role.self);
+  output_.replies.reserve(output_.replies.size() + all.size());
+  for (auto& [number, r] : all) {
+    output_.replies.push_back({r.session, cached(r)});
+    tables_->sessions.complete(r.session, output_.replies.back().reply);
+  }
+}
+
+void log_applier::publish_events(const replica_role& role) {
+  for (auto& [number, e] : in_log_order(results_, &resources::batch_results::events, role.self)) {
+    const std::string& name = table_.slots().at(number).name;
+    if (!tables_->sessions.publish(e.to, e.index, name, std::move(e.event)) || !role.leads)
+      continue;
+    if (const auto* event = sessions().last_event(e.to)) output_.events.push_back({e.to, *event});
+  }
+}
+
+std::shared_ptr<decoded_snapshot> log_applier::release() {
+  ATOMIX_CHECK(table_.busy().empty(), "the state is replaced between runs");
+  auto old = std::make_shared<decoded_snapshot>();
+  old->directory = std::exchange(tables_->directory, {});
+  for (const auto& [number, slot] : table_.slots())
+    old->machines.emplace(number, slot.host);
+  table_ = {};
+  return old;
+}
+
+void log_applier::load(decoded_snapshot& from, bool with_hashes) {
+  ATOMIX_CHECK(table_.slots().empty(), "the old state is released before a snapshot is loaded");
+  tables_->sessions = std::move(from.sessions);
+  tables_->directory = std::move(from.directory);
+  reached_ = from.start;
+  applied_ = from.start.id.index;
+  use_configuration(from.start.members);
+  for (const auto& [number, host] : from.machines) {
+    table_.add(number, directory().at(number).name, host);
+    table_.update(number, host->next_deadline(), with_hashes ? host->state_hash() : 0);
+  }
+}
+
+applied_output log_applier::missed_by(const resume_session& r) const {
+  applied_output out;
+  out.resumed.push_back({r.session, sessions().timeout_ms(r.session)});
+  for (auto& e : sessions().events_after(r.session, r.events_seen))
+    out.events.push_back({r.session, std::move(e)});
+  if (!out.events.empty()) sometimes(probe::events_sent_again);
+  return out;
+}
+
+log_time log_applier::next_deadline() const {
+  const auto of_sessions = sessions().next_deadline();
+  const auto of_resources = table_.next_deadline();
+  if (of_sessions && of_resources) return std::min(*of_sessions, *of_resources);
+  return of_sessions.value_or(of_resources.value_or(log_time{}));
+}
+
+applied_state log_applier::summary() const {
+  const std::uint64_t hash = (sessions().state_hash() ^ table_.hash()) * 0x100000001b3ULL;
+  return {applied_, hash, table_.hash(), sessions().size()};
+}
+
+bool log_applier::has_caught_up(const replica_role& role) const {
+  if (is_replaying()) return false;
+  // A new member has caught up with the entry that admits it. Logs of format 1 name no members.
+  if (reached_.members.cluster.empty()) return role.leads || !last_at_start_.index.is_none();
+  return reached_.members.members.contains(role.self);
+}
+
+}  // namespace atomix::actors

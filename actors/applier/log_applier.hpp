@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The replicated state of a replica, and how committed entries change it, one run at a time.
+/// Pure. Sessions change while a run is planned. Commands become tasks of their resources, whose
+/// results are joined in log order:
+///
+///   add --> plan_run --> dispatch --> add_results (of each busy resource) --> finish_run
+#pragma once
+
+#include "actors/applier/command_view.hpp"
+#include "actors/applier/resource_table.hpp"
+#include "actors/base/world.hpp"
+#include "actors/messages/messages.hpp"
+
+#include "resources/host/command_planner.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <tuple>
+#include <vector>
+
+namespace atomix::log {
+class CloseSession;  // NOLINT(readability-identifier-naming)
+class KeepAlive;     // NOLINT(readability-identifier-naming)
+}  // namespace atomix::log
+
+namespace atomix::actors {
+
+struct replica_role {
+  node_id self;
+  bool leads = false;  ///< only then do clients wait for results
+};
+
+struct replica_tables {
+  resources::session_table sessions;
+  resources::directory directory;
+  auto state() { return std::tie(sessions, directory); }
+};
+
+struct finished_run {
+  applied_output output;
+  std::vector<resource_number> deleted;
+};
+
+class log_applier {
+ public:
+  /// `last_at_start` is the end of the log when the replica started.
+  explicit log_applier(
+      resources::machine_registry registry = {},
+      const resources::session_limits& limits = {},
+      raft::entry_id last_at_start = {});
+
+  void add(std::vector<raft::entry> committed);
+  void drop_backlog() { backlog_.clear(); }
+  [[nodiscard]] bool has_backlog() const { return !backlog_.empty(); }
+
+  /// Returns the resources that the run creates. Only a planted bug passes `own_clock`.
+  /// Requires: there is a backlog, and no run.
+  std::vector<resource_number> plan_run(std::optional<log_time> own_clock = {});
+  void dispatch(const resource_table::batch_sink& send);
+  void add_results(resource_results results);
+  [[nodiscard]] bool has_all_results() const { return results_.size() == table_.busy().size(); }
+  /// Requires: it has all results.
+  finished_run finish_run(const replica_role& role);
+
+  /// Gives up the resources, so that another thread can free them. Requires: no run.
+  [[nodiscard]] std::shared_ptr<decoded_snapshot> release();
+  /// Continues from a snapshot. Requires: there are no resources.
+  void load(decoded_snapshot& from, bool with_hashes);
+
+  /// The events that a session has missed.
+  [[nodiscard]] applied_output missed_by(const resume_session& r) const;
+  /// Of sessions and resources; none if nothing waits for a time.
+  [[nodiscard]] log_time next_deadline() const;
+  [[nodiscard]] applied_state summary() const;
+  /// Whether it still applies what the log held at the start.
+  [[nodiscard]] bool is_replaying() const { return reached_.id < last_at_start_; }
+  /// Whether it has applied enough to know the access rules.
+  [[nodiscard]] bool has_caught_up(const replica_role& role) const;
+  /// Whether all members can read snapshots, according to the applied log.
+  [[nodiscard]] bool snapshots_are_on() const { return snapshots_are_on_; }
+
+  [[nodiscard]] index_t applied() const { return applied_; }
+  /// The last entry that was planned, with its time and configuration.
+  [[nodiscard]] const raft::log_start& reached() const { return reached_; }
+  [[nodiscard]] std::uint64_t bytes_applied() const { return bytes_applied_; }
+  [[nodiscard]] const resources::session_table& sessions() const { return tables_->sessions; }
+  [[nodiscard]] const resources::directory& directory() const { return tables_->directory; }
+  /// For the disk worker, which may still encode them when the applier has ended.
+  [[nodiscard]] std::shared_ptr<const replica_tables> share_tables() const { return tables_; }
+  [[nodiscard]] const resource_table& table() const { return table_; }
+  [[nodiscard]] const resources::command_planner& planner() const { return planner_; }
+
+ private:
+  using clock_mark = resources::clock_mark;
+
+  void plan_entry(const shared_bytes& data, clock_mark at);
+  void plan_command(command_view c, clock_mark at);
+  void plan_keep_alive(const log::KeepAlive& k, log_time now);
+  void plan_close(const log::CloseSession& c, index_t index);
+  void end_session(gone_session gone, index_t index);
+  void plan_configuration(const raft::entry& entry);
+  void use_configuration(const raft::configuration& c);
+  void complete_replies(const replica_role& role);
+  void publish_events(const replica_role& role);
+
+  resources::command_planner planner_;
+  std::shared_ptr<replica_tables> tables_ = std::make_shared<replica_tables>();
+  resource_table table_;
+  raft::entry_id last_at_start_;
+  raft::log_start reached_;
+  index_t applied_;  // behind `reached_` during a run
+  std::uint64_t bytes_applied_ = 0;
+  bool snapshots_are_on_ = false;
+  std::deque<raft::entry> backlog_;
+  // Of the current run.
+  std::vector<clock_mark> clock_;
+  std::vector<resource_number> created_;
+  std::vector<resource_results> results_;
+  applied_output output_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The machines of a replica, with their tasks in the current run, their deadlines, and the
+/// hash of all. A run costs what its resources cost, however many others there are.
+#pragma once
+
+#include "resources/host/directory.hpp"
+#include "resources/host/machine_host.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+using resources::resource_number;
+
+class resource_table {
+ public:
+  struct slot {
+    std::string name;
+    std::shared_ptr<resources::machine_host> host;  ///< during a run, its actor changes it
+    std::optional<log_time> deadline = {};
+    std::uint64_t hash_share = 0;
+    std::vector<resources::task> tasks = {};
+    index_t deleted_at = {};  ///< it stays until the end of that run
+  };
+  using batch_sink = std::function<void(resource_number, resources::batch)>;
+
+  /// Requires: the number is new.
+  void add(resource_number number, std::string name, std::shared_ptr<resources::machine_host> host);
+  /// Makes the resource busy. Requires: it was not deleted.
+  void add_task(resource_number number, resources::task task);
+  /// Makes the resources busy whose deadline is `now` or earlier.
+  void wake(log_time now);
+  /// Gives each busy resource its batch, in order of number. `clock` has all entries of the run.
+  void dispatch(std::vector<resources::clock_mark> clock, const batch_sink& send);
+  /// Records the state of a resource after a batch, or after loading.
+  void update(resource_number number, std::optional<log_time> deadline, std::uint64_t state_hash);
+  /// Removes the deleted resources and returns them. Requires: all tasks were dispatched.
+  std::vector<resource_number> end_run();
+
+  [[nodiscard]] const std::map<resource_number, slot>& slots() const { return slots_; }
+  [[nodiscard]] const std::set<resource_number>& busy() const { return busy_; }
+  [[nodiscard]] std::optional<log_time> next_deadline() const;
+  [[nodiscard]] std::uint64_t hash() const { return hash_; }
+
+ private:
+  std::map<resource_number, slot> slots_;
+  std::set<resource_number> busy_;
+  std::set<std::pair<log_time, resource_number>> deadlines_;
+  std::uint64_t hash_ = 0;  // the sum of all shares
+};
+
+}  // namespace atomix::actors

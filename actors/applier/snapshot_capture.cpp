@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/applier/snapshot_capture.hpp"
+
+#include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+
+#include <algorithm>
+
+namespace atomix::actors {
+
+void snapshot_capture::request(index_t at_least) {
+  if (!active_) wanted_ = at_least;
+}
+
+void snapshot_capture::restart() {
+  if (std::exchange(active_, {})) wanted_ = index_t{};
+}
+
+void snapshot_capture::allow_slice() {
+  if (active_) active_->is_slice_due = true;
+}
+
+void snapshot_capture::add(part_encoded part) {
+  if (part.label.empty()) return;
+  add_state(std::move(part.label), resources::sliced_state{std::move(part.state)});
+}
+
+capture_step snapshot_capture::between_runs(const log_applier& state) {
+  capture_step step;
+  if (wanted_ && *wanted_ <= state.applied() && state.snapshots_are_on()) begin(state, step);
+  if (active_ && active_->is_slice_due && !step.encode) slice(state, step);
+  return step;
+}
+
+capture_step snapshot_capture::before_run(const log_applier& state) {
+  capture_step step;
+  std::size_t spent = 0;
+  for (const resource_number number : state.table().busy()) {
+    if (!active_ || step.encode) break;
+    const bool is_ahead = active_->visited < number && number <= active_->last;
+    if (spent > inline_bytes_max()) {
+      // An empty part: during the pause the event loop serves its sockets.
+      step.encode = [] {
+        return part_encoded{};
+      };
+    } else if (is_ahead && active_->saved_early.insert(number).second) {
+      sometimes(probe::saved_before_change);
+      spent += save(number, state.table().slots().at(number), step);
+    }
+  }
+  return step;
+}
+
+void snapshot_capture::begin(const log_applier& state, capture_step& step) {
+  ATOMIX_CHECK(!active_, "one snapshot is captured at a time");
+  const auto& slots = state.table().slots();
+  wanted_.reset();
+  active_ = std::make_unique<progress>();
+  active_->result.start = state.reached();
+  active_->last = slots.empty() ? 0 : slots.rbegin()->first;
+  active_->states_missing = 1 + slots.size();
+  active_->sliced_at = state.bytes_applied();
+  if (slots.contains(unsavable_)) {
+    save(unsavable_, slots.at(unsavable_), step);  // fails again, before any work is wasted
+    return;
+  }
+  auto tables = state.share_tables();
+  if (planted(bug::sessions_not_in_snapshot))
+    tables = std::make_shared<replica_tables>(replica_tables{{}, state.directory()});
+  auto sliced = resources::sliced_state::of(
+      [&](resources::state_walk& walk) {
+        resources::walk_state(*tables, walk);
+        return true;
+      },
+      inline_bytes_max());
+  if (sliced) return add_state(shape_of_tables(), *std::move(sliced));
+  step.encode = [tables, label = shape_of_tables()] {
+    return part_encoded{label, resources::saved(*tables)};
+  };
+}
+
+void snapshot_capture::slice(const log_applier& state, capture_step& step) {
+  constexpr std::size_t machine_cost = 512;  // in bytes that take as long to copy
+  // A busy log must not outgrow the snapshot.
+  const std::size_t grown = state.bytes_applied() - active_->sliced_at;
+  active_->sliced_at = state.bytes_applied();
+  const std::size_t budget = std::min(slice_bytes_ + 2 * grown, 4 * inline_bytes_max());
+  std::size_t spent = 0;
+  const auto& slots = state.table().slots();
+  const auto end = slots.upper_bound(active_->last);
+  for (auto i = slots.upper_bound(active_->visited); i != end && spent < budget; ++i) {
+    active_->visited = i->first;
+    if (active_->saved_early.erase(i->first) == 0) spent += save(i->first, i->second, step);
+    if (!active_) return;
+    spent = step.encode ? budget : spent + machine_cost;
+  }
+  if (spent < budget && encode_unfinished(budget - spent)) {
+    ATOMIX_CHECK(active_->states_missing == 0, "a snapshot has every resource");
+    step.result = std::make_shared<encoded_snapshot>(std::move(active_->result));
+    return active_.reset();
+  }
+  active_->is_slice_due = false;
+  step.wants_slice = true;
+}
+
+// Returns the bytes that it encoded. Ends the capture if the machine cannot be saved.
+std::size_t snapshot_capture::save(
+    resource_number number, const resource_table::slot& slot, capture_step& step) {
+  const machine_label label{number, slot.host->state_shape()};
+  if (label.shape.empty()) {
+    unsavable_ = number;
+    active_.reset();
+    step.result = std::make_shared<encoded_snapshot>();
+    step.result->unsavable_type = slot.host->type_name();
+    return 0;
+  }
+  auto sliced = resources::sliced_state::of(
+      [&](resources::state_walk& walk) { return slot.host->walk_saved(walk); }, inline_bytes_max());
+  if (!sliced) {
+    step.encode = [host = slot.host, label = resources::saved(label)] {
+      return part_encoded{label, *host->save()};
+    };
+    return 0;
+  }
+  const std::size_t bytes = sliced->first_bytes();
+  add_state(resources::saved(label), *std::move(sliced));
+  return bytes;
+}
+
+void snapshot_capture::add_state(std::string label, resources::sliced_state state) {
+  ATOMIX_CHECK(active_ && active_->states_missing > 0, "a snapshot has each resource once");
+  --active_->states_missing;
+  auto& parts = active_->result.parts;
+  parts.emplace_back().push_back(std::move(label));
+  if (state.is_complete()) return parts.push_back(state.take());
+  active_->unfinished.emplace_back(parts.size(), std::move(state));
+  parts.emplace_back();
+}
+
+// Encodes about `budget` bytes of frozen maps. True: none is left.
+bool snapshot_capture::encode_unfinished(std::size_t budget) {
+  constexpr std::size_t map_cost = 256;  // in bytes that take as long to copy
+  auto& unfinished = active_->unfinished;
+  for (std::size_t spent = 0; spent < budget && !unfinished.empty();) {
+    auto& [place, state] = unfinished.front();
+    spent += state.encode_some(budget - spent) + map_cost;
+    if (!state.is_complete()) continue;
+    active_->result.parts[place] = state.take();
+    unfinished.pop_front();
+  }
+  return unfinished.empty();
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Encodes the state at one index while the log is still applied: in slices between runs, and
+/// each resource before a run changes it. Pure. A large state without `large_map` cannot be sliced:
+/// the disk worker encodes it, and the applier pauses.
+#pragma once
+
+#include "actors/applier/log_applier.hpp"
+
+#include "resources/state/sliced_state.hpp"
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace atomix::actors {
+
+/// Encoding this much of a snapshot takes a fraction of a millisecond.
+inline constexpr std::size_t slice_bytes_max = 32U << 10U;
+
+/// What the applier must do, in this order.
+struct capture_step {
+  std::function<part_encoded()> encode;      ///< pause, run it on the disk worker, then `add`
+  bool wants_slice = false;                  ///< let the event loop run, then `allow_slice`
+  std::shared_ptr<encoded_snapshot> result;  ///< the capture has ended
+};
+
+class snapshot_capture {
+ public:
+  explicit snapshot_capture(std::size_t slice_bytes = slice_bytes_max)
+      : slice_bytes_(slice_bytes) {}
+
+  /// A capture begins once this entry is applied, unless one is in progress.
+  void request(index_t at_least);
+  /// The state is replaced. A capture in progress begins again with the new one.
+  void restart();
+  void allow_slice();
+  void add(part_encoded part);
+
+  /// Begins a capture or encodes a slice, if one is due.
+  [[nodiscard]] capture_step between_runs(const log_applier& state);
+  /// Saves the resources that the planned run will change. Call it again after a pause.
+  [[nodiscard]] capture_step before_run(const log_applier& state);
+
+ private:
+  struct progress {
+    encoded_snapshot result;
+    std::deque<std::pair<std::size_t, resources::sliced_state>> unfinished;  // by place in `result`
+    resource_number visited = 0;            // slices have saved all up to this one
+    resource_number last = 0;               // later ones are not in the snapshot
+    std::set<resource_number> saved_early;  // before a run, between these two
+    std::size_t states_missing = 0;         // the tables and one for each resource
+    std::uint64_t sliced_at = 0;            // `bytes_applied` at the last slice
+    bool is_slice_due = true;
+  };
+
+  /// The most that is encoded in one piece on the thread of the actors.
+  [[nodiscard]] std::size_t inline_bytes_max() const { return 32 * slice_bytes_; }
+  void begin(const log_applier& state, capture_step& step);
+  void slice(const log_applier& state, capture_step& step);
+  std::size_t save(resource_number number, const resource_table::slot& slot, capture_step& step);
+  void add_state(std::string label, resources::sliced_state state);
+  [[nodiscard]] bool encode_unfinished(std::size_t budget);
+
+  std::size_t slice_bytes_;
+  std::optional<index_t> wanted_;  // none during a capture
+  std::unique_ptr<progress> active_;
+  resource_number unsavable_ = 0;  // the last one that prevented a snapshot
+};
+
+}  // namespace atomix::actors

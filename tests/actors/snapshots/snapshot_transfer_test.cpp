@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// A fetcher and a sender, connected to each other without actors.
+#include "actors/base/parse.hpp"
+#include "actors/snapshots/snapshot_fetcher.hpp"
+#include "actors/snapshots/snapshot_sender.hpp"
+#include "sim/disk/disk.hpp"
+
+#include <gtest/gtest.h>
+
+#include <deque>
+
+namespace atomix::actors {
+namespace {
+
+struct snapshot_transfer : testing::Test, transfer_port {
+  snapshot_transfer() {
+    EXPECT_TRUE(media.make_directory(source.path).ok() && media.make_directory(target.path).ok());
+    encoded_snapshot state;
+    state.start.id = last;
+    state.parts.emplace_back(1, std::string(1000, 'x'));
+    EXPECT_TRUE(*snapshot_writing(media, source.path, state, true).write_next());
+  }
+
+  [[nodiscard]] time_point now() const override { return {}; }
+  [[nodiscard]] std::string name_of(node_id, const char* name) const override { return name; }
+  void log(severity, const std::string&) override {}
+  void take_snapshot(index_t at_least) override { requested = at_least; }
+  void set_idle_timer(std::chrono::seconds) override {}
+  void send(const snapshot_asker&, std::string bytes) override {
+    std::vector<net::frame> frames;
+    EXPECT_TRUE(net::frame_parser{}.push(bytes, frames).ok());
+    for (const net::frame& f : frames)
+      events.emplace_back([this, f] { receive(f); });
+  }
+  void run(disk_lane, std::function<disk_result()> work) override {
+    events.emplace_back([this, done = work()]() mutable {
+      if (auto* stored = get_if<part_stored>(&done)) fetcher.on_stored(*stored);
+      if (auto* fetched = get_if<snapshot_fetched>(&done)) is_placed = fetcher.on_fetched(*fetched);
+      if (auto* read = get_if<part_read>(&done)) sender.on_read(*read);
+      if (auto* checked = get_if<snapshot_checked>(&done)) sender.on_checked(*checked);
+    });
+  }
+  void receive(const net::frame& f) {
+    if (f.type == net::frame_type::snapshot_request)
+      return sender.answer(wanted_by({peer, {}}, *parse<wire::SnapshotRequest>(f)));
+    wire::SnapshotPart part = *parse<wire::SnapshotPart>(f);
+    fetcher.receive(peer, part);
+  }
+  void fetch(index_t at_least) {
+    fetcher.fetch(peer, at_least, snapshot_use::keep);
+    for (; !events.empty(); events.pop_front())
+      events.front()();
+  }
+
+  static constexpr node_id peer{2};
+  static constexpr raft::entry_id last{term_t{1}, index_t{5}};
+  sim::disk media{prng{1}};
+  snapshot_directory source{&media, "source"};
+  snapshot_directory target{&media, "target"};
+  snapshot_sender sender{*this, source, 100, last};
+  snapshot_fetcher fetcher{*this, target};
+  std::deque<std::function<void()>> events;
+  index_t requested;
+  bool is_placed = false;
+};
+
+TEST_F(snapshot_transfer, copies_the_file_and_keeps_the_log_after_it) {
+  fetch(last.index);
+  EXPECT_TRUE(is_placed);
+  EXPECT_TRUE(raft::check_snapshot(media, target.path_of(last.index)).ok());
+  EXPECT_EQ(sender.cut_point({term_t{1}, index_t{9}}), last);
+}
+
+TEST_F(snapshot_transfer, the_sender_requests_a_snapshot_if_its_own_is_too_old) {
+  fetch(index_t{6});
+  EXPECT_EQ(requested, index_t{6});
+  EXPECT_FALSE(fetcher.is_receiving());
+}
+
+TEST_F(snapshot_transfer, a_damaged_file_is_discarded_reported_and_replaced) {
+  const auto file = media.open(source.path_of(last.index), raft::open_mode::existing);
+  ASSERT_TRUE((*file)->write(*(*file)->size() / 2, "damage").ok());
+  fetch(last.index);
+  EXPECT_FALSE(is_placed);
+  EXPECT_TRUE(media.list(target.path)->empty());
+  EXPECT_TRUE(sender.is_newest_damaged());
+  EXPECT_EQ(requested, last.index);
+}
+
+}  // namespace
+}  // namespace atomix::actors
