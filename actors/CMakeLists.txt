@@ -6,16 +6,18 @@ set(with_probes
     applier/applier_queries.cpp
     applier/apply_plan.cpp
     assembly/snapshot_backup.cpp
+    gateway/attachments.cpp
+    gateway/client_requests.cpp
     gateway/gateway.cpp
-    gateway/gateway_keep_alives.cpp
-    gateway/gateway_requests.cpp
+    gateway/gateway_state.cpp
+    gateway/keep_alive_batch.cpp
     health/cluster_health.cpp
     node/log_writer.cpp
     node/node.cpp
     node/node_members.cpp
     node/overdue_sessions.cpp
-    peers/peer_callers.cpp
-    peers/peer_lists.cpp
+    peers/peer_admission.cpp
+    peers/peer_links.cpp
     peers/peers.cpp
     rules/membership.cpp
     rules/membership_newcomers.cpp

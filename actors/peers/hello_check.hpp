@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether the caller belongs here: what a member says of itself against what is known.
+/// \file Whether a caller belongs to this cluster: compares its hello with the roster.
 #pragma once
 
 #include "actors/messages/messages.hpp"
@@ -15,24 +15,24 @@ class PeerHello;
 namespace atomix::actors {
 
 /// Errors: failed_precondition – with a sentence for the operator of either side.
-[[nodiscard]] absl::Status check_greeting(
-    const roster& known,
+[[nodiscard]] absl::Status check_hello(
+    const roster& roster,
     const std::string& cluster_name,
-    const wire::PeerHello& hello,
-    const peer_hello& g);
+    const wire::PeerHello& raw,
+    const peer_hello& hello);
 
-/// This member has founded a cluster and has never changed it, and the caller's cluster has a
-/// member of this name at this address: that member has lost its disk, and was started as at first.
-/// If it has founded the cluster with others, that must have been `just_now`.
+/// Whether this member lost its disk and founded a second cluster by mistake: its cluster has never
+/// changed, and the caller's cluster has a member with this name at this address. If it founded the
+/// cluster with others, that must have been `just_now`.
 [[nodiscard]] bool shows_second_cluster(
-    const roster& known,
+    const roster& roster,
     const std::string& cluster_name,
-    const wire::PeerHello& hello,
-    const peer_hello& g,
+    const wire::PeerHello& raw,
+    const peer_hello& hello,
     bool just_now);
 
-/// It knows the cluster by an older configuration, and the present one does not name it. Who knows
-/// a newer one may have come since.
-[[nodiscard]] bool was_removed(const roster& known, const peer_hello& g);
+/// The caller has an older configuration, and the current one does not name it. A caller with a
+/// newer configuration may have been added since.
+[[nodiscard]] bool was_removed(const roster& roster, const peer_hello& hello);
 
 }  // namespace atomix::actors

@@ -1,28 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The nodes that have dialled this member: which are accepted, and which are refused.
+/// \file The nodes that have dialled this member and were accepted, by connection.
 #pragma once
 
 #include "actors/base/refusal.hpp"
-#include "actors/peers/peer_links.hpp"
+#include "actors/messages/messages.hpp"
 
-#include "net/frame.hpp"
-
-#include <string>
+#include <map>
+#include <optional>
+#include <vector>
 
 namespace atomix::actors {
 
-void on_hello(peers_self self, net::connection_id connection, const net::frame& f);
-/// Requires: the caller was accepted.
-void on_caller_gone(peers_self self, net::connection_id connection);
+struct peer_caller {
+  peer_hello hello;
+  bool knows_us = false;   ///< it has dialled this member, not a predecessor at the same address
+  bool is_member = false;  ///< some list named it when it sent the hello
+};
 
-void refuse(
-    peers_self self,
-    net::connection_id connection,
-    const absl::Status& why,
-    refusal_kind kind = refusal_kind::plain);
-void refuse_removed(peers_self self, net::connection_id connection, const peer_hello& g);
+/// What to do, in this order, if a new caller and an accepted one cannot both stay.
+struct caller_conflict {
+  absl::Status why;
+  net::connection_id ask = {};              ///< ask this accepted caller to repeat its hello
+  net::connection_id evict = {};            ///< refuse this accepted caller
+  std::optional<refusal_kind> refuse = {};  ///< refuse the new caller
+};
 
-/// This member stops. The note keeps it from doing the same harm after each restart.
-void stop_for_good(peers_self self, note which, const std::string& value, const std::string& why);
+class peer_callers {
+ public:
+  /// Compares a hello with those of the accepted callers. Without a conflict, all fields are empty.
+  [[nodiscard]] caller_conflict resolve(const peer_hello& hello, const roster& roster);
+  /// Also for a repeated hello.
+  void accept(net::connection_id connection, peer_caller caller);
+  /// Returns the number of the caller. Requires: it was accepted.
+  node_id remove(net::connection_id connection);
+
+  /// Null if there is none.
+  [[nodiscard]] const peer_caller* find(net::connection_id connection) const;
+  [[nodiscard]] bool is_connected(node_id peer) const;
+  [[nodiscard]] std::vector<net::connection_id> connections() const;
+
+ private:
+  struct entry {
+    peer_caller caller;
+    bool is_asked = false;  // to repeat its hello, because a possible copy has called
+    unsigned answers = 0;
+  };
+
+  std::map<net::connection_id, entry> accepted_;
+};
 
 }  // namespace atomix::actors

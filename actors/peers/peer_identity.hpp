@@ -1,19 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether the certificate of a connection entitles it to its greeting as a node.
+/// \file What the certificate of another node allows it to do.
 #pragma once
 
-#include "actors/peers/peers.hpp"
+#include "actors/messages/messages.hpp"
+#include "actors/rules/replica_setup.hpp"
+
+#include <optional>
+#include <string>
 
 namespace atomix::actors {
 
-/// The certificate must have the node's name. Once there are access rules, a node that is no member
-/// must be an administrator: members can read and write everything.
-[[nodiscard]] absl::Status check_identity(
-    const peers_state& s, net::connection_id connection, const peer_hello& g);
-/// Whether it needs no access rule for that.
-[[nodiscard]] bool counts_as_member(
-    const peers_state& s, net::connection_id connection, const peer_hello& g);
+/// The name in the other side's certificate. None: this connection needs no certificate.
+[[nodiscard]] std::optional<std::string> certified_name(
+    const replica_setup& setup, const net::transport& network, net::connection_id connection);
 /// The member that was dialled must answer, not another program on its host.
-[[nodiscard]] absl::Status check_dialled(const peers_state& s, const peer_link& link);
+[[nodiscard]] absl::Status check_dialled(
+    const std::optional<std::string>& principal, const std::string& name);
+/// A caller's certificate must have the name in its hello, and the name recorded for its number.
+[[nodiscard]] absl::Status check_caller_name(
+    const std::string& principal, const peer_hello& hello, const roster& roster);
+/// A caller that is no member must be an administrator: members can read and write everything.
+/// Requires: `check_caller_name` has passed.
+[[nodiscard]] absl::Status check_non_member(
+    const peer_hello& hello, const access_guard& access, const std::string& my_name);
 
 }  // namespace atomix::actors

@@ -1,126 +1,255 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/peers/peer_links.hpp"
 
+#include "actors/peers/peer_identity.hpp"
+
 #include "net/wire.pb.h"
+#include "net/wire_codec.hpp"
+
+#include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
-#include <vector>
 
 namespace atomix::actors {
 
-void say(peers_self self, severity level, const std::string& sentence) {
-  self->state.world.log(level, sentence);
+bool peer_links::link::has(const net::address& at) const {
+  return std::find(addresses.begin(), addresses.end(), at) != addresses.end();
 }
 
-void dial(peers_self self, const std::string& key) {
-  auto& s = self->state;
-  auto& link = s.links.at(key);
-  link.dialled = s.world.network->dial(link.address(), *s.handler);
-  s.by_dialled[link.dialled] = key;
+template <class Predicate>
+peer_links::link* peer_links::find_if(Predicate matches) {
+  for (auto& [key, l] : links_)
+    if (matches(l)) return &l;
+  return nullptr;
 }
 
-void redial_later(peers_self self, const std::string& key) {
-  auto& link = self->state.links.at(key);
-  link.redial = self->clock().now() + std::chrono::milliseconds{link.pause.next_ms()};
-  self->scheduled_send(peers_actor{self}, link.redial, redial_due{key});
+peer_links::link* peer_links::find(net::connection_id connection) {
+  return find_if([&](const link& l) { return l.connection == connection; });
 }
 
-// Its greeting says that it is there: do not wait for the rest of a long pause. But if connections
-// break at once on both sides, greetings must not follow each other without any pause.
-void redial_now(peers_self self, const std::string& key) {
-  auto& link = self->state.links.at(key);
-  const auto now = self->clock().now();
-  if (link.sped_up && now - *link.sped_up < useful_time) return;
-  link.sped_up = now;
-  link.pause.reset();
-  if (link.dialled.is_none()) dial(self, key);
+net::connection_id peer_links::connection_to(node_id peer) const {
+  for (const auto& [key, l] : links_)
+    if (l.id == peer && l.up_since) return l.connection;
+  return {};
 }
 
-void introduce(peers_self self, const peer_link& link) {
-  auto& s = self->state;
-  wire::PeerHello hello;
-  write(s.known.mine, hello);
-  hello.set_cluster(s.setup.cluster);
-  hello.set_to(link.id.value());
-  hello.set_to_name(link.name);
-  std::string bytes;
-  net::append_frame(bytes, net::frame_type::peer_hello, hello.SerializeAsString());
-  s.world.network->send(link.dialled, std::move(bytes));
+std::set<net::connection_id> peer_links::connections() const {
+  std::set<net::connection_id> all;
+  for (const auto& [key, l] : links_)
+    if (!l.connection.is_none()) all.insert(l.connection);
+  return all;
 }
 
-void lost(peers_self self, const peer_down& what) {
-  if (self->state.actors.node && !what.peer.is_none()) self->send(self->state.actors.node, what);
+// ---- which links exist
+
+peer_links::link& peer_links::add(const std::string& name, const net::address& at) {
+  const std::string key = absl::StrCat(++last_serial_);
+  const net::backoff backoff{world_.seed ^ id_of(name).value() ^ last_serial_};
+  return links_.emplace(key, link{key, name, {at}, backoff}).first->second;
 }
 
-void complain(peers_self self, peer_link& link, const absl::Status& why) {
-  std::string text = absl::StrCat(
-      "no connection to ",
-      link.name.empty() ? "the member" : link.name,
-      " at ",
-      link.address().to_string(),
-      ": ",
-      std::string(absl::StripSuffix(why.message(), ".")),
-      "; trying again.");
-  if (text == link.last_complaint) return;
-  say(self, severity::warning, text);
-  link.last_complaint = std::move(text);
+// Whether the link may take another number.
+bool peer_links::is_free(const link& l) const {
+  const auto is_in = [&](const std::vector<known_member>& list) {
+    return std::ranges::find(list, l.id, &known_member::id) != list.end();
+  };
+  return l.id.is_none() || planted(bug::link_follows_name)
+         || !(is_in(roster_.members) || is_in(reported_) || callers_.is_connected(l.id));
 }
 
-void on_link_closed(peers_self self, net::connection_id dialled, const absl::Status& why) {
-  auto& s = self->state;
-  const auto i = s.by_dialled.find(dialled);
-  if (i == s.by_dialled.end()) return;
-  const std::string key = i->second;
-  s.by_dialled.erase(i);
-  auto& link = s.links.at(key);
-  const bool was_up = std::exchange(link.up, false);
-  const bool was_astray = std::exchange(link.is_astray, false);
-  link.dialled = {};
-  if (was_up && !was_astray && self->clock().now() - link.opened >= useful_time) {
-    link.pause.reset();
-    link.last_complaint.clear();
+// The link with that number, or else a free one with that name, or else a new one. For a member
+// without a number, any link with its name will do. Null: no address is known.
+peer_links::link* peer_links::link_to(const known_member& m) {
+  // The operator's address comes before the recorded one: the member may have moved.
+  std::vector<net::address> addresses;
+  for (const member& listed : setup_.members)
+    if (listed.name == m.name && m.name != setup_.name) addresses.push_back(listed.address);
+  if (const auto recorded = net::parse_address(m.address); recorded.ok())
+    addresses.push_back(*recorded);
+
+  link* found =
+      find_if([&](const link& l) { return m.id.is_none() ? l.name == m.name : l.id == m.id; });
+  if (found == nullptr)
+    found = find_if([&](const link& l) { return l.name == m.name && is_free(l); });
+  if (found == nullptr && addresses.empty()) return nullptr;
+  link& l = found != nullptr ? *found : add(m.name, addresses.front());
+  for (const net::address& at : addresses)
+    if (!l.has(at)) l.addresses.push_back(at);
+  if (!m.id.is_none() && std::exchange(l.id, m.id) != m.id) {
+    l.has_wrong_node = false;
+    if (l.up_since) send_hello(l);  // a node ignores callers whose hello names another number
   }
-  const absl::Status refusal = std::exchange(link.refusal, absl::OkStatus());
-  if (!why.ok()) complain(self, link, refusal.ok() ? why : refusal);
-  if (was_up) lost(self, {link.id, false});
-  if (!was_up || was_astray || !refusal.ok()) ++link.next;
-  redial_later(self, key);
+  if (found == nullptr) dial(l);
+  return &l;
 }
 
-void drop_connection(peers_self self, net::connection_id dialled, const absl::Status& why) {
-  self->state.world.network->close(dialled);
-  on_link_closed(self, dialled, why);
+void peer_links::list_member(const known_member& m) {
+  // Another member with this member's name is its predecessor, or shows that the name is in use.
+  const peer_hello& mine = roster_.mine;
+  const bool is_here = m.id.is_none() || m.id == mine.id || m.address == mine.address;
+  if (m.name == mine.name && is_here) return;
+  if (link* const l = link_to(m)) l->is_listed = true;
 }
 
-bool is_connected_here(const peers_state& s, node_id peer) {
-  return std::any_of(s.accepted.begin(), s.accepted.end(), [&](const auto& other) {
-    return other.second.said.id == peer;
+// Such a link has neither a name nor a number. It only carries hellos.
+void peer_links::list_address(const net::address& at) {
+  link* found = find_if([&](const link& l) { return l.name.empty() && l.has(at); });
+  if (found == nullptr) {
+    if (find_if([&](const link& l) { return l.has(at); }) != nullptr) return;
+    found = &add("", at);
+    dial(*found);
+  }
+  found->is_listed = true;
+}
+
+void peer_links::update() {
+  for (auto& [key, l] : links_)
+    l.is_listed = false;
+  for (const known_member& m : reported_)
+    list_member(m);
+  for (const known_member& m : roster_.members)
+    list_member(m);
+  for (const net::address& at : setup_.join)
+    if (roster_.mine.is_new) list_address(at);
+  remove_unused();
+}
+
+void peer_links::add_caller(const peer_hello& hello, time_point now) {
+  link* const l = link_to({hello.id, hello.name, hello.address});
+  // If connections break at once on both sides, hellos must not follow each other without a pause.
+  if (l == nullptr || (l->backoff_skipped && now - *l->backoff_skipped < stable_time)) return;
+  l->backoff_skipped = now;
+  l->backoff.reset();
+  if (l->connection.is_none()) dial(*l);
+}
+
+void peer_links::remove_unused() {
+  std::erase_if(links_, [&](const auto& each) {
+    const link& l = each.second;
+    if (l.is_listed || callers_.is_connected(l.id)) return false;
+    if (!l.connection.is_none()) world_.network->close(l.connection);
+    return true;
   });
 }
 
-void forget_link(peers_self self, const std::string& key) {
-  auto& s = self->state;
-  const auto link = s.links.find(key);
-  if (!link->second.dialled.is_none()) {
-    s.world.network->close(link->second.dialled);
-    s.by_dialled.erase(link->second.dialled);
-  }
-  s.links.erase(link);
+// ---- the connection of a link
+
+void peer_links::dial(link& l) {
+  ATOMIX_CHECK(l.connection.is_none() && !l.up_since, "a link has at most one connection");
+  l.connection = world_.network->dial(l.address(), *handler_);
 }
 
-// Who is known by a greeting alone is of no interest once that has ended.
-void forget_strangers(peers_self self) {
-  auto& s = self->state;
-  std::vector<std::string> gone;
-  for (const auto& [key, link] : s.links)
-    if (!link.is_listed && !is_connected_here(s, link.id)) gone.push_back(key);
-  for (const std::string& key : gone)
-    forget_link(self, key);
+void peer_links::send_hello(const link& l) const {
+  ATOMIX_CHECK(l.up_since && !l.connection.is_none(), "a hello is sent on an open connection");
+  wire::PeerHello hello;
+  write(roster_.mine, hello);
+  hello.set_cluster(setup_.cluster);
+  hello.set_to(l.id.value());
+  hello.set_to_name(l.name);
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::peer_hello, hello);
+  world_.network->send(l.connection, std::move(bytes));
+}
+
+void peer_links::send_hellos() const {
+  for (const auto& [key, l] : links_)
+    if (l.up_since) send_hello(l);
+}
+
+void peer_links::warn(link& l, const std::string& why) const {
+  std::string text = absl::StrCat(
+      "no connection to ",
+      l.name.empty() ? "the member" : l.name,
+      " at ",
+      l.address().to_string(),
+      ": ",
+      absl::StripSuffix(why, "."),
+      "; trying again.");
+  if (text == l.last_warning) return;
+  world_.log(severity::warning, text);
+  l.last_warning = std::move(text);
+}
+
+link_effects peer_links::on_opened(net::connection_id connection, time_point now) {
+  link* const l = find(connection);
+  if (l == nullptr) return {};
+  const auto principal = certified_name(setup_, *world_.network, connection);
+  if (auto ok = check_dialled(principal, l->name); !ok.ok()) return close(connection, ok, now);
+  l->up_since = now;
+  send_hello(*l);
+  return {};
+}
+
+link_effects peer_links::on_closed(
+    net::connection_id connection, const absl::Status& why, time_point now) {
+  link* const l = find(connection);
+  if (l == nullptr) return {};
+  l->connection = {};
+  const auto up_since = std::exchange(l->up_since, {});
+  const auto refusal = std::exchange(l->refusal, {});
+  const bool was_reached = !std::exchange(l->has_wrong_node, false) && up_since;
+  if (was_reached && now - *up_since >= stable_time) {
+    l->backoff.reset();
+    l->last_warning.clear();
+  }
+  if (!why.ok()) warn(*l, refusal.value_or(std::string(why.message())));
+  if (!was_reached || refusal) ++l->attempt;
+  l->due = now + std::chrono::milliseconds{l->backoff.next_ms()};
+  return {up_since ? l->id : node_id{}, l->key, l->due};
+}
+
+link_effects peer_links::close(
+    net::connection_id connection, const absl::Status& why, time_point now) {
+  world_.network->close(connection);
+  return on_closed(connection, why, now);
+}
+
+void peer_links::on_refusal(
+    net::connection_id connection, const std::string& why, bool is_temporary) {
+  link* const l = find(connection);
+  if (l == nullptr) return;
+  if (!is_temporary) l->backoff.lengthen();
+  l->refusal = why;
+}
+
+link_effects peer_links::on_answer(net::connection_id connection, node_id id, time_point now) {
+  link* const l = find(connection);
+  if (l == nullptr || l->id.is_none() || l->id == id) return {};
+  if (l->addresses.size() == 1 || std::exchange(l->has_wrong_node, true)) return {};
+  // The next address is tried after the node at this one has had time to dial back.
+  l->due = now + stable_time;
+  return {{}, l->key, l->due};
+}
+
+void peer_links::on_members(
+    net::connection_id connection, node_id id, std::vector<known_member> members) {
+  const link* const l = find(connection);
+  if (l == nullptr) return;
+  if (!members.empty()) {
+    reported_ = std::move(members);
+    update();
+  } else if (l->id == id && l->up_since) {
+    send_hello(*l);
+  }
+}
+
+link_effects peer_links::on_timer(const std::string& key, time_point now) {
+  const auto i = links_.find(key);
+  // Timers cannot be cancelled, so this one may be outdated.
+  if (i == links_.end() || now < i->second.due) return {};
+  link& l = i->second;
+  if (l.connection.is_none()) {
+    dial(l);
+  } else if (l.has_wrong_node) {
+    const auto why = absl::UnavailableError("a server with another data directory is there");
+    return close(l.connection, why, now);
+  }
+  return {};
 }
 
 }  // namespace atomix::actors

@@ -1,41 +1,125 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The connections that a member dials to others: when, and what is said first. Included by
-/// peers.cpp only.
+/// \file The connections that a member dials: to which nodes, at which addresses, and when.
+///
+///   down --timer, or the node's hello--> dialling --opened--> up --closed--> down
 #pragma once
 
-#include "actors/peers/peers.hpp"
+#include "actors/base/world.hpp"
+#include "actors/peers/peer_callers.hpp"
+#include "actors/rules/replica_setup.hpp"
+
+#include "net/backoff.hpp"
 
 #include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 namespace atomix::actors {
 
-using peers_self = peers_actor::stateful_pointer<peers_state>;
+/// A shorter connection does not count as a success: some proxies accept for servers that are down.
+inline constexpr std::chrono::seconds stable_time{1};
 
-// A connection that stood for less was of no use: there are proxies that accept for servers that
-// are down.
-inline constexpr std::chrono::seconds useful_time{1};
+/// What the owner of the links must do, in this order.
+struct link_effects {
+  node_id lost;      ///< not none: tell the node that the link to this peer is down
+  std::string link;  ///< not empty: call `on_timer` with it at `due`
+  std::chrono::steady_clock::time_point due;
+};
 
-void say(peers_self self, severity level, const std::string& sentence);
+/// One link for each other member and newcomer. A link belongs to a number, not to a name: it keeps
+/// the number while a list names it, or while that node is a caller.
+class peer_links {
+ public:
+  using time_point = std::chrono::steady_clock::time_point;
 
-// Links go by the keys of `peers_state::links`.
-void dial(peers_self self, const std::string& key);
-void redial_later(peers_self self, const std::string& key);
-/// Its greeting says that it is there.
-void redial_now(peers_self self, const std::string& key);
-/// Says who this member is. Requires: the link is up.
-void introduce(peers_self self, const peer_link& link);
+  /// All arguments outlive this object.
+  peer_links(
+      const world& world,
+      const replica_setup& setup,
+      const roster& roster,
+      const peer_callers& callers)
+      : world_(world), setup_(setup), roster_(roster), callers_(callers) {}
+  /// Call first. The handler hears of all dialled connections.
+  void start(std::unique_ptr<net::connection_handler> handler) { handler_ = std::move(handler); }
 
-/// The node hears of it, unless nobody was known there.
-void lost(peers_self self, const peer_down& what);
-/// Says why there is no connection, once.
-void complain(peers_self self, peer_link& link, const absl::Status& why);
-/// Whether that peer has dialled this member.
-[[nodiscard]] bool is_connected_here(const peers_state& s, node_id peer);
-/// Closes the connection of a link, as if it had failed for that reason; silently if it is ok.
-void drop_connection(peers_self self, net::connection_id dialled, const absl::Status& why);
-/// The connection of a link has ended: it is dialled again after a pause.
-void on_link_closed(peers_self self, net::connection_id dialled, const absl::Status& why);
-void forget_strangers(peers_self self);
+  /// Links to the members of the roster, the reported members and the addresses to join.
+  void update();
+  /// Links to a caller, and dials it without waiting for the backoff.
+  void add_caller(const peer_hello& hello, time_point now);
+  /// Removes the links to nodes that are neither listed nor callers.
+  void remove_unused();
+  /// Members that another node has named. They may be newer than the roster.
+  [[nodiscard]] const std::vector<known_member>& reported_members() const { return reported_; }
+  void forget_reported_members() { reported_.clear(); }
+
+  // All of these ignore a connection that belongs to no link.
+  [[nodiscard]] link_effects on_opened(net::connection_id connection, time_point now);
+  /// Logs `why`, unless it is ok or the same as last time.
+  [[nodiscard]] link_effects on_closed(
+      net::connection_id connection, const absl::Status& why, time_point now);
+  [[nodiscard]] link_effects close(
+      net::connection_id connection, const absl::Status& why, time_point now);
+  /// The other side is about to close the connection.
+  void on_refusal(net::connection_id connection, const std::string& why, bool is_temporary);
+  /// Node `id` has answered on this connection.
+  [[nodiscard]] link_effects on_answer(net::connection_id connection, node_id id, time_point now);
+  /// Its answer names these members. An empty list asks this member to repeat its hello.
+  void on_members(net::connection_id connection, node_id id, std::vector<known_member> members);
+  [[nodiscard]] link_effects on_timer(const std::string& key, time_point now);
+
+  /// On all links that are up.
+  void send_hellos() const;
+  /// None unless the link is up.
+  [[nodiscard]] net::connection_id connection_to(node_id peer) const;
+  [[nodiscard]] std::set<net::connection_id> connections() const;
+
+ private:
+  struct link {
+    std::string key;
+    std::string name;                     // empty: any node at the address
+    std::vector<net::address> addresses;  // not empty; the most likely one first
+    net::backoff backoff;
+    node_id id = {};                     // none: not known yet
+    std::size_t attempt = 0;             // selects the address
+    bool is_listed = false;              // false: known only from its hello
+    net::connection_id connection = {};  // none while down
+    std::optional<time_point> up_since = {};
+    bool has_wrong_node = false;  // another node answers on this connection
+    time_point due = {};          // of the newest timer
+    std::optional<time_point> backoff_skipped = {};
+    std::optional<std::string> refusal = {};
+    std::string last_warning = {};
+
+    [[nodiscard]] const net::address& address() const {
+      return addresses[attempt % addresses.size()];
+    }
+    [[nodiscard]] bool has(const net::address& at) const;
+  };
+
+  template <class Predicate>
+  link* find_if(Predicate matches);
+  link* find(net::connection_id connection);
+  link& add(const std::string& name, const net::address& at);
+  link* link_to(const known_member& m);
+  void list_member(const known_member& m);
+  void list_address(const net::address& at);
+  [[nodiscard]] bool is_free(const link& l) const;
+  void dial(link& l);
+  void send_hello(const link& l) const;
+  void warn(link& l, const std::string& why) const;
+
+  const world& world_;
+  const replica_setup& setup_;
+  const roster& roster_;
+  const peer_callers& callers_;
+  std::unique_ptr<net::connection_handler> handler_;
+  std::vector<known_member> reported_;
+  std::map<std::string, link> links_;  // by key, a serial number
+  std::uint64_t last_serial_ = 0;
+};
 
 }  // namespace atomix::actors

@@ -2,12 +2,8 @@
 #include "actors/peers/peers.hpp"
 
 #include "actors/base/escaped_text.hpp"
-#include "actors/base/refusal.hpp"
-#include "actors/peers/hello_check.hpp"
-#include "actors/peers/peer_callers.hpp"
-#include "actors/peers/peer_identity.hpp"
-#include "actors/peers/peer_links.hpp"
-#include "actors/peers/peer_lists.hpp"
+#include "actors/base/parse.hpp"
+#include "actors/peers/peer_admission.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "net/wire.pb.h"
@@ -18,201 +14,151 @@
 
 #include <absl/container/inlined_vector.h>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/strip.h>
 
 #include <algorithm>
-#include <chrono>
-#include <string>
 #include <utility>
 
 namespace atomix::actors {
 namespace {
 
-void on_closed(peers_self self, const connection_closed& c) {
-  auto& s = self->state;
-  if (s.accepted.contains(c.connection)) return on_caller_gone(self, c.connection);
-  on_link_closed(self, c.connection, c.why);
+void perform(peers_self self, const link_effects& out) {
+  if (!out.lost.is_none()) self->send(self->state.actors.node, peer_down{out.lost, false});
+  if (!out.link.empty()) self->scheduled_send(peers_actor{self}, out.due, redial_due{out.link});
 }
 
-void on_opened(peers_self self, net::connection_id connection) {
-  auto& s = self->state;
-  const auto i = s.by_dialled.find(connection);
-  if (i == s.by_dialled.end()) return;
-  auto& link = s.links.at(i->second);
-  if (const absl::Status known = check_dialled(s, link); !known.ok())
-    return drop_connection(self, connection, known);
-  link.up = true;
-  link.opened = self->clock().now();
-  introduce(self, link);
+void on_opened(peers_self self, const connection_opened& c) {
+  perform(self, self->state.links.on_opened(c.connection, self->clock().now()));
+}
+
+void on_closed(peers_self self, const connection_closed& c) {
+  if (self->state.callers.find(c.connection) != nullptr) return on_caller_gone(self, c.connection);
+  perform(self, self->state.links.on_closed(c.connection, c.why, self->clock().now()));
+}
+
+void on_server_hello(peers_self self, net::connection_id connection, const net::frame& f) {
+  const auto hello = parse<wire::ServerHello>(f);
+  if (!hello) return;
+  const node_id id{hello->id()};
+  std::vector<known_member> members;
+  for (const wire::Member& m : hello->members())
+    members.push_back({node_id{m.id()}, m.name(), m.address()});
+  perform(self, self->state.links.on_answer(connection, id, self->clock().now()));
+  self->state.links.on_members(connection, id, std::move(members));
 }
 
 void on_refusal(peers_self self, net::connection_id connection, const net::frame& f) {
   auto& s = self->state;
-  wire::Refusal refusal;
-  const auto bytes = f.payload.view();
-  const auto i = s.by_dialled.find(connection);
-  if (i == s.by_dialled.end()) return;
-  if (!refusal.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
-  const std::string why = escaped(refusal.message(), sentence_bytes_max);
-  const bool has_used_name =
-      refusal.code() == static_cast<unsigned>(absl::StatusCode::kAlreadyExists);
-  if (refusal.removed())
-    return self->send(s.actors.node, has_used_name ? expelled{why} : expelled{});
-  if (refusal.is_copy()) {
-    return stop_for_good(
-        self, note::copy, escaped(s.known.mine.cluster), copy_text(s.setup.name, s.notes));
+  const auto refusal = parse<wire::Refusal>(f);
+  if (!refusal || !s.links.connections().contains(connection)) return;
+  const std::string why = escaped(refusal->message(), sentence_bytes_max);
+  const auto is = [&](absl::StatusCode code) {
+    return refusal->code() == static_cast<unsigned>(code);
+  };
+  if (refusal->removed()) {
+    self->send(s.actors.node, is(absl::StatusCode::kAlreadyExists) ? expelled{why} : expelled{});
+  } else if (refusal->is_copy()) {
+    stop_permanently(
+        self, note::copy, escaped(s.roster.mine.cluster), copy_text(s.setup.name, s.notes));
+  } else {
+    s.links.on_refusal(connection, why, is(absl::StatusCode::kUnavailable));
   }
-  auto& link = s.links.at(i->second);
-  // Otherwise it will not change its mind soon.
-  if (refusal.code() != static_cast<unsigned>(absl::StatusCode::kUnavailable))
-    link.pause.lengthen();
-  link.refusal = absl::FailedPreconditionError(why);
 }
 
 void on_inbound(peers_self self, inbound& in) {
+  using type = net::frame_type;
   auto& s = self->state;
-  // It must know itself before it answers others.
-  if (s.known.mine.id.is_none()) return s.early.push_back(std::move(in));
-  peer_messages batch;
-  for (const auto& f : in.frames) {
-    if (f.type == net::frame_type::server_hello) {
-      on_members_named(self, in.connection, f);
-      continue;
-    }
-    if (f.type == net::frame_type::peer_hello) {
-      on_hello(self, in.connection, f);
-      continue;
-    }
-    if (f.type == net::frame_type::refusal) {
-      on_refusal(self, in.connection, f);
-      continue;
-    }
-    const auto caller = s.accepted.find(in.connection);
-    const bool counts = caller != s.accepted.end() && caller->second.knows_us;
-    const bool is_of_snapshot =
-        f.type == net::frame_type::snapshot_request || f.type == net::frame_type::snapshot_part;
-    if (is_of_snapshot && counts) {
-      self->send(s.actors.snapshots, snapshot_said{caller->second.said.id, f});
-      continue;
-    }
-    if (f.type != net::frame_type::raft_message || !counts) continue;
+  // This member must know its own number before it answers.
+  if (s.roster.mine.id.is_none()) return s.before_roster.push_back(std::move(in));
+  std::vector<raft::message> messages;
+  for (const net::frame& f : in.frames) {
+    if (f.type == type::server_hello) on_server_hello(self, in.connection, f);
+    if (f.type == type::peer_hello) on_hello(self, in.connection, f);
+    if (f.type == type::refusal) on_refusal(self, in.connection, f);
+    const peer_caller* const caller = s.callers.find(in.connection);
+    if (caller == nullptr || !caller->knows_us) continue;
+    if (f.type == type::snapshot_request || f.type == type::snapshot_part)
+      self->send(s.actors.snapshots, snapshot_said{caller->hello.id, f});
+    if (f.type != type::raft_message) continue;
     auto message = net::decode_raft_message(f.payload);
-    if (!message.ok()) return refuse(self, in.connection, message.status());
-    if (auto sound = raft::check_message(*message); !sound.ok())
-      return refuse(self, in.connection, sound);
-    batch.messages.push_back(std::move(*message));
+    const absl::Status valid = message.ok() ? raft::check_message(*message) : message.status();
+    if (!valid.ok()) return refuse_caller(self, in.connection, valid);
+    messages.push_back(std::move(*message));
   }
-  const auto i = s.accepted.find(in.connection);
-  if (batch.messages.empty() || i == s.accepted.end()) return;
-  batch.from = i->second.said.id;
-  batch.to = s.known.mine.id;
-  self->send(s.actors.node, std::move(batch));
+  const peer_caller* const caller = s.callers.find(in.connection);
+  if (messages.empty() || caller == nullptr) return;
+  self->send(s.actors.node, peer_messages{caller->hello.id, std::move(messages), s.roster.mine.id});
 }
 
-// As long as members look for each other nothing else tells that a word was lost.
-void introduce_to_all(peers_self self) {
+// A newcomer repeats its hellos: nothing else would show that one was lost.
+void send_hellos(peers_self self) {
   auto& s = self->state;
-  for (const auto& [key, link] : s.links)
-    if (link.up) introduce(self, link);
-  if (s.known.mine.is_new && !std::exchange(s.repeats, true))
-    self->delayed_send(peers_actor{self}, useful_time, redial_due{});
+  s.links.send_hellos();
+  if (s.roster.mine.is_new && !std::exchange(s.is_hello_timer_set, true))
+    self->delayed_send(peers_actor{self}, stable_time, redial_due{});
 }
 
-// The others must see that the member with the old number is gone.
+void on_timer(peers_self self, const redial_due& due) {
+  auto& s = self->state;
+  if (!due.link.empty()) return perform(self, s.links.on_timer(due.link, self->clock().now()));
+  if (std::exchange(s.is_hello_timer_set, false)) send_hellos(self);
+}
+
 void close_all(peers_self self) {
   auto& s = self->state;
-  while (!s.by_dialled.empty())
-    drop_connection(self, s.by_dialled.begin()->first, absl::OkStatus());
-  while (!s.accepted.empty()) {
-    s.hang_up(s.accepted.begin()->first);
-    on_caller_gone(self, s.accepted.begin()->first);
+  for (const net::connection_id connection : s.links.connections())
+    perform(self, s.links.close(connection, absl::OkStatus(), self->clock().now()));
+  for (const net::connection_id connection : s.callers.connections()) {
+    s.close_caller(connection);
+    on_caller_gone(self, connection);
   }
-}
-
-void on_due(peers_self self, const redial_due& due) {
-  auto& s = self->state;
-  if (due.link.empty() && std::exchange(s.repeats, false)) return introduce_to_all(self);
-  const auto found = s.links.find(due.link);
-  // Earlier ones were overtaken by a greeting.
-  if (found == s.links.end() || self->clock().now() < found->second.redial) return;
-  const peer_link& link = found->second;
-  if (link.dialled.is_none()) return dial(self, due.link);
-  if (!link.is_astray) return;
-  drop_connection(
-      self, link.dialled, absl::UnavailableError("a server with another data directory is there"));
 }
 
 void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
-  if (now.mine.id != s.known.mine.id) close_all(self);
-  if (s.known.mine.is_new && s.known.mine.is_new->is_blank) s.founded = self->clock().now();
-  const bool is_news = now.mine != s.known.mine;
-  if (now.mine.configured != s.known.mine.configured) s.told.clear();
-  s.known = std::move(now);
-  list_all(self);
-  if (is_news) introduce_to_all(self);
-  std::vector<net::connection_id> removed;
-  for (const auto& [connection, caller] : s.accepted) {
-    if (was_removed(s.known, caller.said)) {
-      removed.push_back(connection);
-    } else if (caller.said.configured < s.known.settled) {
-      name_members(self, connection);
-    }
-  }
-  for (const net::connection_id connection : removed)
-    refuse_removed(self, connection, s.accepted.at(connection).said);
-  for (inbound& in : std::exchange(s.early, {}))
+  const peer_hello& before = s.roster.mine;
+  // The others must see that the member with the old number is gone.
+  if (now.mine.id != before.id) close_all(self);
+  if (before.is_new && before.is_new->is_blank) s.last_blank = self->clock().now();
+  if (now.mine.configured != before.configured) s.links.forget_reported_members();
+  const bool has_new_hello = now.mine != before;
+  s.roster = std::move(now);
+  s.links.update();
+  if (has_new_hello) send_hellos(self);
+  recheck_membership(self);
+  for (inbound& in : std::exchange(s.before_roster, {}))
     on_inbound(self, in);
 }
 
-void check_callers(peers_self self, access_guard now) {
-  auto& s = self->state;
-  s.access = std::move(now);
-  std::vector<std::pair<net::connection_id, absl::Status>> verdicts;
-  verdicts.reserve(s.accepted.size());
-  for (const auto& [connection, caller] : s.accepted)
-    verdicts.emplace_back(connection, check_identity(s, connection, caller.said));
-  for (const auto& [connection, verdict] : verdicts)
-    if (!verdict.ok()) refuse(self, connection, verdict);
-}
-
-void turn_newcomer_away(peers_self self, const turn_away& t) {
-  // That will pass, as a rule by itself.
+void refuse_newcomer(peers_self self, const turn_away& t) {
+  const auto& s = self->state;
+  // The obstacle is temporary, so the newcomer stays connected.
   if (absl::IsUnavailable(t.why))
-    return say(self, severity::warning, absl::StrCat(std::string(t.why.message()), "."));
-  std::vector<net::connection_id> calls;
-  for (const auto& [connection, caller] : self->state.accepted)
-    if (caller.said.id == t.peer) calls.push_back(connection);
+    return s.world.log(severity::warning, absl::StrCat(t.why.message(), "."));
   const bool is_final = absl::IsAborted(t.why) || absl::IsAlreadyExists(t.why);
-  for (const net::connection_id connection : calls)
-    refuse(self, connection, t.why, is_final ? refusal_kind::removed : refusal_kind::plain);
+  const refusal_kind kind = is_final ? refusal_kind::removed : refusal_kind::plain;
+  for (const net::connection_id connection : s.callers.connections()) {
+    if (s.callers.find(connection)->hello.id == t.peer)
+      refuse_caller(self, connection, t.why, kind);
+  }
 }
 
 void send_frames(peers_self self, snapshot_frames& out) {
-  auto& s = self->state;
-  const auto link = std::find_if(s.links.begin(), s.links.end(), [&](const auto& each) {
-    return each.second.id == out.to && each.second.up;
-  });
-  if (link != s.links.end()) s.world.network->send(link->second.dialled, std::move(out.bytes));
+  const net::connection_id to = self->state.links.connection_to(out.to);
+  if (!to.is_none()) self->state.world.network->send(to, std::move(out.bytes));
 }
 
 void on_outbox(peers_self self, const outbox& out) {
-  auto& s = self->state;
-  // By connection: most often there is one message to each.
-  absl::InlinedVector<std::pair<net::connection_id, std::string>, 8> writes;
-  for (const auto& m : out.messages) {
-    const auto link = std::find_if(s.links.begin(), s.links.end(), [&](const auto& each) {
-      return each.second.id == m.to && each.second.up;
-    });
-    if (link == s.links.end()) {
+  const auto& s = self->state;
+  using pending_write = std::pair<net::connection_id, std::string>;
+  absl::InlinedVector<pending_write, 8> writes;  // one for each connection
+  for (const raft::outbound& m : out.messages) {
+    const net::connection_id to = s.links.connection_to(m.to);
+    if (to.is_none()) {
       sometimes(probe::message_without_connection);
       continue;
     }
-    const auto is_to = [&](const auto& write) {
-      return write.first == link->second.dialled;
-    };
-    auto write = std::find_if(writes.begin(), writes.end(), is_to);
-    if (write == writes.end()) write = writes.insert(write, {link->second.dialled, {}});
+    auto write = std::ranges::find(writes, to, &pending_write::first);
+    if (write == writes.end()) write = writes.insert(write, {to, {}});
     net::append_raft_frame(write->second, m.body);
   }
   for (auto& [connection, bytes] : writes)
@@ -221,37 +167,31 @@ void on_outbox(peers_self self, const outbox& out) {
 
 }  // namespace
 
-peers_state::~peers_state() {
-  for (const auto& [connection, key] : by_dialled)
-    world.network->close(connection);
-  for (const auto& [connection, caller] : accepted)
-    hang_up(connection);
-}
-
 peers_actor::behavior_type peers(
     peers_self self,
     const world& world,
     const replica_setup& setup,
-    const close_connection& hang_up,
+    const close_connection& close,
     const member_notes& notes) {
   auto& s = self->state;
   s.notes = notes;
-  s.hang_up = hang_up;
+  s.close_caller = close;
   s.world = world;
   s.setup = setup;
+  s.links.start(std::make_unique<forwarding_handler<peers_actor>>(peers_actor{self}));
   return {
       [=](const outbox& out) { on_outbox(self, out); },
       [=](inbound& in) { on_inbound(self, in); },
-      [=](replica_refs& actors) {
-        self->state.actors = std::move(actors);
-        self->state.handler = std::make_unique<forwarding_handler<peers_actor>>(peers_actor{self});
-      },
+      [=](replica_refs& actors) { self->state.actors = std::move(actors); },
       [=](snapshot_frames& out) { send_frames(self, out); },
       [=](roster& now) { on_roster(self, now); },
-      [=](access_guard& now) { check_callers(self, std::move(now)); },
-      [=](const turn_away& t) { turn_newcomer_away(self, t); },
-      [=](const redial_due& due) { on_due(self, due); },
-      [=](const connection_opened& c) { on_opened(self, c.connection); },
+      [=](access_guard& now) {
+        self->state.access = std::move(now);
+        recheck_identities(self);
+      },
+      [=](const turn_away& t) { refuse_newcomer(self, t); },
+      [=](const redial_due& due) { on_timer(self, due); },
+      [=](const connection_opened& c) { on_opened(self, c); },
       [=](const connection_closed& c) { on_closed(self, c); },
   };
 }

@@ -73,7 +73,7 @@ absl::Status access_guard::check_administrator(const std::string& principal) con
                                            : denial(principal, "is no administrator");
 }
 
-access_guard::verdict access_guard::screen(
+access_guard::verdict access_guard::authorize(
     const request_origin& from,
     std::string& entry,
     const resources::machine_registry& machines,

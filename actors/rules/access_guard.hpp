@@ -44,7 +44,7 @@ struct access_guard {
   /// Reads the log entry of a command. One that is denied is replaced by a refusal, which takes its
   /// sequence number: the session goes on, and a retry gets the answer of the first attempt.
   /// `signs`: the server requires TLS, and vouches for the caller in changes of rules.
-  [[nodiscard]] verdict screen(
+  [[nodiscard]] verdict authorize(
       const request_origin& from,
       std::string& entry,
       const resources::machine_registry& machines,

@@ -28,11 +28,13 @@ atomix_test(
           health/cluster_health_test.cpp
           node/disk_comparison_test.cpp
           assembly/acceptor_test.cpp
+          gateway/gateway_parts_test.cpp
           gateway/gateway_test.cpp
           node/log_writer_test.cpp
           rules/member_notes_test.cpp
           node/node_test.cpp
           node/overdue_sessions_test.cpp
+          peers/peer_parts_test.cpp
           peers/peers_test.cpp
           base/repeated_warnings_test.cpp
           session/session_time_test.cpp

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gateway alone: what it tells clients, message by message.
-#include <string>
-#include <vector>
-
+// The gateway alone: what it sends to clients, message by message.
 #include "tests/actors/gateway/lone_gateway.hpp"
 
 namespace atomix::actors {
 namespace {
 
-// What was applied between the attaching and the word of what the session had missed came first
-// once: its client took the later event for the next one, and never saw the others.
-TEST_F(gateway_test, a_session_hears_of_what_it_missed_before_anything_else) {
+// A client that got a later event first would take it for the next one, and skip the missed ones.
+TEST_F(gateway_test, missed_events_come_first) {
   attach();
   EXPECT_EQ(heard(), words{"attached"});
   tell(reply(4));
@@ -27,7 +23,7 @@ TEST_F(gateway_test, a_session_hears_of_what_it_missed_before_anything_else) {
   EXPECT_EQ(heard(), (words{"reply 5", "event 9"}));
 }
 
-// A batch may be cut into frames anywhere, and its client hands out what each frame brings.
+// A batch may be cut into frames anywhere, and clients deliver each frame as it arrives.
 TEST_F(gateway_test, answers_and_events_come_in_the_order_of_the_log) {
   attach();
   applied_output out;
@@ -40,14 +36,14 @@ TEST_F(gateway_test, answers_and_events_come_in_the_order_of_the_log) {
     out.events.push_back(event(i).events.front());
     out.events.back().event.index = index_t{i};
   }
-  (void)heard();
+  heard();
   tell(std::move(out));
   EXPECT_EQ(
       heard(),
       (words{"event 39", "reply 4", "reply 5", "event 50", "event 51", "reply 6", "event 70"}));
 }
 
-TEST_F(gateway_test, a_session_that_attaches_again_hears_again_of_what_it_missed) {
+TEST_F(gateway_test, missed_events_come_first_after_each_attach) {
   attach();
   tell(nothing_missed());
   attach(2, 4);
@@ -58,9 +54,8 @@ TEST_F(gateway_test, a_session_that_attaches_again_hears_again_of_what_it_missed
   EXPECT_EQ(heard(), words{"event 8"});
 }
 
-// Clients send again what stays unanswered. While nothing can be committed the log grew by all of
-// that every time, which does not help whatever holds it up.
-TEST_F(gateway_test, what_is_on_its_way_is_not_proposed_again) {
+// Clients repeat unanswered commands. The log must not grow with each repetition.
+TEST_F(gateway_test, a_command_in_flight_is_not_proposed_again) {
   attach();
   tell(nothing_missed());
   tell(command(4));
@@ -73,13 +68,13 @@ TEST_F(gateway_test, what_is_on_its_way_is_not_proposed_again) {
   tell(command(6));
   EXPECT_EQ(node_heard, words{"1 proposed"});
   tell(nothing_missed());
-  (void)heard();
+  heard();
   tell(reply(4));
   tell(reply(5));
   EXPECT_EQ(heard(), (words{"reply 4", "reply 5"}));
 }
 
-TEST_F(gateway_test, an_answer_that_was_lost_is_proposed_again) {
+TEST_F(gateway_test, a_command_is_proposed_again_if_its_reply_was_lost) {
   attach();
   tell(nothing_missed());
   tell(command(4));
@@ -91,23 +86,22 @@ TEST_F(gateway_test, an_answer_that_was_lost_is_proposed_again) {
   tell(command(4));
   tell(command(5));
   EXPECT_EQ(node_heard, (words{"1 proposed", "1 proposed"}));
-  (void)heard();
+  heard();
   tell(reply(5));  // of the first copy, which stands before the second one of 4
   tell(reply(4));
   EXPECT_EQ(heard(), (words{"reply 5", "reply 4"}));
 }
 
-// What was done before a session ended still counts.
-TEST_F(gateway_test, answers_that_wait_for_events_come_before_the_end_of_their_session) {
+TEST_F(gateway_test, held_replies_come_before_the_end_of_their_session) {
   attach();
-  (void)heard();
+  heard();
   applied_output last = reply(4);
   last.gone.push_back({session, true});
   tell(std::move(last));
   EXPECT_EQ(heard(), (words{"reply 4", "gone"}));
 }
 
-TEST_F(gateway_test, what_is_on_its_way_outlives_its_connection) {
+TEST_F(gateway_test, a_command_in_flight_outlives_its_connection) {
   attach();
   tell(nothing_missed());
   tell(command(4));
@@ -120,7 +114,7 @@ TEST_F(gateway_test, what_is_on_its_way_outlives_its_connection) {
   tell(nothing_missed());
   tell(command(5));
   EXPECT_EQ(node_heard, words{});
-  (void)heard();
+  heard();
   tell(reply(5));
   EXPECT_EQ(heard(), words{"reply 5"});
   attach(3, 4);
@@ -128,8 +122,7 @@ TEST_F(gateway_test, what_is_on_its_way_outlives_its_connection) {
   EXPECT_EQ(node_heard, words{"1 proposed"});
 }
 
-// What the server held back is not on its way any more.
-TEST_F(gateway_test, an_answer_that_waited_when_its_connection_ended_is_proposed_again) {
+TEST_F(gateway_test, a_command_is_proposed_again_if_its_held_reply_was_dropped) {
   attach();
   tell(command(4));
   tell(reply(4));
@@ -140,35 +133,35 @@ TEST_F(gateway_test, an_answer_that_waited_when_its_connection_ended_is_proposed
   tell(nothing_missed());
   tell(command(4));
   EXPECT_EQ(node_heard, words{"1 proposed"});
-  (void)heard();
+  heard();
   tell(reply(4));
   EXPECT_EQ(heard(), words{"reply 4"});
 }
 
-// By a connection that its client has given up, of which the server does not know yet.
-TEST_F(gateway_test, an_attempt_that_comes_after_a_later_one_does_nothing) {
+// It comes on a connection that the client has given up.
+TEST_F(gateway_test, an_outdated_attach_is_ignored) {
   const net::connection_id later{2};
   connect(later);
   attach(2, 4, later);
   attach(1, 4);
   EXPECT_EQ(heard(), words{});
   tell(nothing_missed());
-  (void)network.said_to(later);
+  heard(later);
   tell(event(7));
-  EXPECT_EQ(network.said_to(later), words{"event 7"});
+  EXPECT_EQ(heard(later), words{"event 7"});
 }
 
-// A leader that starts again comes by all of them.
-TEST_F(gateway_test, answers_from_before_a_session_was_taken_up_are_not_sent) {
+// A restarted leader applies all commands again.
+TEST_F(gateway_test, replies_from_before_the_attach_are_not_sent) {
   attach();
   tell(nothing_missed());
-  (void)heard();
+  heard();
   for (const std::uint64_t sequence : {1U, 2U, 3U, 4U})
     tell(reply(sequence));
   EXPECT_EQ(heard(), words{"reply 4"});
 }
 
-TEST_F(gateway_test, a_session_that_is_not_attached_hears_nothing) {
+TEST_F(gateway_test, a_session_that_is_not_attached_gets_nothing) {
   tell(reply(4));
   tell(event(7));
   EXPECT_EQ(heard(), words{});
@@ -201,17 +194,16 @@ TEST_F(gateway_test, only_keep_alives_without_an_answer_count_as_too_many) {
   EXPECT_EQ(node_heard.size(), 2'200U);
 }
 
-// Each of them sends one every quarter of its timeout, for as long as it lives.
-TEST_F(gateway_test, signs_of_life_of_idle_sessions_go_into_the_log_together) {
-  roster known = lone_roster("n1");
-  known.features = {feature_keep_alives};
-  tell(std::move(known));
+TEST_F(gateway_test, keep_alives_of_idle_sessions_go_into_the_log_together) {
+  roster roster = lone_roster("n1");
+  roster.features = {feature_keep_alives};
+  tell(std::move(roster));
   const session_id other{9};
   attach();
-  attach(other, 1, 1, client);
-  applied_output taken_up = nothing_missed();
-  taken_up.resumed.push_back({other, 10'000});
-  tell(std::move(taken_up));
+  attach(1, 1, client, other);
+  applied_output resumed = nothing_missed();
+  resumed.resumed.push_back({other, 10'000});
+  tell(std::move(resumed));
   keep_alive(session, 6);
   keep_alive(other, 6);
   EXPECT_EQ(node_heard, (words{"1 proposed", "1 proposed"})) << "clients wait for the first";
@@ -227,31 +219,31 @@ TEST_F(gateway_test, signs_of_life_of_idle_sessions_go_into_the_log_together) {
   EXPECT_EQ(node_heard.back(), "1 proposed") << "others may wait until it has seen that event";
 }
 
-TEST_F(gateway_test, who_does_not_take_its_events_is_given_up_not_closed) {
+TEST_F(gateway_test, the_session_of_a_slow_consumer_expires_and_is_not_closed) {
   applied_output out;
   out.overflowed.push_back(session);
   tell(std::move(out));
   EXPECT_EQ(node_heard, words{"1 proposed, that a session may expire"});
 }
 
-TEST_F(gateway_test, an_atomic_query_alone_asks_for_a_read_point_at_once) {
+TEST_F(gateway_test, an_atomic_query_alone_asks_for_a_read_index_at_once) {
   ask_atomically();
   EXPECT_EQ(node_heard, words{"read 1"});
 }
 
-TEST_F(gateway_test, a_query_on_its_way_is_not_asked_again) {
+TEST_F(gateway_test, a_query_in_flight_is_not_asked_again) {
   ask_atomically();
   ask_atomically();
   EXPECT_EQ(node_heard, words{"read 1"});
   query_answers answers;
   answers.answers.emplace_back().connection = client;
   tell(std::move(answers));
-  EXPECT_EQ(network.said_to(client), words{"something else"});
+  EXPECT_EQ(heard(), words{"something else"});
   ask_atomically();
   EXPECT_EQ(node_heard, (words{"read 1", "read 2"}));
 }
 
-TEST_F(gateway_test, a_query_that_was_given_up_with_a_leadership_is_asked_again) {
+TEST_F(gateway_test, a_query_dropped_by_a_leader_change_is_asked_again) {
   ask_atomically();
   tell(leadership{term_t{2}, id_of("n2")});
   tell(leadership{term_t{3}, id_of("n1")});
@@ -259,26 +251,27 @@ TEST_F(gateway_test, a_query_that_was_given_up_with_a_leadership_is_asked_again)
   EXPECT_EQ(node_heard, (words{"read 1", "read 2"}));
 }
 
-// Nobody is taken up again by then: the answer would come before events that it has seen.
+// No session is attached again yet: the answer would overtake events that it reflects.
 TEST_F(gateway_test, an_answer_from_before_a_change_of_leaders_is_not_sent) {
   query_answers answers;
   answers.answers.emplace_back().connection = client;
   ask_atomically();
   tell(leadership{term_t{2}, id_of("n2")});
   tell(leadership{term_t{3}, id_of("n1")});
-  static_cast<void>(network.said_to(client));
+  heard();
   tell(std::move(answers));
-  EXPECT_EQ(network.said_to(client), words{});
+  EXPECT_EQ(heard(), words{});
 }
 
-// It has read their names in its options, and not met them yet. Clients would forget the members
-// that others have told them of.
+// It has the other names from its options only. Clients would forget what other servers said.
 TEST_F(gateway_test, a_newcomer_names_only_members_that_it_knows) {
-  roster known = lone_roster("n1");
-  known.members = {{id_of("n1"), "n1", "n1:1"}, {node_id{}, "n2", "n2:1"}};
-  tell(std::move(known));
-  EXPECT_EQ(heard(), std::vector<std::string>{});
-  EXPECT_EQ(network.members_named(), std::vector<std::string>{"n1"});
+  roster roster = lone_roster("n1");
+  roster.members = {{id_of("n1"), "n1", "n1:1"}, {node_id{}, "n2", "n2:1"}};
+  tell(std::move(roster));
+  const auto hello = parse<wire::ServerHello>(network.sent[client].back()).value();
+  ASSERT_EQ(hello.members_size(), 1);
+  EXPECT_EQ(hello.members(0).name(), "n1");
+  EXPECT_EQ(heard(), words{});
 }
 
 }  // namespace

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/admin_requests.hpp"
+
+#include "actors/base/escaped_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+// A callback that sends its outcome back to the gateway.
+template <class Outcome>
+auto report_as(gateway_self self, net::connection_id connection) {
+  return [me = gateway_actor{self}, connection](const absl::Status& outcome) {
+    caf::anon_send(me, Outcome{connection, outcome});
+  };
+}
+
+void transfer_leadership(gateway_self self, net::connection_id connection, const std::string& to) {
+  const auto done = report_as<handed_over>(self, connection);
+  const auto& members = self->state.roster.members;
+  const auto member = std::ranges::find(members, to, &known_member::name);
+  if (!to.empty() && member == members.end()) {
+    const auto names = absl::StrJoin(
+        members, ", ", [](std::string* out, const known_member& m) { out->append(m.name); });
+    return done(absl::NotFoundError(
+        absl::StrCat("there is no member '", escaped(to), "'; there are ", names)));
+  }
+  const node_id successor = member == members.end() ? node_id{} : member->id;
+  self->send(self->state.actors.node, hand_over{successor, done});
+}
+
+void send_snapshot_part(
+    gateway_self self, const client_connection& client, const wire::SnapshotRequest& r) {
+  const auto& s = self->state;
+  // A member that has just started does not know the features yet. Its applier checks them later.
+  if (s.roster.features.contains(feature_snapshots) || s.roster.settled.is_none()) {
+    part_wanted what = wanted_by({node_id{r.client()}, client.id}, r);
+    what.remote = client.remote;
+    return self->send(s.actors.snapshots, std::move(what));
+  }
+  respond(self, client.id)
+      .mutable_snapshot()
+      ->set_error("some members run older programs that cannot read snapshots: upgrade them first");
+}
+
+}  // namespace
+
+absl::Status administer(
+    gateway_self self, const client_connection& client, const wire::Request& r) {
+  auto& s = self->state;
+  auto verdict = s.access.authorize_administration(client.principal, s.roster, s.elected.term);
+  if (!verdict.ok()) return verdict;
+  if (r.has_transfer_leadership()) {
+    transfer_leadership(self, client.id, r.transfer_leadership().to());
+  } else if (r.has_remove_member()) {
+    const auto done = report_as<member_removed>(self, client.id);
+    self->send(s.actors.node, removal{r.remove_member().name(), done});
+  } else {
+    send_snapshot_part(self, client, r.snapshot());
+  }
+  return absl::OkStatus();
+}
+
+void answer_transfer(gateway_self self, const handed_over& h) {
+  if (!self->state.clients.contains(h.asked_by)) return;
+  auto* reply = respond(self, h.asked_by).mutable_leadership_transferred();
+  reply->set_code(static_cast<std::uint32_t>(h.outcome.code()));
+  reply->set_error(std::string(h.outcome.message()));
+  for (const known_member& m : self->state.roster.members)
+    if (m.id == self->state.announced.leader) reply->set_leader(m.name);
+}
+
+void answer_removal(gateway_self self, const member_removed& r) {
+  if (!self->state.clients.contains(r.asked_by)) return;
+  auto* reply = respond(self, r.asked_by).mutable_member_removed();
+  reply->set_code(static_cast<std::uint32_t>(r.outcome.code()));
+  reply->set_error(std::string(r.outcome.message()));
+}
+
+}  // namespace atomix::actors

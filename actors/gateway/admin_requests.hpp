@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Requests of administrators: transfer leadership, remove a member, fetch a snapshot.
+#pragma once
+
+#include "actors/gateway/gateway_state.hpp"
+
+namespace atomix::actors {
+
+/// Errors: the client is no administrator, or this member cannot tell yet.
+[[nodiscard]] absl::Status administer(
+    gateway_self self, const client_connection& client, const wire::Request& r);
+void answer_transfer(gateway_self self, const handed_over& h);
+void answer_removal(gateway_self self, const member_removed& r);
+
+}  // namespace atomix::actors

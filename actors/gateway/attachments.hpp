@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The sessions that are attached to this leader: the order of their commands, and which
+/// replies may be sent.
+#pragma once
+
+#include "actors/messages/messages.hpp"
+#include "actors/rules/replica_setup.hpp"
+
+#include "net/wire.pb.h"
+
+#include <deque>
+#include <map>
+#include <set>
+#include <vector>
+
+namespace atomix::actors {
+
+/// One session. It outlives its connection while it has commands in flight, so that they are not
+/// proposed again when the client reconnects.
+class attachment {
+ public:
+  enum class order : std::uint8_t { next, repeated, after_new_gap, after_reported_gap };
+
+  /// None while the client is disconnected.
+  [[nodiscard]] net::connection_id connection() const { return connection_; }
+  [[nodiscard]] std::uint64_t expected() const { return expected_; }
+  /// 0: not known yet.
+  [[nodiscard]] std::uint64_t timeout_ms() const { return timeout_ms_; }
+  [[nodiscard]] bool receives_events() const { return is_resumed_; }
+
+  /// Compares the sequence number of a command with `expected()`. Reports each gap once.
+  [[nodiscard]] order classify(std::uint64_t sequence);
+  [[nodiscard]] absl::Status check_command(std::size_t size, const connection_limits& limits) const;
+  /// The expected command is in flight now.
+  void add_command(std::size_t size);
+  /// True: send the reply now. Otherwise nobody waits for it, or it is held until `resume`.
+  [[nodiscard]] bool accept_reply(session_reply& r);
+
+  /// The applier has sent the events that the client missed. Appends the held replies.
+  void resume(std::uint64_t timeout_ms, std::vector<session_reply>& replies);
+  /// Holds back all further events and replies.
+  void suspend() { is_resumed_ = false; }
+
+  [[nodiscard]] absl::Status check_keep_alive() const;
+  void add_keep_alive() { ++keep_alives_; }
+  void keep_alive_answered() { keep_alives_ = 0; }
+  /// Whether a keep-alive may wait for a batch. The first one may not: the client must learn at
+  /// once whether its session is alive. Nor may one that acknowledges events: others may wait for
+  /// that, and unacknowledged events use memory.
+  [[nodiscard]] bool may_delay_keep_alive(std::uint64_t events_seen);
+
+ private:
+  friend class attachments;
+  void complete_upto(std::uint64_t sequence);
+
+  net::connection_id connection_;
+  std::uint64_t attempt_ = 0;      // the client numbers its attempts to attach
+  std::uint64_t wanted_ = 0;       // the first reply that the client lacks
+  std::uint64_t oldest_ = 0;       // the first command in flight
+  std::uint64_t expected_ = 0;     // the next command
+  std::deque<std::size_t> sizes_;  // of the commands from `oldest_` up to `expected_`
+  std::size_t bytes_ = 0;          // their sum
+  bool is_gap_reported_ = false;
+  bool is_resumed_ = false;          // only with a connection
+  std::vector<session_reply> held_;  // empty while resumed
+  std::uint64_t timeout_ms_ = 0;
+  unsigned keep_alives_ = 0;       // of this attempt, without an answer
+  bool has_keep_alive_ = false;    // of this attempt
+  std::uint64_t events_seen_ = 0;  // according to the last one
+};
+
+class attachments {
+ public:
+  /// False: the request is older than the session's current attempt, and is ignored.
+  /// Errors: resource_exhausted – the connection has too many sessions.
+  [[nodiscard]] absl::StatusOr<bool> attach(net::connection_id connection, const wire::Attach& r);
+  /// Null if there is none.
+  [[nodiscard]] attachment* find(session_id session);
+  /// Null unless the session is attached to this connection.
+  [[nodiscard]] attachment* find(session_id session, net::connection_id connection);
+  [[nodiscard]] std::map<session_id, net::connection_id> connected() const;
+
+  struct removed {
+    net::connection_id connection;  ///< none: the session had no connection
+    std::vector<session_reply> held;
+  };
+  removed remove(session_id session);
+  /// Drops the held replies of the connection: its client asks for them again.
+  void disconnect(net::connection_id connection);
+
+  [[nodiscard]] std::vector<queue_level> session_queues(const connection_limits& limits) const;
+  [[nodiscard]] queue_level connection_queue() const;
+
+ private:
+  void unlink(session_id session, net::connection_id connection);
+
+  std::map<session_id, attachment> by_session_;
+  std::map<net::connection_id, std::set<session_id>> by_connection_;
+};
+
+}  // namespace atomix::actors

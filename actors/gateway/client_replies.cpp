@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/client_replies.hpp"
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/rules/session_token.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+// The client loses the session at once. What the session holds is released after its timeout.
+void expire_session(gateway_self self, session_id session, const std::string& why) {
+  self->state.world.log(severity::warning, absl::StrCat("session ", session.value(), why));
+  log::Entry entry;
+  entry.mutable_close_session()->set_session(session.value());
+  entry.mutable_close_session()->set_let_expire(true);
+  propose(self, entry.SerializeAsString());
+}
+
+void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
+  auto* reply = respond(self, to).mutable_reply();
+  reply->set_session(r.session.value());
+  reply->set_sequence(r.reply.sequence);
+  reply->set_index(r.reply.index.value());
+  reply->set_code(static_cast<std::uint32_t>(r.reply.code));
+  // Setting an empty string allocates, too.
+  if (!r.reply.error.empty()) reply->set_error(std::move(r.reply.error));
+  if (!r.reply.result.empty()) reply->set_result(std::move(r.reply.result));
+}
+
+// Events are never skipped: a session that may not read one ends.
+void expire_denied_reader(gateway_self self, const event_for& e, const std::string& principal) {
+  const std::string resource = escaped(e.event.resource);
+  expire_session(
+      self,
+      e.session,
+      absl::StrCat(" ends: '", escaped(principal), "' may not read '", resource, "' any more."));
+}
+
+void deliver_event(gateway_self self, event_for& e) {
+  auto& s = self->state;
+  attachment* const a = s.sessions.find(e.session);
+  if (a == nullptr || !a->receives_events()) return;
+  if (s.access.guard().rules.are_on()) {
+    const std::string& principal = s.clients.at(a->connection()).principal;
+    if (!s.access.authorize_event(principal, e.event.resource)) {
+      a->suspend();
+      return expire_denied_reader(self, e, principal);
+    }
+  }
+  auto* event = respond(self, a->connection()).mutable_event();
+  event->set_session(e.session.value());
+  event->set_number(e.event.number);
+  event->set_index(e.event.index.value());
+  event->set_after_sequence(e.event.after_sequence);
+  event->set_resource(std::move(e.event.resource));
+  event->set_event(std::move(e.event.event));
+}
+
+// In log order, with a command's reply before its events: a batch may be cut into frames anywhere,
+// and clients deliver each frame as it arrives.
+void deliver_results(gateway_self self, applied_output& out) {
+  const auto by_index = [](const auto& a, const auto& b) {
+    return a.reply.index < b.reply.index;
+  };
+  if (!std::is_sorted(out.replies.begin(), out.replies.end(), by_index))
+    std::stable_sort(out.replies.begin(), out.replies.end(), by_index);
+  auto e = out.events.begin();
+  for (session_reply& r : out.replies) {
+    for (; e != out.events.end() && e->event.index < r.reply.index; ++e)
+      deliver_event(self, *e);
+    attachment* const a = self->state.sessions.find(r.session);
+    if (a != nullptr && a->accept_reply(r)) send_reply(self, a->connection(), r);
+  }
+  for (; e != out.events.end(); ++e)
+    deliver_event(self, *e);
+}
+
+void deliver_session_changes(gateway_self self, const applied_output& out) {
+  auto& s = self->state;
+  for (const opened_session& o : out.opened) {
+    const net::connection_id connection = s.openings.take(o.token);
+    if (connection.is_none()) continue;
+    auto* opened = respond(self, connection).mutable_session_opened();
+    opened->set_token(session_token::parse(o.token).chosen);
+    opened->set_session(o.session.value());
+    opened->set_timeout_ms(o.timeout_ms);
+  }
+  for (const kept_session& k : out.kept) {
+    attachment* const a = s.sessions.find(k.session);
+    if (a == nullptr) continue;
+    a->keep_alive_answered();
+    if (a->connection().is_none()) continue;
+    auto* kept = respond(self, a->connection()).mutable_session_kept();
+    kept->set_session(k.session.value());
+    kept->set_last_event(k.last_event);
+    kept->set_sent_ms(k.sent_ms);
+  }
+  for (const gone_session& g : out.gone) {
+    auto [connection, held] = s.sessions.remove(g.session);
+    if (connection.is_none()) continue;
+    // The events that these replies waited for have ended with the session.
+    for (session_reply& r : held)
+      send_reply(self, connection, r);
+    auto* gone = respond(self, connection).mutable_session_gone();
+    gone->set_session(g.session.value());
+    gone->set_closed(g.closed);
+  }
+}
+
+// When a queue is found full depends on how a replica batches, so the session ends through the log.
+void expire_slow_consumer(gateway_self self, session_id session) {
+  expire_session(
+      self,
+      session,
+      absl::StrCat(
+          " does not take its events: too many wait for it, or one is larger than the limit of ",
+          resources::session_limits{}.event_bytes_max,
+          " bytes. Its session ends."));
+}
+
+}  // namespace
+
+void on_applied(gateway_self self, applied_output& out) {
+  auto& s = self->state;
+  s.access.update_owners(out);
+  for (const auto& [session, timeout_ms] : out.resumed)
+    if (attachment* const a = s.sessions.find(session)) a->resume(timeout_ms, out.replies);
+  deliver_results(self, out);
+  deliver_session_changes(self, out);
+  for (const session_id session : out.overflowed)
+    if (s.leads()) expire_slow_consumer(self, session);
+  // A disconnected client acknowledges its events when it attaches again.
+  for (const session_id session : out.awaited) {
+    const attachment* const a = s.sessions.find(session);
+    if (a != nullptr && !a->connection().is_none())
+      respond(self, a->connection()).mutable_acknowledge()->set_session(session.value());
+  }
+}
+
+void on_answers(gateway_self self, query_answers& in) {
+  for (query_answer& a : in.answers) {
+    // After a leader change the answer could overtake events that it already reflects.
+    if (!self->state.reads.complete(a.connection, a.id)) continue;
+    auto* reply = respond(self, a.connection).mutable_query_reply();
+    reply->set_id(a.id);
+    reply->set_index(a.index.value());
+    reply->set_code(static_cast<std::uint32_t>(a.result.code));
+    if (!a.result.error.empty()) reply->set_error(std::move(a.result.error));
+    reply->set_result(std::move(a.result.result));
+  }
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/client_requests.hpp"
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/base/parse.hpp"
+#include "actors/gateway/admin_requests.hpp"
+#include "actors/gateway/client_limits.hpp"
+#include "actors/gateway/status_requests.hpp"
+
+#include "net/request_reader.hpp"
+#include "resources/session.pb.h"
+
+#include "raft/base/probe.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <set>
+#include <string>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+void write_leadership(const leadership& from, wire::Leadership& out) {
+  out.set_term(from.term.value());
+  out.set_leader(from.leader.value());
+}
+
+absl::Status accept_hello(gateway_self self, client_connection& client, const net::frame& f) {
+  const auto& s = self->state;
+  const auto hello = parse<wire::ClientHello>(f);
+  if (!hello) return absl::InvalidArgumentError("malformed hello");
+  if (!hello->cluster().empty() && hello->cluster() != s.setup.cluster) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "this is cluster '",
+        s.setup.cluster,
+        "', not '",
+        escaped(hello->cluster()),
+        "': check the client's servers and cluster name"));
+  }
+  const std::string& uuid = s.roster.cluster;
+  if (!hello->cluster_uuid().empty() && !uuid.empty() && hello->cluster_uuid() != uuid) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        s.setup.name, " belongs to another cluster now, which does not know this session"));
+  }
+  client.has_hello = true;
+  send_hello(self, client.id);
+  return absl::OkStatus();
+}
+
+absl::Status open_session(
+    gateway_self self, const client_connection& client, wire::OpenSession& r) {
+  auto& s = self->state;
+  if (auto ok = check_size(r.token().size(), token_bytes_max); !ok.ok()) return ok;
+  if (auto ok = check_size(r.entry().size(), small_entry_bytes_max); !ok.ok()) return ok;
+  if (auto ok = s.access.authorize_opening(client.principal, r); !ok.ok()) return ok;
+  if (auto ok = s.openings.add(r.token(), client.id); !ok.ok()) return ok;
+  propose(self, std::move(*r.mutable_entry()));
+  return absl::OkStatus();
+}
+
+absl::Status attach(gateway_self self, const client_connection& client, const wire::Attach& r) {
+  auto& s = self->state;
+  const session_id session{r.session()};
+  // Only its owner learns that a session exists.
+  if (!s.access.guard().owns({client.principal, session})) {
+    respond(self, client.id).mutable_session_gone()->set_session(r.session());
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<bool> is_attached = s.sessions.attach(client.id, r);
+  if (!is_attached.value_or(false)) return is_attached.status();
+  self->send(s.actors.applier, resume_session{session, r.events_seen()});
+  respond(self, client.id).mutable_attached()->set_session(r.session());
+  return absl::OkStatus();
+}
+
+// Members with older programs may be there, and would differ from the others for good. The command
+// keeps its place in the session and fails on all of them alike.
+void hold_back_new_type(std::string& entry) {
+  static const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
+  log::Entry e;
+  if (!e.ParseFromString(entry) || !e.has_command()) return;
+  const std::string type = e.command().type();
+  const bool is_ours =
+      resources::builtin_machines().knows(type) || type == resources::access::system_name;
+  if (first.contains(type) || !is_ours) return;
+  sometimes(probe::type_held_back);
+  e.mutable_command()->set_type(held_back(type));
+  entry = e.SerializeAsString();
+}
+
+absl::Status command(gateway_self self, const client_connection& client, wire::Command& r) {
+  auto& s = self->state;
+  const session_id session{r.session()};
+  attachment* const a = s.sessions.find(session, client.id);
+  if (a == nullptr) return absl::OkStatus();  // the client is told to attach again
+  const attachment::order order = a->classify(r.sequence());
+  if (order == attachment::order::repeated) sometimes(probe::request_repeated);
+  if (order == attachment::order::after_new_gap) {
+    sometimes(probe::request_missing);
+    auto* gap = respond(self, client.id).mutable_out_of_order();
+    gap->set_session(r.session());
+    gap->set_expected(a->expected());
+  }
+  if (order != attachment::order::next) return absl::OkStatus();
+  std::string& entry = *r.mutable_entry();
+  const std::size_t size = entry.size();
+  if (auto ok = a->check_command(size, s.setup.connection); !ok.ok()) return ok;
+  if (auto ok = s.access.authorize_command({client.principal, session}, entry); !ok.ok()) return ok;
+  if (s.proposal.received == caf::actor_clock::time_point{})
+    s.proposal.received = self->clock().now();
+  if (s.roster.mine.cluster.empty()) hold_back_new_type(entry);
+  a->add_command(size);
+  propose(self, std::move(entry));
+  return absl::OkStatus();
+}
+
+// Keep-alives and requests to close a session have no sequence number. They share one limit.
+absl::Status admit_maintenance(
+    client_access& access, attachment& a, session_id session, const std::string& entry) {
+  if (auto ok = check_size(entry.size(), small_entry_bytes_max); !ok.ok()) return ok;
+  if (auto ok = a.check_keep_alive(); !ok.ok()) return ok;
+  if (auto ok = access.authorize_maintenance(session, entry); !ok.ok()) return ok;
+  a.add_keep_alive();
+  return absl::OkStatus();
+}
+
+// False: the keep-alive must be proposed at once.
+bool add_to_batch(gateway_self self, attachment& a, const wire::KeepAlive& r) {
+  auto& s = self->state;
+  if (!s.roster.features.contains(feature_keep_alives)) return false;
+  const auto entry = parse<log::Entry>(r.entry());
+  if (!entry) return false;
+  const log::KeepAlive& k = entry->keep_alive();
+  if (k.session() != r.session() || !a.may_delay_keep_alive(k.events_seen())) return false;
+  if (const auto due = s.keep_alives.add(k, a.timeout_ms(), self->clock().now()))
+    self->scheduled_send(gateway_actor{self}, *due, keep_alives_due{});
+  return true;
+}
+
+absl::Status keep_alive(gateway_self self, const client_connection& client, wire::KeepAlive& r) {
+  const session_id session{r.session()};
+  attachment* const a = self->state.sessions.find(session, client.id);
+  if (a == nullptr) return absl::OkStatus();
+  if (auto ok = admit_maintenance(self->state.access, *a, session, r.entry()); !ok.ok()) return ok;
+  if (!add_to_batch(self, *a, r)) propose(self, std::move(*r.mutable_entry()));
+  return absl::OkStatus();
+}
+
+absl::Status close_session(
+    gateway_self self, const client_connection& client, wire::CloseSession& r) {
+  const session_id session{r.session()};
+  attachment* const a = self->state.sessions.find(session, client.id);
+  if (a == nullptr) return absl::OkStatus();
+  if (auto ok = admit_maintenance(self->state.access, *a, session, r.entry()); !ok.ok()) return ok;
+  self->state.keep_alives.remove(r.session());
+  propose(self, std::move(*r.mutable_entry()));
+  return absl::OkStatus();
+}
+
+absl::Status read_query(const wire::Query& r, query_order& out) {
+  auto what = parse<log::Query>(r.query());
+  if (!what) return absl::InvalidArgumentError("malformed query");
+  out.session = session_id{r.session()};
+  out.name = std::move(*what->mutable_resource());
+  out.type = std::move(*what->mutable_type());
+  out.operation = std::move(*what->mutable_operation());
+  if (r.consistency() == wire::SEQUENTIAL) out.seen = index_t{r.seen_index()};
+  if (r.consistency() == wire::SEQUENTIAL || r.consistency() == wire::ATOMIC)
+    out.after_sequence = r.after_sequence();
+  return absl::OkStatus();
+}
+
+absl::Status query(gateway_self self, const client_connection& client, const wire::Query& r) {
+  auto& s = self->state;
+  query_order order;
+  order.connection = client.id;
+  order.id = r.id();
+  absl::Status verdict = read_query(r, order);
+  if (verdict.ok()) verdict = s.access.authorize_query(client.principal, order);
+  // Only this query fails: the connection stays open.
+  if (!verdict.ok()) {
+    auto* reply = respond(self, client.id).mutable_query_reply();
+    reply->set_id(r.id());
+    reply->set_code(static_cast<std::uint32_t>(verdict.code()));
+    reply->set_error(std::string(verdict.message()));
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query().size(), s.setup.connection);
+  if (!is_new.ok()) return is_new.status();
+  if (!*is_new) {
+    sometimes(probe::request_repeated);
+  } else if (r.consistency() == wire::ATOMIC) {
+    s.reads.await_index(std::move(order));
+    s.this_turn.gather();
+  } else {
+    query_orders one{order.seen, {}};
+    one.queries.push_back(std::move(order));
+    self->send(s.actors.applier, std::move(one));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ping(gateway_self self, const client_connection& client, const wire::Ping& r) {
+  auto* pong = respond(self, client.id).mutable_pong();
+  pong->set_id(r.id());
+  write_leadership(self->state.announced, *pong->mutable_leadership());
+  return absl::OkStatus();
+}
+
+bool needs_leader(const gateway_state& s, const wire::Request& r) {
+  // Only the leader is sure to know the current access rules.
+  if (r.has_query()) return r.query().consistency() == wire::ATOMIC || s.access.is_enforced();
+  return r.has_open_session() || r.has_attach();
+}
+
+absl::Status handle_request(gateway_self self, client_connection& client, wire::Request& r) {
+  if (!self->state.leads() && needs_leader(self->state, r)) {
+    redirect(self, client.id);
+    return absl::OkStatus();
+  }
+  switch (r.body_case()) {
+    case wire::Request::kOpenSession:
+      return open_session(self, client, *r.mutable_open_session());
+    case wire::Request::kAttach:
+      return attach(self, client, r.attach());
+    case wire::Request::kCommand:
+      return command(self, client, *r.mutable_command());
+    case wire::Request::kQuery:
+      return query(self, client, r.query());
+    case wire::Request::kKeepAlive:
+      return keep_alive(self, client, *r.mutable_keep_alive());
+    case wire::Request::kCloseSession:
+      return close_session(self, client, *r.mutable_close_session());
+    case wire::Request::kStatus:
+      return request_status(self, client, r.status());
+    case wire::Request::kPing:
+      return ping(self, client, r.ping());
+    case wire::Request::kTransferLeadership:
+    case wire::Request::kRemoveMember:
+    case wire::Request::kSnapshot:
+      return administer(self, client, r);
+    case wire::Request::BODY_NOT_SET:
+      break;
+  }
+  return absl::UnimplementedError("a request of a newer version");
+}
+
+}  // namespace
+
+absl::Status handle_frames(
+    gateway_self self, client_connection& client, const std::vector<net::frame>& frames) {
+  std::size_t count = 0;
+  wire::Request r;
+  for (const net::frame& f : frames) {
+    if (f.type == net::frame_type::client_hello) {
+      if (auto ok = accept_hello(self, client, f); !ok.ok()) return ok;
+      continue;
+    }
+    const bool is_expected = f.type == net::frame_type::requests && client.has_hello;
+    net::request_reader requests{f.payload.view()};
+    while (is_expected && requests.next(r)) {
+      if (auto ok = check_limit(++count <= requests_max, "requests"); !ok.ok()) return ok;
+      if (auto ok = handle_request(self, client, r); !ok.ok()) return ok;
+    }
+    if (!is_expected || requests.is_malformed())
+      return absl::InvalidArgumentError("malformed requests");
+  }
+  return absl::OkStatus();
+}
+
+void send_hello(gateway_self self, net::connection_id to) {
+  const auto& s = self->state;
+  wire::ServerHello hello;
+  hello.set_cluster(s.setup.cluster);
+  hello.set_cluster_uuid(s.roster.cluster);
+  hello.set_id(s.roster.mine.id.value());
+  write_leadership(s.announced, *hello.mutable_leadership());
+  for (const known_member& m : s.roster.members) {
+    if (m.id.is_none()) continue;  // clients keep what other servers have told them
+    auto* member = hello.add_members();
+    member->set_id(m.id.value());
+    member->set_name(m.name);
+    member->set_address(m.address);
+  }
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::server_hello, hello);
+  s.world.network->send(to, std::move(bytes));
+}
+
+void redirect(gateway_self self, net::connection_id to) {
+  sometimes(probe::client_redirected);
+  write_leadership(
+      self->state.announced, *respond(self, to).mutable_redirect()->mutable_leadership());
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/gateway_state.hpp"
+
+#include "raft/base/fault_point.hpp"
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+gateway_state::~gateway_state() {
+  for (const auto& [id, client] : clients)
+    close(id);
+}
+
+wire::Response& respond(gateway_self self, net::connection_id to) {
+  self->state.this_turn.gather();
+  return self->state.responses.add(to);
+}
+
+void propose(gateway_self self, std::string&& entry) {
+  self->state.this_turn.gather();
+  self->state.proposal.commands.emplace_back(std::move(entry));
+}
+
+void end_message(gateway_self self) {
+  self->state.this_turn.handled<turn_ends, gateway_actor>(self, [=] { flush(self); });
+}
+
+void flush(gateway_self self) {
+  auto& s = self->state;
+  if (const std::size_t count = s.proposal.commands.size(); count > 0) {
+    fault_point("gateway.before_proposal");
+    if (count > 1) sometimes(probe::commands_proposed_together);
+    self->send(s.actors.node, std::exchange(s.proposal, {}));
+  }
+  const std::optional<std::uint64_t> read = s.reads.start_read();
+  if (read && planted(bug::leadership_checked_early)) {
+    self->send(s.actors.applier, query_orders{index_t{}, *s.reads.finish_read(*read)});
+  } else if (read) {
+    self->send(s.actors.node, read_request{*read});
+  }
+  s.responses.send(*s.world.network, s.setup.frame_bytes_max);
+}
+
+}  // namespace atomix::actors

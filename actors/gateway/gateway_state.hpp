@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The parts of the gateway, and the output of one turn: a proposal, a read, and responses.
+#pragma once
+
+#include "actors/base/turn.hpp"
+#include "actors/base/world.hpp"
+#include "actors/gateway/attachments.hpp"
+#include "actors/gateway/client_access.hpp"
+#include "actors/gateway/keep_alive_batch.hpp"
+#include "actors/gateway/read_queue.hpp"
+#include "actors/gateway/responses.hpp"
+#include "actors/gateway/session_openings.hpp"
+#include "actors/messages/interfaces.hpp"
+
+namespace atomix::actors {
+
+struct client_connection {
+  net::connection_id id;
+  std::string remote;
+  std::string principal;  ///< empty without TLS
+  bool has_hello = false;
+  unsigned status_requests = 0;  ///< without an answer
+};
+
+struct gateway_state {
+  static constexpr const char* name = "gateway";
+
+  replica_refs actors;
+  actors::world world;
+  replica_setup setup;
+  close_connection close;
+  actors::roster roster;
+  leadership elected;    ///< according to the node
+  leadership announced;  ///< to clients
+  std::map<net::connection_id, client_connection> clients;
+  client_access access{setup};
+  session_openings openings;
+  attachments sessions;
+  keep_alive_batch keep_alives;
+  read_queue reads;
+  proposals proposal;  ///< of this turn
+  actors::responses responses;
+  turn this_turn;
+  std::vector<status_wanted> next_status_round;
+  bool is_in_status_round = false;
+
+  gateway_state() = default;
+  gateway_state(const gateway_state&) = delete;
+  gateway_state& operator=(const gateway_state&) = delete;
+  /// Closes all connections, so that clients look for another server at once.
+  ~gateway_state();
+  [[nodiscard]] bool leads() const {
+    return !roster.mine.id.is_none() && announced.leader == roster.mine.id;
+  }
+};
+
+using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
+
+/// A response to fill in. It is sent when the turn ends. Requires: the connection is open.
+[[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
+/// Proposes a log entry when the turn ends.
+void propose(gateway_self self, std::string&& entry);
+/// Call after each message that may have added output. Flushes if the turn ends with it.
+void end_message(gateway_self self);
+void flush(gateway_self self);
+
+}  // namespace atomix::actors

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/status_requests.hpp"
+
+#include "actors/base/status_reply.hpp"
+#include "actors/base/version.hpp"
+#include "actors/gateway/client_limits.hpp"
+
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+namespace {
+
+void set_latencies(wire::Latencies& out, const latency_histogram& from) {
+  out.mutable_counts()->Add(from.counts.begin(), from.counts.end());
+  out.set_sum_us(from.sum_us);
+}
+
+void add_holders(
+    const gateway_state& s,
+    const status_scope& scope,
+    const applier_view& applier,
+    wire::StatusReply& out) {
+  if (scope.reader && !s.access.knows_rules(s.roster, s.elected.term)) return;
+  for (const resource_holder& h : applier.holders) {
+    if (scope.reader && !s.access.guard().rules.may_read(*scope.reader, h.name)) continue;
+    wire::Holder& row = *out.add_holders();
+    row.set_type(h.type);
+    row.set_name(h.name);
+    row.set_holder(h.holder);
+    row.set_token(h.token);
+    row.set_count(h.count);
+    row.mutable_members()->Add(h.members.begin(), h.members.end());
+  }
+}
+
+local_figures local_figures_of(
+    const gateway_state& s, const node_view& node, const applier_view& applier) {
+  queue_level statuses{"connection_status_requests", statuses_max};
+  for (const auto& [id, client] : s.clients)
+    statuses.note(client.status_requests);
+  local_figures found{s.clients.size(), s.access.denied(), {}};
+  for (const std::vector<queue_level>& more :
+       {s.sessions.session_queues(s.setup.connection),
+        s.reads.queues(s.setup.connection),
+        std::vector{s.sessions.connection_queue(), s.openings.queue(), statuses},
+        node.queues,
+        applier.queues,
+        s.world.network->queues()})
+    found.queues.insert(found.queues.end(), more.begin(), more.end());
+  return found;
+}
+
+wire::StatusReply status_of(
+    const gateway_state& s,
+    const node_view& node,
+    const applier_view& applier,
+    const snapshot_view& snapshot) {
+  const raft::status& raft = node.status;
+  wire::StatusReply out;
+  out.set_cluster(s.setup.cluster);
+  out.set_id(s.roster.mine.id.value());
+  out.set_name(s.setup.name);
+  out.set_role(std::string(raft::to_string(raft.role)));
+  out.set_term(raft.state.term.value());
+  out.set_leader(raft.leader.value());
+  out.set_commit(raft.commit.value());
+  out.set_last(raft.last.index.value());
+  out.set_log_time_ms(raft.now.value());
+  out.set_version(version);
+  out.set_applied(applier.applied.value());
+  out.set_sessions(applier.sessions);
+  out.set_resources(applier.resources);
+  out.set_log_bytes(snapshot.log_bytes);
+  out.set_snapshot(snapshot.newest.index.value());
+  out.set_snapshot_bytes(snapshot.bytes);
+  out.set_snapshot_in_progress(snapshot.is_busy);
+  out.set_leader_for_ms(node.activity.leader_for_ms);
+  out.set_leader_changes(node.activity.leader_changes);
+  set_latencies(*out.mutable_writes(), node.activity.writes);
+  set_latencies(*out.mutable_syncs(), node.activity.syncs);
+  out.set_cluster_uuid(s.roster.cluster);
+  // A log of format 1 has no UUID, and no entry that names its members.
+  const bool changes = !s.roster.cluster.empty() && s.roster.settled.is_none();
+  out.set_members_change(changes && raft.role == raft::role_name::leader);
+  out.set_trouble(s.roster.trouble);
+  out.set_recent_sync_ms(node.activity.recent_sync_ms);
+  out.set_directory_is_gone(node.directory_is_gone);
+  for (const known_member& m : s.roster.members) {
+    auto* member = out.add_members();
+    member->set_id(m.id.value());
+    member->set_name(m.name);
+    member->set_address(m.address);
+    member->set_learns(!m.votes);
+    const auto i = node.peers.find(m.id);
+    if (i == node.peers.end()) continue;
+    member->set_match(i->second.match.value());
+    member->set_active(i->second.active);
+  }
+  return out;
+}
+
+void answer_round(
+    gateway_self self,
+    const std::vector<status_wanted>& round,
+    const node_view& node,
+    const applier_view& applier,
+    const snapshot_view& snapshot) {
+  auto& s = self->state;
+  wire::StatusReply reply = status_of(s, node, applier, snapshot);
+  std::set<net::connection_id> served;  // the holders may be large: once for each connection
+  for (const status_wanted& wanted : round) {
+    reply.clear_holders();
+    if (wanted.scope.with_holders && (wanted.done || served.insert(wanted.connection).second))
+      add_holders(s, wanted.scope, applier, reply);
+    if (wanted.done) {
+      member_status found = read_status(reply);
+      found.local = local_figures_of(s, node, applier);
+      wanted.done(std::move(found));
+    } else if (const auto i = s.clients.find(wanted.connection); i != s.clients.end()) {
+      --i->second.status_requests;
+      *respond(self, wanted.connection).mutable_status() = reply;
+    }
+  }
+}
+
+// An actor fails to answer only if the replica stops, which closes the client's connection.
+template <class Actor, class Then>
+void ask_for_view(gateway_self self, const Actor& actor, view_request what, Then then) {
+  self->request(actor, caf::infinite, what).then(std::move(then), [](const caf::error&) {});
+}
+
+// Requests that arrive during a round wait for the next one: their clients may already know
+// something newer than its answer.
+void start_round(gateway_self self) {
+  auto& s = self->state;
+  s.is_in_status_round = !s.next_status_round.empty();
+  if (!s.is_in_status_round) return;
+  const std::vector<status_wanted> round = std::exchange(s.next_status_round, {});
+  view_request details;
+  for (const status_wanted& wanted : round) {
+    details.with_holders |= wanted.scope.with_holders;
+    details.with_queues |= wanted.done != nullptr;
+  }
+  const auto ask_keeper = [=](const node_view& node, const applier_view& applier) {
+    ask_for_view(self, self->state.actors.snapshots, {}, [=](const snapshot_view& snapshot) {
+      answer_round(self, round, node, applier, snapshot);
+      end_message(self);
+      start_round(self);
+    });
+  };
+  ask_for_view(self, s.actors.node, {}, [=](const node_view& node) {
+    ask_for_view(self, self->state.actors.applier, details, [=](const applier_view& applier) {
+      ask_keeper(node, applier);
+    });
+  });
+}
+
+}  // namespace
+
+void request_status(gateway_self self, status_wanted wanted) {
+  self->state.next_status_round.push_back(std::move(wanted));
+  if (!self->state.is_in_status_round) start_round(self);
+}
+
+absl::Status request_status(
+    gateway_self self, client_connection& client, const wire::StatusRequest& r) {
+  const bool fits = client.status_requests < statuses_max;
+  if (auto ok = check_limit(fits, "questions for the status"); !ok.ok()) return ok;
+  ++client.status_requests;
+  request_status(self, {{r.with_holders(), client.principal}, client.id});
+  return absl::OkStatus();
+}
+
+}  // namespace atomix::actors

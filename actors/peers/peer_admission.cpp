@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/peers/peer_admission.hpp"
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/base/parse.hpp"
+#include "actors/peers/hello_check.hpp"
+#include "actors/peers/peer_identity.hpp"
+#include "actors/rules/replica_start.hpp"
+
+#include "net/wire.pb.h"
+#include "net/wire_codec.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+bool counts_as_member(
+    const peers_state& s, net::connection_id connection, const peer_hello& hello) {
+  const auto is_in = [&](const auto& members) {
+    return std::ranges::any_of(members, [&](const auto& m) { return m.name == hello.name; });
+  };
+  if (is_in(s.roster.members)) return true;
+  // This member's log may be too old to name the caller. Other lists never admit a newcomer.
+  const peer_caller* const earlier = s.callers.find(connection);
+  const bool was_one = earlier != nullptr && earlier->is_member;
+  return !hello.is_new && (was_one || is_in(s.links.reported_members()) || is_in(s.setup.members));
+}
+
+absl::Status check_identity(
+    const peers_state& s, net::connection_id connection, const peer_hello& hello) {
+  const auto principal = certified_name(s.setup, *s.world.network, connection);
+  if (!principal) return absl::OkStatus();
+  if (auto ok = check_caller_name(*principal, hello, s.roster); !ok.ok()) return ok;
+  if (was_removed(s.roster, hello)) return absl::OkStatus();  // it is refused with that reason
+  if (counts_as_member(s, connection, hello)) return absl::OkStatus();
+  return check_non_member(hello, s.access, s.setup.name);
+}
+
+// Tells a caller which node it has reached. Without members, that asks it to repeat its hello.
+void answer_caller(
+    const peers_state& s, net::connection_id caller, const std::vector<known_member>& members) {
+  wire::ServerHello hello;
+  hello.set_id(s.roster.mine.id.value());
+  for (const known_member& m : members) {
+    wire::Member& member = *hello.add_members();
+    member.set_id(m.id.value());
+    member.set_name(m.name);
+    member.set_address(m.address);
+  }
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::server_hello, hello);
+  s.world.network->send(caller, std::move(bytes));
+}
+
+// A newcomer knows only one member, and must find the leader. A member that was away may not know
+// the leader, and the leader may not know its new address.
+void report_members(const peers_state& s, net::connection_id caller) {
+  if (!s.roster.mine.cluster.empty()) answer_caller(s, caller, s.roster.members);
+}
+
+// A newcomer may replace a member that is gone. A dead connection is noticed only when it is used,
+// and nothing else is sent to callers.
+void probe_predecessors(const peers_state& s, const peer_hello& hello) {
+  const auto& replaced = hello.is_new->replaces.empty() ? hello.name : hello.is_new->replaces;
+  for (const net::connection_id connection : s.callers.connections()) {
+    const peer_hello& other = s.callers.find(connection)->hello;
+    if (other.name == replaced && other.id != hello.id) report_members(s, connection);
+  }
+}
+
+void stop_if_second_cluster(peers_self self, const wire::PeerHello& raw, const peer_hello& hello) {
+  const auto& s = self->state;
+  const bool just_now =
+      s.last_blank && self->clock().now() - *s.last_blank < std::chrono::minutes{1};
+  if (!shows_second_cluster(s.roster, s.setup.cluster, raw, hello, just_now)) return;
+  if (planted(bug::founds_although_forbidden)) return;
+  const std::string uuid = escaped(hello.cluster);
+  stop_permanently(self, note::duplicate, uuid, second_cluster_text(s.setup.name, uuid, s.notes));
+}
+
+void refuse_removed(peers_self self, net::connection_id connection, const peer_hello& hello) {
+  const std::string why = absl::StrCat(
+      "node ", escaped(hello.name), " was removed from the cluster of ", self->state.setup.name);
+  refuse_caller(self, connection, absl::FailedPreconditionError(why), refusal_kind::removed);
+}
+
+void accept_caller(peers_self self, net::connection_id connection, peer_hello hello, node_id to) {
+  auto& s = self->state;
+  const bool knows_us = to.is_none() || to == s.roster.mine.id;
+  s.callers.accept(connection, {hello, knows_us, counts_as_member(s, connection, hello)});
+  if (!knows_us) answer_caller(s, connection, {});
+  if (hello.is_new || hello.configured < s.roster.settled) report_members(s, connection);
+  if (hello.is_new) probe_predecessors(s, hello);
+  s.links.add_caller(hello, self->clock().now());
+  self->send(s.actors.node, peer_greeted{std::move(hello), knows_us});
+}
+
+}  // namespace
+
+void on_hello(peers_self self, net::connection_id connection, const net::frame& f) {
+  auto& s = self->state;
+  const auto raw = parse<wire::PeerHello>(f);
+  if (!raw) return refuse_caller(self, connection, absl::InvalidArgumentError("malformed hello"));
+  peer_hello hello = read_peer_hello(*raw);
+  if (auto ok = check_identity(s, connection, hello); !ok.ok())
+    return refuse_caller(self, connection, ok);
+  // This member has dialled itself: the addresses to join include its own.
+  if (hello.id == s.roster.mine.id && hello.address == s.roster.mine.address) return;
+  stop_if_second_cluster(self, *raw, hello);
+  if (auto ok = check_hello(s.roster, s.setup.cluster, *raw, hello); !ok.ok())
+    return refuse_caller(self, connection, ok);
+  if (was_removed(s.roster, hello)) return refuse_removed(self, connection, hello);
+  const caller_conflict conflict = s.callers.resolve(hello, s.roster);
+  if (!conflict.ask.is_none()) answer_caller(s, conflict.ask, {});
+  if (!conflict.evict.is_none()) refuse_caller(self, conflict.evict, conflict.why);
+  if (conflict.refuse) return refuse_caller(self, connection, conflict.why, *conflict.refuse);
+  accept_caller(self, connection, std::move(hello), node_id{raw->to()});
+}
+
+void on_caller_gone(peers_self self, net::connection_id connection) {
+  auto& s = self->state;
+  const node_id peer = s.callers.remove(connection);
+  if (s.callers.is_connected(peer)) return sometimes(probe::old_peer_connection_ends);
+  if (!peer.is_none()) self->send(s.actors.node, peer_down{peer, true});
+  s.links.remove_unused();
+}
+
+void refuse_caller(
+    peers_self self, net::connection_id connection, const absl::Status& why, refusal_kind kind) {
+  const auto& s = self->state;
+  s.world.log(severity::warning, absl::StrCat("refused a node: ", why.message(), "."));
+  s.world.network->send(connection, refusal_frame(why, kind));
+  s.close_caller(connection);
+  if (s.callers.find(connection) != nullptr) on_caller_gone(self, connection);
+}
+
+void recheck_membership(peers_self self) {
+  const auto& s = self->state;
+  std::vector<net::connection_id> removed;
+  for (const net::connection_id connection : s.callers.connections()) {
+    const peer_hello& hello = s.callers.find(connection)->hello;
+    if (was_removed(s.roster, hello)) {
+      removed.push_back(connection);
+    } else if (hello.configured < s.roster.settled) {
+      report_members(s, connection);
+    }
+  }
+  for (const net::connection_id connection : removed)
+    refuse_removed(self, connection, s.callers.find(connection)->hello);
+}
+
+void recheck_identities(peers_self self) {
+  const auto& s = self->state;
+  for (const net::connection_id connection : s.callers.connections()) {
+    if (auto ok = check_identity(s, connection, s.callers.find(connection)->hello); !ok.ok())
+      refuse_caller(self, connection, ok);
+  }
+}
+
+void stop_permanently(
+    peers_self self, note which, const std::string& value, const std::string& why) {
+  auto& s = self->state;
+  if (std::exchange(s.is_stopping, true)) return;
+  s.notes.write_later(*s.world.disk, which, {value}, [node = s.actors.node, why](const auto&) {
+    caf::anon_send(node, expelled{why});
+  });
+}
+
+}  // namespace atomix::actors

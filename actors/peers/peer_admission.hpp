@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Accepts or refuses the nodes that dial this member.
+#pragma once
+
+#include "actors/peers/peers_state.hpp"
+
+namespace atomix::actors {
+
+void on_hello(peers_self self, net::connection_id connection, const net::frame& f);
+/// Requires: the caller was accepted.
+void on_caller_gone(peers_self self, net::connection_id connection);
+void refuse_caller(
+    peers_self self,
+    net::connection_id connection,
+    const absl::Status& why,
+    refusal_kind kind = refusal_kind::plain);
+
+/// After the roster has changed: refuses removed members, and updates callers that are behind.
+void recheck_membership(peers_self self);
+/// After the access rules have changed.
+void recheck_identities(peers_self self);
+
+/// Stops this member. The note stops it again after each restart.
+void stop_permanently(
+    peers_self self, note which, const std::string& value, const std::string& why);
+
+}  // namespace atomix::actors
