@@ -82,7 +82,6 @@ atomix_simulation_library(
     run/bug_zoo.cpp
     run/check_calls.cpp
     run/divergence.cpp
-    run/probes.cpp
     run/record_calls.cpp
     run/run.cpp
     run/run_record.cpp

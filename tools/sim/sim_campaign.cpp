@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_campaign.hpp"
 
-#include "sim/run/probes.hpp"
-
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <unistd.h>
@@ -21,7 +19,7 @@
 namespace atomix::tools {
 namespace {
 
-// From here on a campaign must have come by every probe.
+// From here on a campaign must reach every probe.
 constexpr std::uint64_t probing_runs = 5'000;
 constexpr sim::sim_duration probing_time = 20 * sim::second;
 
@@ -67,7 +65,7 @@ int campaign::carry_out() {
               << " failures; --reports-max says how many\n";
   }
   if (!all_written_) return exit_internal_error;
-  const bool clean = sums_.found == 0 && came_by_all_probes();
+  const bool clean = sums_.found == 0 && reached_all_probes();
   if (!clean) return exit_violation;
   return is_interrupted_ ? exit_unknown : exit_valid;
 }
@@ -78,16 +76,12 @@ bool campaign::wants_all_probes() const {
          && flags_.nodes == 0 && flags_.clients == 0 && flags_.bug.empty() && !flags_.disks_lie;
 }
 
-bool campaign::came_by_all_probes() const {
+bool campaign::reached_all_probes() const {
   const auto never = sums_.probes.missing();
   if (never.empty() || !wants_all_probes()) return true;
-  std::cout
-      << "PROBES NEVER REACHED: so many runs should have come by each of them; these test less "
-         "than they seem to.\n";
-  for (const probe p : never) {
-    const auto& known = sim::probe_table()[static_cast<std::size_t>(p)];
-    std::cout << "  " << known.name << ": " << known.sentence << "\n";
-  }
+  std::cout << "PROBES NEVER REACHED: a campaign of this size should reach all of them.\n";
+  for (const std::size_t i : never)
+    std::cout << "  " << probe_name(i) << ": " << probe_description(i) << "\n";
   return false;
 }
 

@@ -63,7 +63,7 @@ class campaign {
   [[nodiscard]] std::string settings() const;
   /// Whether it was large and free enough to come by every probe.
   [[nodiscard]] bool wants_all_probes() const;
-  [[nodiscard]] bool came_by_all_probes() const;
+  [[nodiscard]] bool reached_all_probes() const;
 
   const sim_flags& flags_;
   const sim::run_options& options_;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_probes.hpp"
 
-#include "sim/run/probes.hpp"
-
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -13,16 +11,16 @@ using named_counts = std::map<std::string, std::uint64_t>;
 
 named_counts probes_by_name(const probe_counts& numbers) {
   named_counts named;
-  for (const sim::probe_entry& p : sim::probe_table())
-    named.emplace(p.name, numbers[static_cast<std::size_t>(p.what)]);
+  for (std::size_t i = 0; i < probes; ++i)
+    named.emplace(probe_name(i), numbers[i]);
   return named;
 }
 
 probe_counts by_number(const named_counts& named) {
   probe_counts numbers{};
-  for (const sim::probe_entry& p : sim::probe_table()) {
-    const auto found = named.find(std::string{p.name});
-    if (found != named.end()) numbers[static_cast<std::size_t>(p.what)] = found->second;
+  for (std::size_t i = 0; i < probes; ++i) {
+    const auto found = named.find(probe_name(i));
+    if (found != named.end()) numbers[i] = found->second;
   }
   return numbers;
 }
@@ -49,10 +47,10 @@ void probe_tally::restore(const named_counts& runs, const named_counts& times) {
   times_ = by_number(times);
 }
 
-std::vector<probe> probe_tally::missing() const {
-  std::vector<probe> never;
-  for (const sim::probe_entry& p : sim::probe_table()) {
-    if (runs_[static_cast<std::size_t>(p.what)] == 0) never.push_back(p.what);
+std::vector<std::size_t> probe_tally::missing() const {
+  std::vector<std::size_t> never;
+  for (std::size_t i = 0; i < probes; ++i) {
+    if (runs_[i] == 0) never.push_back(i);
   }
   return never;
 }
@@ -60,24 +58,16 @@ std::vector<probe> probe_tally::missing() const {
 std::string probe_tally::summary() const {
   const auto never = missing();
   std::string text = absl::StrCat(probes - never.size(), " of ", probes);
-  for (const probe p : never) {
-    const auto& known = sim::probe_table()[static_cast<std::size_t>(p)];
-    absl::StrAppend(&text, p == never.front() ? "; never: " : ", ", std::string{known.name});
-  }
+  for (const std::size_t i : never)
+    absl::StrAppend(&text, i == never.front() ? "; never: " : ", ", probe_name(i));
   return text;
 }
 
 std::string probe_tally::table() const {
   std::string text = absl::StrFormat("%8s %10s  %s\n", "RUNS", "TIMES", "WHAT");
-  for (const sim::probe_entry& p : sim::probe_table()) {
-    const auto i = static_cast<std::size_t>(p.what);
+  for (std::size_t i = 0; i < probes; ++i) {
     absl::StrAppendFormat(
-        &text,
-        "%8d %10d  %s: %s\n",
-        runs_[i],
-        times_[i],
-        std::string{p.name},
-        std::string{p.sentence});
+        &text, "%8d %10d  %s: %s\n", runs_[i], times_[i], probe_name(i), probe_description(i));
   }
   return text;
 }

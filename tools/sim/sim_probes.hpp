@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Which probes the runs of a campaign came by.
+/// \file Which probes the runs of a campaign reached.
 #pragma once
 
 #include "raft/base/probe.hpp"
@@ -15,15 +15,15 @@ class probe_tally {
  public:
   /// Of one run.
   void add(const probe_counts& run);
-  /// In how many runs each was come by, and how often.
+  /// In how many runs each was reached, and how often.
   [[nodiscard]] std::map<std::string, std::uint64_t> runs_by_name() const;
   [[nodiscard]] std::map<std::string, std::uint64_t> times_by_name() const;
-  /// What these two have said. Names that nobody knows any more are left out.
+  /// From the results of these two. Unknown names are ignored.
   void restore(
       const std::map<std::string, std::uint64_t>& runs,
       const std::map<std::string, std::uint64_t>& times);
-  /// Those that no run came by.
-  [[nodiscard]] std::vector<probe> missing() const;
+  /// The indexes of those that no run reached.
+  [[nodiscard]] std::vector<std::size_t> missing() const;
   /// "100 of 102 probes; never: lone-voter, read-overtaken".
   [[nodiscard]] std::string summary() const;
   /// One line each: in how many runs, how often, what.
