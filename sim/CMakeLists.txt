@@ -15,6 +15,7 @@ atomix_simulation_library(
     engine/event_queue.cpp
     engine/process.cpp
     engine/random_delay.cpp
+    engine/trace.cpp
     engine/world.cpp
     resources/call_generator.cpp
     resources/exclusive_holders.cpp

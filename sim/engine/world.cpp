@@ -5,36 +5,11 @@
 #include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace atomix::sim {
-
-std::string_view to_string(trace_kind kind) {
-  switch (kind) {
-    case trace_kind::actor:
-      return "actor";
-    case trace_kind::timer:
-      return "timer";
-    case trace_kind::frames:
-      return "frames";
-    case trace_kind::connection:
-      return "conn";
-    case trace_kind::disk:
-      return "disk";
-    case trace_kind::fault:
-      return "FAULT";
-    case trace_kind::workload:
-      return "client";
-    case trace_kind::raft:
-      return "raft";
-    case trace_kind::log:
-      return "log";
-  }
-  return "?";
-}
 
 world::world(std::uint64_t seed) : seed_(seed) {
   processes_.push_back(std::make_unique<process_entry>());
@@ -242,30 +217,6 @@ void world::run_until(sim_time end) {
     if (actor_steps_ + events_ >= halt_at_) halted_ = true;
   }
   if (!halted_ && !stuck()) now_ = std::max(now_, end);
-}
-
-void world::mix(trace_kind kind, process_id who, std::uint64_t fingerprint) {
-  std::uint64_t z = hash_ ^ (now_ * 0x9e3779b97f4a7c15ULL);
-  z ^= (static_cast<std::uint64_t>(kind) << 56U) ^ (who.value() << 40U);
-  z = (z ^ (z >> 29U)) * 0xbf58476d1ce4e5b9ULL;
-  z = (z ^ fingerprint ^ (z >> 32U)) * 0x94d049bb133111ebULL;
-  hash_ = z ^ (z >> 31U);
-  ++lines_;
-  if (keeps_checkpoints_ && lines_ % checkpoint_every == 0) checkpoints_.push_back(hash_);
-  if (is_marking())
-    marks_.push_back({hash_, actor_steps_ + events_, line(kind, who, absl::StrCat(fingerprint))});
-}
-
-void world::tell(trace_kind kind, process_id who, std::string what) const {
-  if (trace_) trace_(line(kind, who, what));
-  if (trace_listener_ != nullptr) trace_listener_->line(kind, who, std::move(what));
-}
-
-std::string world::line(trace_kind kind, process_id who, const std::string& what) const {
-  const std::string& name = who.is_none() ? "world" : name_of(who);
-  const std::string_view label = to_string(kind);
-  return absl::StrFormat(
-      "%s %-8s %-6s %s", show_time(now_), name, std::string(label.data(), label.size()), what);
 }
 
 }  // namespace atomix::sim

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The simulated world: virtual time, who may run, what happens next, and the trace of it
-/// all. Knows nothing of networks, disks or Raft; those are built on `at` and `make_runnable`.
+/// \file The simulated world: virtual time, processes, and what runs next.
+/// Knows nothing of networks, disks or Raft; those are built on `at` and `make_runnable`.
 #pragma once
 
 #include "sim/engine/event_queue.hpp"
 #include "sim/engine/time.hpp"
+#include "sim/engine/trace.hpp"
 
 #include "raft/base/prng.hpp"
-#include "raft/base/strong.hpp"
 
 #include <caf/fwd.hpp>
 
@@ -16,7 +16,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,9 +24,6 @@
 namespace atomix::sim {
 
 class recorder;
-
-/// One life of one node or client: a restart is another process. None is the world itself.
-using process_id = strong<struct process_tag>;
 
 /// Runs one message of an actor. Implemented by the scheduler of a process.
 class actor_runner {
@@ -39,39 +35,8 @@ class actor_runner {
   virtual void resume(caf::resumable* what) = 0;
 };
 
-/// What a line of the trace is about.
-enum class trace_kind : std::uint8_t {
-  actor,
-  timer,
-  frames,
-  connection,
-  disk,
-  fault,
-  workload,
-  log,
-  raft,
-};
-[[nodiscard]] std::string_view to_string(trace_kind kind);
-
-/// Takes each line of the trace as text, while a run is written down.
-class trace_listener {
- public:
-  trace_listener() = default;
-  trace_listener(const trace_listener&) = delete;
-  trace_listener& operator=(const trace_listener&) = delete;
-  virtual ~trace_listener() = default;
-  virtual void line(trace_kind kind, process_id who, std::string text) = 0;
-};
-
-/// What was mixed into the hash of the trace, and the hash behind it.
-struct trace_mark {
-  std::uint64_t hash = 0;
-  std::uint64_t event = 0;  ///< so many events and steps of actors until then, this one included
-  std::string what;
-};
-
-/// Owned and used by one thread. Two worlds with the same seed, given the same orders, go through
-/// the same trace; `trace_hash` says so in one number.
+/// Owned and used by one thread. Two worlds with the same seed, given the same calls, have the
+/// same trace.
 class world {
  public:
   explicit world(std::uint64_t seed);
@@ -142,43 +107,34 @@ class world {
   /// Actors go on for ever without time passing.
   [[nodiscard]] bool stuck() const { return steps_at_this_moment_ > stuck_after; }
 
-  /// Adds to the trace. `what` is only called if the trace is read.
+  [[nodiscard]] sim::trace& trace() { return trace_; }
+  /// Adds an event to the trace. `text` is only called if the text is needed.
   template <class Text>
-  void note(trace_kind kind, process_id who, std::uint64_t fingerprint, Text what) {
-    mix(kind, who, fingerprint);
-    if (is_marking()) marks_.back().what = line(kind, who, what());
-    if (is_read()) tell(kind, who, what());
+  void note(trace_kind kind, process_id who, std::uint64_t fingerprint, Text text) {
+    trace_.add(stamp(kind, who), fingerprint, text);
   }
-  void mix(trace_kind kind, process_id who, std::uint64_t fingerprint);
-  /// Adds to what is read only, not to the hash.
-  void remark(trace_kind kind, const std::string& what) {
-    if (is_read()) tell(kind, process_id{}, what);
+  /// Adds an event to the hash of the trace only.
+  void mix(trace_kind kind, process_id who, std::uint64_t fingerprint) {
+    trace_.add(stamp(kind, who), fingerprint);
   }
-  /// Every line of the trace as text from now on; costs time.
-  void read_trace(std::function<void(const std::string&)> reader) { trace_ = std::move(reader); }
-  [[nodiscard]] bool is_read() const { return trace_ || recorder_ != nullptr; }
-  /// The run is written down by `r`, a `trace_listener` too, until `end_recording`.
+  /// Adds a line to the text of the trace only.
+  void remark(trace_kind kind, std::string text) {
+    trace_.print(stamp(kind, process_id{}), std::move(text));
+  }
+
+  /// `r` records the run and its trace, until `end_recording`.
   template <class Recorder>
   void record(Recorder& r) {
     recorder_ = &r;
-    trace_listener_ = &r;
+    trace_.listen(std::bind_front(&Recorder::line, &r));
   }
   void end_recording() {
     recorder_ = nullptr;
-    trace_listener_ = nullptr;
+    trace_.listen(nullptr);
   }
-  /// Whom to tell; null if the run is not written down.
+  /// Null if the run is not recorded.
   [[nodiscard]] recorder* recording() const { return recorder_; }
 
-  /// From now on remembers the hash behind every `checkpoint_every` lines of the trace.
-  void keep_checkpoints() { keeps_checkpoints_ = true; }
-  static constexpr std::uint64_t checkpoint_every = 1'024;
-  [[nodiscard]] const std::vector<std::uint64_t>& checkpoints() const { return checkpoints_; }
-  /// Marks all that comes between this checkpoint and the next one.
-  void mark_after(std::uint64_t checkpoint) { marked_ = checkpoint; }
-  [[nodiscard]] const std::vector<trace_mark>& marks() const { return marks_; }
-
-  [[nodiscard]] std::uint64_t trace_hash() const { return hash_; }
   [[nodiscard]] std::uint64_t actor_steps() const { return actor_steps_; }
   [[nodiscard]] std::uint64_t events() const { return events_; }
 
@@ -220,16 +176,13 @@ class world {
   [[nodiscard]] process_id next_to_run() const;
   void run_one_actor(process_id who);
   void catch_up(process_id who, std::uint64_t pause);
-  /// The last one mixed in was to be marked.
-  [[nodiscard]] bool is_marking() const {
-    return marked_ && (lines_ - 1) / checkpoint_every == *marked_;
-  }
   void interrupt();
   void set_ready(process_id who);
   void keep_busy(process_id who);
   void set_idle(process_id who);
-  [[nodiscard]] std::string line(trace_kind kind, process_id who, const std::string& what) const;
-  void tell(trace_kind kind, process_id who, std::string what) const;
+  [[nodiscard]] trace_stamp stamp(trace_kind kind, process_id who) const {
+    return {now_, actor_steps_ + events_, kind, who, entry(who).name};
+  }
   [[nodiscard]] process_entry& entry(process_id who) { return *processes_[who.value()]; }
   [[nodiscard]] const process_entry& entry(process_id who) const {
     return *processes_[who.value()];
@@ -244,21 +197,14 @@ class world {
   std::vector<std::unique_ptr<process_entry>> processes_;  // by id; the first is the world itself
   std::map<std::string, std::uint64_t> lives_;             // by name
   std::vector<interruption> interruptions_;
-  std::uint64_t hash_ = 0;
   std::uint64_t actor_steps_ = 0;
   std::uint64_t events_ = 0;
   std::uint64_t steps_at_this_moment_ = 0;
   process_id running_;
   bool halted_ = false;
   std::uint64_t halt_at_ = ~std::uint64_t{0};
-  bool keeps_checkpoints_ = false;
-  std::uint64_t lines_ = 0;
-  std::vector<std::uint64_t> checkpoints_;
-  std::optional<std::uint64_t> marked_;
-  std::vector<trace_mark> marks_;
-  std::function<void(const std::string&)> trace_;
-  recorder* recorder_ = nullptr;              // a class above this folder
-  trace_listener* trace_listener_ = nullptr;  // the same object
+  sim::trace trace_;
+  recorder* recorder_ = nullptr;  // a class above this folder
 };
 
 }  // namespace atomix::sim

@@ -34,7 +34,7 @@ void fault_injector::announce(const fault& f, told_fault what, std::function<boo
 }
 
 void fault_injector::tell_as(std::string kind, sim_duration lasts, told_fault what) const {
-  if (!world_.is_read()) return;
+  if (!world_.trace().is_read()) return;
   const std::string who = names_of(what.who, hosts());
   world_.remark(
       trace_kind::fault, absl::StrCat(kind, ": ", who, who.empty() ? "" : " ", what.words));

@@ -72,7 +72,7 @@ void raft_properties::went_on_from(node_id id, const raft::entry_id& last) {
 void raft_properties::stepped(
     const raft::core& after, const raft::input& in, const raft::effects& out) {
   const raft::status now = after.view();
-  if (findings_.where().is_read()) remark(now, in, out);
+  if (findings_.where().trace().is_read()) remark(now, in, out);
   node_facts& node = nodes_[now.self];
   const auto& saved = out.save.entries;
   const index_t begins_behind = out.save.begins_behind;

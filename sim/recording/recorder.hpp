@@ -29,7 +29,7 @@ struct recorder_limits {
 };
 
 /// Lanes are hosts, in the order in which they were added: replicas first, then clients.
-class recorder final : public trace_listener {
+class recorder {
  public:
   recorder(const world& w, const recorder_limits& limits);
 
@@ -55,7 +55,7 @@ class recorder final : public trace_listener {
   /// The lane's clock is this from now on; `fresh`: the machine was switched on.
   void clock(std::size_t lane, const local_clock& now, bool fresh);
 
-  void line(trace_kind kind, process_id who, std::string text) override;
+  void line(trace_kind kind, process_id who, std::string text);
   [[nodiscard]] recorder_log& log() { return log_; }
 
   /// Operations of users' types have these words from now on.

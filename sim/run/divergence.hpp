@@ -13,7 +13,7 @@
 namespace atomix::sim {
 
 struct divergence {
-  std::uint64_t checkpoint = 0;  ///< the last one with equal hashes; see `world::checkpoint_every`
+  std::uint64_t checkpoint = 0;  ///< the last one with equal hashes; see `trace::checkpoint_every`
   std::uint64_t event = 0;       ///< counted as `run_options::until_event`; 0: not found
   std::string first;             ///< what happened there in one run
   std::string second;            ///< and in the other one

@@ -71,9 +71,9 @@ class simulation {
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
-    if (options.trace) world_.read_trace(options.trace);
-    if (options.checkpoints) world_.keep_checkpoints();
-    if (options.mark_after) world_.mark_after(*options.mark_after);
+    if (options.trace) world_.trace().read(options.trace);
+    if (options.checkpoints) world_.trace().keep_checkpoints();
+    if (options.mark_after) world_.trace().mark_after(*options.mark_after);
     if (options.until_event != 0) world_.halt_at(options.until_event);
   }
   ~simulation() { cluster_.kill_all(); }
@@ -300,9 +300,9 @@ class simulation {
     report.probed = take_probes();
     report.clients = workload_.counts();
     report.network = network_.counts();
-    report.trace_hash = world_.trace_hash();
-    report.checkpoints = world_.checkpoints();
-    report.marks = world_.marks();
+    report.trace_hash = world_.trace().hash();
+    report.checkpoints = world_.trace().checkpoints();
+    report.marks = world_.trace().marks();
     report.events = world_.events();
     report.actor_steps = world_.actor_steps();
     report.elections = cluster_.properties().elections();

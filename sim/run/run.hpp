@@ -44,7 +44,7 @@ struct run_options {
   std::function<void(const std::string&)> trace;  ///< gets each line, if set
   /// Ends after so many events and steps of actors, as `--until` has it. 0: never.
   std::uint64_t until_event = 0;
-  /// Keeps the trace hash behind every `world::checkpoint_every` lines of the trace.
+  /// Keeps the trace hash after every `trace::checkpoint_every` events.
   bool checkpoints = false;
   /// Marks all that follows this checkpoint, up to the next one.
   std::optional<std::uint64_t> mark_after;
@@ -57,7 +57,7 @@ struct run_report {
   scenario played;
   std::map<fault_kind, std::uint64_t> fired;
   std::map<fault_kind, std::uint64_t> mattered;  ///< so many of them changed something
-  std::map<std::string, std::uint64_t> points;   ///< fault points, and how often they were come by
+  std::map<std::string, std::uint64_t> points;   ///< fault points, and how often they were reached
   probe_counts probed{};
   workload_counts clients;
   network_counts network;

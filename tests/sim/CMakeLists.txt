@@ -5,6 +5,7 @@ atomix_test(
           disk/log_damage_test.cpp
           engine/event_queue_test.cpp
           engine/process_test.cpp
+          engine/trace_test.cpp
           faults/fault_plan_test.cpp
           faults/fault_words_test.cpp
           faults/targeted_faults_test.cpp

@@ -79,7 +79,7 @@ class real_clients final : public sim::client_machines {
   [[nodiscard]] std::uint64_t shown_to_client(std::size_t client) const override;
   /// Each session that changes and call that ends, as a line; before `start`.
   void read_trace(std::function<void(const std::string&)> reader) {
-    world_.read_trace(std::move(reader));
+    world_.trace().read(std::move(reader));
   }
 
  private:

@@ -86,7 +86,7 @@ std::uint64_t run_chatters(std::uint64_t seed) {
   fill(two, seed * 3, 8);
   at.run_until(2 * second);
   EXPECT_GT(at.actor_steps(), 5'000U);
-  return at.trace_hash();
+  return at.trace().hash();
 }
 
 TEST(process, the_same_seed_gives_the_same_trace) {
