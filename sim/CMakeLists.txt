@@ -47,28 +47,26 @@ atomix_simulation_library(
     invariants/quorum_properties.cpp
     invariants/raft_properties.cpp
     invariants/redundant_traffic.cpp
+    cluster/client_pool.cpp
     cluster/cluster.cpp
     cluster/cluster_age.cpp
-    cluster/cluster_clients.cpp
-    cluster/cluster_damage.cpp
     cluster/cluster_members.cpp
-    cluster/cluster_time.cpp
-    faults/disk_damage_faults.cpp
-    faults/fault_description.cpp
+    cluster/machine.cpp
+    faults/fault_actions.cpp
     faults/fault_effects.cpp
     faults/fault_injector.cpp
     faults/fault_plan.cpp
     faults/fault_words.cpp
-    faults/membership_faults.cpp
+    faults/leader_hunt.cpp
+    faults/member_faults.cpp
     faults/partition_shapes.cpp
-    faults/targeted_faults.cpp
     operator/backup_download.cpp
     operator/cluster_operator.cpp
     operator/disaster.cpp
     operator/disk_mistakes.cpp
     operator/drills.cpp
     operator/extra_server.cpp
-    operator/operator_desk.cpp
+    operator/operator_context.cpp
     operator/stray_servers.cpp
     workload/generated_calls.cpp
     workload/resource_program.cpp

@@ -5,7 +5,6 @@
 #include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
-#include "raft/base/crc32c.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -20,8 +19,7 @@ namespace {
 
 constexpr sim_duration restart_after_failure = 2 * second;
 
-// What simulated disks answer when something is wrong with them; whatever else a replica gives up
-// for is its own mistake.
+// The errors of a faulty simulated disk. A replica that fails with any other error has a bug.
 bool blames_device(const absl::Status& why) {
   return absl::IsInternal(why) || absl::IsResourceExhausted(why) || absl::IsAborted(why);
 }
@@ -44,17 +42,12 @@ cluster::cluster(
   properties_.audit_by(audit_);
   properties_.know_timing(options.timing);
   properties_.know_waking([this](node_id one) -> quorum_properties::waking {
-    const machine& m = *replicas_[replica_of(one)];
-    return {m.life == nullptr ? world_.now() : world_.time_awake(m.life->id()), m.clock_leaps};
+    const machine& m = machine_of(replica_of(one));
+    return {m.is_running() ? world_.time_awake(m.id()) : world_.now(), m.clock_jumps()};
   });
-  properties_.know_clocks([this](node_id one) {
-    const machine& m = *replicas_[replica_of(one)];
-    return m.life == nullptr ? 0 : m.life->clock().local(world_.now()) / millisecond;
-  });
+  properties_.know_clocks([this](node_id one) { return machine_of(replica_of(one)).clock_ms(); });
   properties_.know_links([this](node_id one, node_id other) { return are_linked(one, other); });
-  network_.watch_server_hellos(
-      [this](host_id to, const net::frame& hello) { check_one_cluster(to, hello); });
-  // Addresses go through many hands as text; those with colons are read differently.
+  // Addresses are passed on as text, and those with colons are parsed differently.
   const char* const network = w.chance_for("addresses").chance(1, 2) ? "n" : "fd00::";
   for (std::size_t i = 0; i < options.replicas; ++i) {
     members_.push_back(
@@ -62,57 +55,42 @@ cluster::cluster(
   }
   for (std::size_t i = 0; i < options.replicas; ++i)
     add_replica(i);
-  set_up();
-  for (std::size_t i = 0; i < options.clients; ++i)
-    add_client(i);
+  write_first_entries();
+  clients_.start(w, n);
 }
 
 cluster::~cluster() {
-  for (auto& each : clients_)
-    end_life(*each, false);
+  for (std::size_t i = 0; i < clients(); ++i)
+    clients_.machine_of(i).end(false);
   for (std::size_t i = 0; i < replicas_.size(); ++i)
     end(i, ending::power_loss);
 }
 
 void cluster::add_replica(std::size_t number) {
-  auto added = std::make_unique<replica_machine>();
-  added->name = members_[number].name;
-  added->host = network_.paths().add_host(members_[number].address.host);
-  added->chance = world_.chance_for("machine " + added->name);
-  added->clock = draw_clock(*added);
-  added->media = std::make_unique<disk>(world_.chance_for("media of " + added->name));
+  const actors::member& self = members_[number];
+  auto added = std::make_unique<replica_state>(
+      replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
+  added->media = std::make_unique<disk>(world_.chance_for("media of " + self.name));
   added->manner.lies = options_.disks_lie;
-  added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", added->host);
+  added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", number);
   if (options_.format_1 != 0) added->format = 1;
   added->is_old = ((options_.older_programs >> number) & 1U) != 0;
   added->observer = std::make_unique<replica_observer>(
-      properties_, [this, number](node_id renewed) { renumber(number, renewed); });
-  know(*added);
-  if (recorder* const record = world_.recording()) record->add_lane(added->name, true);
+      properties_, [this, number](node_id renewed) { on_renumbered(number, renewed); });
+  register_node(*added);
+  if (recorder* const record = world_.recording()) record->add_lane(self.name, true);
   replicas_.push_back(std::move(added));
 }
 
-raft::log_options cluster::log_options_of(const replica_machine& m) const {
+raft::log_options cluster::log_options_of(const replica_state& m) const {
   raft::log_options log;
   log.directory = data_directory;
   log.cluster = cluster_name;
-  log.node = m.name;
+  log.node = m.box.name();
   log.fresh_uuid = m.uuid;
   log.fresh_format = m.format;
   log.segment_bytes = options_.segment_bytes;
   return log;
-}
-
-local_clock cluster::draw_clock(machine& m) const {
-  const std::uint64_t drift = m.chance.below(2 * options_.drift_ppm + 1);
-  const sim_time offset = m.chance.between(1, 3'600) * second;
-  return local_clock{offset, 1'000'000 - options_.drift_ppm + drift};
-}
-
-actors::log_sink cluster::log_of(process_id who) {
-  return [this, who](actors::severity, const std::string& sentence) {
-    world_.note(trace_kind::log, who, crc32c(sentence), [&] { return sentence; });
-  };
 }
 
 actors::replica_setup cluster::setup_for(const actors::member& server) const {
@@ -123,7 +101,7 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.directory = data_directory;
   setup.segment_bytes = options_.segment_bytes;
   setup.sessions = options_.sessions;
-  // Clients keep within half of it: who meets it was not given back what is its own.
+  // Clients use at most half of it, so only a leak in the gateway reaches this limit.
   setup.connection.bytes_max = 2 * options_.calls_bytes_max;
   setup.frame_bytes_max = options_.frame_bytes_max;
   setup.registry = machines_;
@@ -144,21 +122,21 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
-      return expelled(replica);
-    const bool harmed = replicas_[replica]->harm && absl::IsDataLoss(why);
+      return on_removed(replica);
+    const bool harmed = replicas_[replica]->harm.current() && absl::IsDataLoss(why);
     // A broken invariant is an exception, and has been found already.
     if (!harmed && !blames_device(why) && findings_.empty())
-      findings_.add("log", absl::StrCat("fails: ", why.ToString()), replicas_[replica]->name);
-    failed(replica);
+      findings_.add("log", absl::StrCat("fails: ", why.ToString()), members_[replica].name);
+    on_failed(replica);
   };
   return setup;
 }
 
-/// It starts for the second time: the power failed in the middle of recovery, or of the first
-/// set-up. Nothing was promised by then, and nothing that was promised before may suffer.
-void cluster::cut_a_start(replica_machine& m) {
-  if (options_.starts_until_cut == 0 || m.harm || m.manner.lies) return;
-  prng chance = world_.chance_for(absl::StrCat("start ", ++m.starts, " of ", m.name));
+/// Sometimes the power fails during the recovery or first set-up of the log. Earlier votes and
+/// acknowledged entries must survive that.
+void cluster::interrupt_start(replica_state& m) {
+  if (options_.starts_until_cut == 0 || m.harm.current() || m.manner.lies) return;
+  prng chance = world_.chance_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
   if (!chance.chance(1, options_.starts_until_cut)) return;
   raft::log_options options = log_options_of(m);
   for (const actors::member& each : members_)
@@ -169,76 +147,80 @@ void cluster::cut_a_start(replica_machine& m) {
 }
 
 void cluster::start(std::size_t replica) {
-  replica_machine& m = *replicas_[replica];
-  ATOMIX_CHECK(m.life == nullptr, "only a replica that does not run is started");
-  forget_harm(m);
-  cut_a_start(m);
-  network_.paths().set_power(m.host, true);
-  m.life = std::make_unique<process>(world_, m.name, m.clock);
-  m.port = network_.attach(m.host, m.life->id());
-  if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.life->id());
-  m.worker = std::make_unique<disk_worker>(world_, m.life->id(), *m.media, m.manner);
-  m.surroundings = actors::world{
-      m.port.get(),
+  replica_state& m = *replicas_[replica];
+  ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
+  if (m.harm.forget_if_unused(*m.media)) audit_.set_damage(m.number, std::nullopt);
+  interrupt_start(m);
+  m.box.start();
+  if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.box.id());
+  m.worker = std::make_unique<disk_worker>(world_, m.box.id(), *m.media, m.manner);
+  m.actor_world = actors::world{
+      m.box.port(),
       m.media.get(),
       m.worker.get(),
-      m.chance.next(),
-      log_of(m.life->id()),
+      m.box.chance().next(),
+      log_to_trace(world_, m.box.id()),
       m.observer.get(),
   };
   properties_.restarted(m.number);
   if (recorder* const record = world_.recording()) {
-    record->started(m.host);
-    record->clock(m.host, m.clock, false);
+    record->started(m.box.host());
+    record->clock(m.box.host(), m.box.clock_at_start(), false);
   }
-  world_.note(trace_kind::fault, m.life->id(), replica, [] { return std::string{"starts"}; });
-  auto started = actors::replica_actors::start(m.life->system(), m.surroundings, setup_of(replica));
+  world_.note(trace_kind::fault, m.box.id(), replica, [] { return std::string{"starts"}; });
+  auto started = actors::replica_actors::start(m.box.system(), m.actor_world, setup_of(replica));
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);
     if (m.is_old) upgrade_later(replica);
-    if (is_doomed(replica)) findings_.add("recovery", "starts although " + m.harm->words(), m.name);
+    if (is_doomed(replica))
+      findings_.add("recovery", "starts although " + m.harm.current()->words(), m.box.name());
     return;
   }
-  if (m.harm) return refused(replica, started.status());
-  // A device error on the way up is bad luck, to be tried again; damage is not.
+  if (m.harm.current()) return on_damage_found(replica, started.status());
+  // After a device error it is started again. Any other error is a violation.
   if (!blames_device(started.status())) {
     findings_.add(
-        "recovery", absl::StrCat("does not start: ", started.status().ToString()), m.name);
+        "recovery", absl::StrCat("does not start: ", started.status().ToString()), m.box.name());
   }
-  failed(replica);
+  on_failed(replica);
 }
 
 void cluster::start_again(std::size_t replica) {
   if (!is_running(replica) && !is_lost(replica) && !replicas_[replica]->is_held) start(replica);
 }
 
-bool cluster::is_running(std::size_t replica) const {
-  return replicas_[replica]->life != nullptr;
+void cluster::start_after(std::size_t replica, sim_duration wait) {
+  world_.after(wait, process_id{}, [this, replica] { start_again(replica); });
+}
+
+void cluster::after_if_alive(std::size_t replica, sim_duration wait, action act) {
+  const machine& m = machine_of(replica);
+  world_.after(wait, process_id{}, [&m, who = m.id(), act = std::move(act)]() mutable {
+    if (m.runs(who)) act();
+  });
 }
 
 void cluster::end(std::size_t replica, ending how) {
-  replica_machine& m = *replicas_[replica];
-  if (m.life == nullptr) return;
+  replica_state& m = *replicas_[replica];
+  if (!m.box.is_running()) return;
   if (how == ending::stopped && m.actors != nullptr) return stop(replica);
-  world_.mix(trace_kind::fault, m.life->id(), static_cast<std::uint64_t>(how));
-  m.paused = false;
+  world_.mix(trace_kind::fault, m.box.id(), static_cast<std::uint64_t>(how));
+  const bool has_power = how != ending::power_loss;
   const disk_counts before = m.media->counts();
-  m.port->detach_now(how != ending::power_loss);
-  m.life->kill();
-  if (how == ending::power_loss) {
-    network_.paths().set_power(m.host, false);
-    m.media->crash();
-    m.clock = draw_clock(m);
-    audit_soon();
-  } else {
+  m.box.kill(has_power);
+  if (recorder* const record = world_.recording()) record->ended(m.box.host());
+  if (has_power) {
     m.media->kill();
+  } else {
+    m.box.switch_off();
+    m.media->crash();
+    audit_soon();
+    record_power_loss(m, before);
   }
-  if (recorder* const record = world_.recording()) record->ended(m.host);
-  tell_losses(m, before, how);
   m.actors.reset();
   m.worker.reset();
-  end_life(m, how != ending::power_loss);
+  m.box.end(has_power);
   m.is_old = false;
   ++restarts_;
 }
@@ -252,115 +234,70 @@ void cluster::audit_soon() {
   });
 }
 
-// For the record of the run, if there is one.
-void cluster::tell_losses(const replica_machine& m, const disk_counts& before, ending how) const {
+void cluster::record_power_loss(const replica_state& m, const disk_counts& before) const {
   recorder* const record = world_.recording();
-  if (record == nullptr || how != ending::power_loss) return;
-  record->clock(m.host, m.clock, true);
+  if (record == nullptr) return;
+  record->clock(m.box.host(), m.box.clock_at_start(), true);
   const std::uint64_t lost = m.media->counts().pages_lost - before.pages_lost;
   const std::uint64_t torn = m.media->counts().pages_torn - before.pages_torn;
   if (lost + torn == 0) return;
-  const std::string what =
-      absl::StrCat(lost, " pages that were not synced are as before, ", torn, " are torn");
-  record->disk_worked(m.name, {0, world_.now(), world_.now(), torn > 0 ? "torn" : "lost", what});
+  const std::string what = absl::StrCat(lost, " unsynced pages are lost, ", torn, " are torn");
+  record->disk_worked(
+      m.box.name(), {0, world_.now(), world_.now(), torn > 0 ? "torn" : "lost", what});
 }
 
-// As `replica::stop`: it hands over first if it leads, and leaves in any case.
+// As `replica::stop`: a leader hands over first, and stops even if that fails.
 void cluster::stop(std::size_t replica) {
-  replica_machine& m = *replicas_[replica];
-  const auto while_it_lives = [this, replica, who = m.life->id()](auto act) {
-    return [this, replica, who, act] {
-      if (is_running(replica) && replicas_[replica]->life->id() == who) act();
-    };
+  replica_state& m = *replicas_[replica];
+  const auto leave = [this, replica, &m, who = m.box.id()] {
+    if (!m.box.runs(who) || m.actors == nullptr || std::exchange(m.is_stopping, true)) return;
+    m.actors->stop();
+    after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
-  const auto leave = while_it_lives([this, replica, while_it_lives] {
-    replica_machine& leaving = *replicas_[replica];
-    if (leaving.actors == nullptr || std::exchange(leaving.leaves, true)) return;
-    leaving.actors->stop();
-    const auto kill = [this, replica] {
-      end(replica, ending::killed);
-    };
-    world_.after(time_to_stop, process_id{}, while_it_lives(kill));
-  });
-  m.leaves = false;
+  m.is_stopping = false;
   m.actors->hand_over([this, leave](const absl::Status&) { world_.after(0, process_id{}, leave); });
   world_.after(time_to_hand_over, process_id{}, leave);
 }
 
 void cluster::kill_all() {
-  for (auto& each : clients_)
-    end_quietly(*each);
-  for (auto& each : replicas_)
-    end_quietly(*each);
+  for (std::size_t i = 0; i < clients(); ++i)
+    clients_.machine_of(i).kill(false);
+  for (const auto& each : replicas_)
+    each->box.kill(false);
 }
 
-void cluster::end_quietly(machine& m) {
-  if (m.life == nullptr) return;
-  m.port->detach_now(false);
-  m.life->kill();
-}
-
-void cluster::end_life(machine& m, bool kernel_alive) {
-  if (m.life == nullptr) return;
-  m.port->detach_now(kernel_alive);
-  m.life->kill();
-  m.port.reset();
-  m.life.reset();
-}
-
-void cluster::failed(std::size_t replica) {
-  // Told from within an actor: the process ends once the actors have come to rest.
-  const process_id who = replicas_[replica]->life->id();
-  world_.after(0, process_id{}, [this, replica, who] {
-    replica_machine& m = *replicas_[replica];
-    if (m.life == nullptr || m.life->id() != who) return;
+// Called within an actor, so the process ends in an event of its own.
+void cluster::on_failed(std::size_t replica) {
+  after_if_alive(replica, 0, [this, replica] {
     end(replica, ending::killed);
-    world_.after(restart_after_failure, process_id{}, [this, replica] { start_again(replica); });
+    start_after(replica, restart_after_failure);
   });
 }
 
-bool cluster::is_process_of(std::size_t replica, process_id who) const {
-  return is_running(replica) && replicas_[replica]->life->id() == who;
+std::optional<std::string> cluster::damage_log(
+    std::size_t replica, damage_kind how, prng chance, permanence lasts) {
+  replica_state& m = *replicas_[replica];
+  if (!m.harm.inflict(*m.media, how, chance, lasts)) return std::nullopt;
+  audit_.set_damage(m.number, m.harm.current());
+  return m.harm.current()->words();
 }
 
-/// What a node has heard of a connection may wait for its turn for so long; or longer, once it has
-/// stood still.
-bool cluster::are_linked(node_id one, node_id other) const {
-  constexpr sim_duration moment = 100 * millisecond;
-  if (!numbers_.contains(other)) return false;  // a server of the operator
-  const replica_machine& m = *replicas_[replica_of(one)];
-  // Another one may be in its place.
-  if (m.number != one || replicas_[replica_of(other)]->number != other) return false;
-  if (world_.now() < moment || m.life == nullptr || world_.is_behind(m.life->id())) return false;
-  const host_id here = host_of_replica(replica_of(one));
-  const host_id there = host_of_replica(replica_of(other));
-  const sim_time then = world_.now() - moment;
-  return network_.are_linked(here, there, then, other)
-         && network_.are_linked(there, here, then, one);
+void cluster::repair_log(std::size_t replica) {
+  replica_state& m = *replicas_[replica];
+  if (!m.lost && m.harm.repair(*m.media)) audit_.set_damage(m.number, std::nullopt);
 }
 
-std::string cluster::who_is_apart() const {
-  for (const auto& [one, here_at] : numbers_) {
-    for (const auto& [other, there_at] : numbers_) {
-      const replica_machine& m = *replicas_[here_at];
-      if (m.number != one || replicas_[there_at]->number != other) continue;
-      const auto& members = properties_.committed_under().members;
-      if (!members.empty() && !(members.contains(one) && members.contains(other))) continue;
-      const bool has_come_round = m.life != nullptr && !world_.is_behind(m.life->id());
-      if (one == other || !has_come_round || are_linked(one, other)) continue;
-      const host_id here = host_of_replica(replica_of(one));
-      const host_id there = host_of_replica(replica_of(other));
-      if (network_.is_greeting_lost(here, there, other)
-          || network_.is_greeting_lost(there, here, one))
-        continue;
-      return absl::StrCat(m.name, " and ", replicas_[replica_of(other)]->name);
-    }
-  }
-  return {};
-}
-
-std::size_t cluster::replica_of(node_id node) const {
-  return numbers_.at(node);
+/// After permanent damage the replica stays down: no operator replaces it.
+void cluster::on_damage_found(std::size_t replica, const absl::Status& why) {
+  replica_state& m = *replicas_[replica];
+  const std::string said = why.ToString();
+  log_to_trace(world_, m.box.id())(actors::severity::error, said);
+  if (m.harm.current()->alters_bytes() && !absl::IsDataLoss(why))
+    findings_.add(
+        "recovery", "does not report its damaged log as data loss: " + said, m.box.name());
+  if (!is_doomed(replica)) return on_failed(replica);
+  m.lost = true;
+  world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });
 }
 
 std::optional<std::size_t> cluster::leader() const {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a cluster went through before the run: its terms and its time do not begin at nought.
+/// \file What a cluster went through before the run: its terms and its time do not begin at zero.
 #pragma once
 
 #include "sim/disk/disk.hpp"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who the replicas are, to begin with, and those that leave, come back as others, or move.
+// The membership of the replicas: their numbers and links, removals, new disks and new addresses.
 #include "actors/rules/peer_hello.hpp"
 #include "sim/cluster/cluster.hpp"
-#include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
 
+#include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
@@ -14,25 +14,24 @@
 namespace atomix::sim {
 
 /// A log of format 1 knows its members by their names.
-void cluster::know(replica_machine& m) {
-  know_as(m, actors::id_of(m.format == 1 ? m.name : m.uuid));
+void cluster::register_node(replica_state& m) {
+  register_node(m, actors::id_of(m.format == 1 ? m.box.name() : m.uuid));
 }
 
-void cluster::know_as(replica_machine& m, node_id number) {
+void cluster::register_node(replica_state& m, node_id number) {
   m.number = number;
   m.observer->follow(number);
-  numbers_[m.number] = m.host;
-  properties_.add_node(m.number, m.name, m.host);
-  audit_.add_node(m.number, m.name, *m.media);
+  numbers_[m.number] = m.box.host();
+  properties_.add_node(m.number, m.box.name(), m.box.host());
+  audit_.add_node(m.number, m.box.name(), *m.media);
 }
 
-/// What the disks hold when the run begins.
-void cluster::set_up() {
+void cluster::write_first_entries() {
   if (options_.blank != 0) return;
   std::vector<cluster_age::founder> founders;
   for (const auto& m : replicas_) {
-    const std::string address = members_[m->host].address.to_string();
-    founders.push_back({m->number, {m->uuid, m->name, address}});
+    const std::string address = members_[m->box.host()].address.to_string();
+    founders.push_back({m->number, {m->uuid, m->box.name(), address}});
   }
   raft::configuration first =
       cluster_age::first_configuration(founders, machines_, options_.sessions);
@@ -50,22 +49,22 @@ bool cluster::can_spare_one() const {
          && now.learners.empty() && now.voters.size() == replicas_.size()
          && std::all_of(replicas_.begin(), replicas_.end(), [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
-              return now.voters.contains(m->number) && knows_it && !m->harm && !m->lost
+              return now.voters.contains(m->number) && knows_it && !m->harm.current() && !m->lost
                      && !m->leaves_cluster;
             });
 }
 
 void cluster::empty_disk(std::size_t replica) {
-  replica_machine& m = *replicas_[replica];
-  ATOMIX_CHECK(m.life == nullptr, "disks are changed while the machine is off");
+  replica_state& m = *replicas_[replica];
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
   properties_.gone(m.number);
   emptied_.push_back(std::exchange(m.media, nullptr));
   const std::size_t number = emptied_.size();
   m.media = std::make_unique<disk>(world_.chance_for(absl::StrFormat("new media %d", number)));
-  m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.host);
+  m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.box.host());
   m.format = raft::format_with_members;
   m.lists_only_itself = false;
-  know(m);
+  register_node(m);
 }
 
 void cluster::list_only_itself(std::size_t replica) {
@@ -75,81 +74,76 @@ void cluster::list_only_itself(std::size_t replica) {
 }
 
 void cluster::put_back(std::size_t replica, std::unique_ptr<disk> image) {
-  replica_machine& m = *replicas_[replica];
-  ATOMIX_CHECK(m.life == nullptr, "disks are changed while the machine is off");
+  replica_state& m = *replicas_[replica];
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
   m.real_media = std::exchange(m.media, std::move(image));
   m.observer->mute();
 }
 
 void cluster::undo_put_back(std::size_t replica) {
-  replica_machine& m = *replicas_[replica];
-  ATOMIX_CHECK(m.life == nullptr, "disks are changed while the machine is off");
+  replica_state& m = *replicas_[replica];
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
   emptied_.push_back(std::exchange(m.media, std::move(m.real_media)));
   m.observer->follow(m.number);
 }
 
 /// To the checks it is a new member, as after an emptied disk.
-void cluster::renumber(std::size_t replica, node_id number) {
-  replica_machine& m = *replicas_[replica];
+void cluster::on_renumbered(std::size_t replica, node_id number) {
+  replica_state& m = *replicas_[replica];
   if (m.real_media == nullptr) {
     findings_.add(
         "acknowledged entries stay",
         "replaces itself for lost entries, though its disk was not put back",
-        m.name);
+        m.box.name());
   } else {
     emptied_.push_back(std::move(m.real_media));
   }
   properties_.gone(m.number);
-  know_as(m, number);
+  register_node(m, number);
   properties_.restarted(number);
 }
 
 void cluster::remove_member(std::size_t replica, sim_duration away) {
   const auto leading = leader();
   if (!leading) return;
-  replica_machine& m = *replicas_[replica];
+  replica_state& m = *replicas_[replica];
   m.leaves_cluster = true;
   m.away = away;
-  replicas_[*leading]->actors->remove_member(m.name, [](const absl::Status&) {});
+  replicas_[*leading]->actors->remove_member(m.box.name(), [](const absl::Status&) {});
   if (m.format != 1) return;
-  if (m.life != nullptr) network_.expect_refusals(m.life->id());
+  if (m.box.is_running()) network_.expect_refusals(m.box.id());
   stop_once_removed(replica, m.number);
 }
 
-/// A member whose log is still of format 1 cannot be told from a stranger. It is refused, not told
+/// A member whose log is still of format 1 looks like an unknown server. It is refused, not told
 /// to stop: the operator stops it.
 void cluster::stop_once_removed(std::size_t replica, node_id number) {
   world_.after(1 * second, process_id{}, [this, replica, number] {
     if (replicas_[replica]->number != number) return;
     const raft::configuration& now = properties_.committed_under();
     if (!now.cluster.empty() && !now.members.contains(number) && is_running(replica))
-      expelled(replica);
+      on_removed(replica);
     stop_once_removed(replica, number);
   });
 }
 
-/// Told from within an actor, as a failure is.
-void cluster::expelled(std::size_t replica) {
-  const process_id who = replicas_[replica]->life->id();
-  world_.after(0, process_id{}, [this, replica, who] {
-    replica_machine& m = *replicas_[replica];
-    if (m.life == nullptr || m.life->id() != who) return;
+/// Called within an actor, so the process ends in an event of its own.
+void cluster::on_removed(std::size_t replica) {
+  after_if_alive(replica, 0, [this, replica] {
+    replica_state& m = *replicas_[replica];
     end(replica, ending::killed);
     empty_disk(replica);
     m.leaves_cluster = false;
     m.joins = true;
-    world_.after(m.away, process_id{}, [this, replica] { start_again(replica); });
+    start_after(replica, m.away);
   });
 }
 
-/// In order, as an operator does.
 void cluster::upgrade_later(std::size_t replica) {
-  replica_machine& m = *replicas_[replica];
-  const sim_duration wait = m.chance.between(1'000, 20'000) * millisecond;
-  world_.after(wait, process_id{}, [this, replica, who = m.life->id()] {
-    if (!is_process_of(replica, who)) return;
+  const sim_duration wait = machine_of(replica).chance().between(1'000, 20'000) * millisecond;
+  after_if_alive(replica, wait, [this, replica] {
     end(replica, ending::stopped);
-    world_.after(1 * second, process_id{}, [this, replica] { start_again(replica); });
+    start_after(replica, 1 * second);
   });
 }
 
@@ -165,6 +159,39 @@ void cluster::move(std::size_t replica) {
   replicas_[replica]->lists_only_itself = false;
   std::uint16_t& port = members_[replica].address.port;
   port = port == member_port ? member_port + 1 : member_port;
+}
+
+/// For long enough that `one` must know it: news of a connection may wait for `moment` in a
+/// mailbox, and longer after a pause.
+bool cluster::are_linked(node_id one, node_id other) const {
+  constexpr sim_duration moment = 100 * millisecond;
+  if (!numbers_.contains(other)) return false;  // a server of the operator
+  const replica_state& m = *replicas_[replica_of(one)];
+  // The replica may have a new number.
+  if (m.number != one || replicas_[replica_of(other)]->number != other) return false;
+  if (world_.now() < moment || !m.box.is_responsive()) return false;
+  const host_id here = host_of_replica(replica_of(one));
+  const host_id there = host_of_replica(replica_of(other));
+  const sim_time then = world_.now() - moment;
+  return network_.are_linked(here, there, then, other)
+         && network_.are_linked(there, here, then, one);
+}
+
+std::string cluster::disconnected_pair() const {
+  for (const auto& [one, here] : numbers_) {
+    for (const auto& [other, there] : numbers_) {
+      const replica_state& m = *replicas_[here];
+      if (m.number != one || replicas_[there]->number != other) continue;
+      const auto& members = properties_.committed_under().members;
+      if (!members.empty() && !(members.contains(one) && members.contains(other))) continue;
+      if (one == other || !m.box.is_responsive() || are_linked(one, other)) continue;
+      if (network_.is_greeting_lost(here, there, other)
+          || network_.is_greeting_lost(there, here, one))
+        continue;
+      return absl::StrCat(m.box.name(), " and ", members_[there].name);
+    }
+  }
+  return {};
 }
 
 }  // namespace atomix::sim

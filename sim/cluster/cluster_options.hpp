@@ -15,6 +15,8 @@
 
 namespace atomix::sim {
 
+inline constexpr const char* cluster_name = "simulated";
+
 struct cluster_options {
   std::size_t replicas = 5;
   std::size_t clients = 3;
@@ -30,8 +32,7 @@ struct cluster_options {
   /// Clocks run between one and one plus this share slower or faster. Units: parts per million.
   std::uint64_t drift_ppm = 1'000;
   cluster_age before;
-  /// Replicas (bits) that clients are not told of when they come: they must learn of them. Nobody
-  /// is told of none.
+  /// Replicas (bits) that clients do not know at first. Ignored if it names all of them.
   std::uint64_t untold = 0;
   std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
   std::uint64_t format_1 = 0;        ///< 1: the log is one of programs that knew format 1 only
@@ -40,7 +41,7 @@ struct cluster_options {
   /// the log is of format 1, without format 2. They are upgraded one after the other.
   std::uint64_t older_programs = 0;
   std::uint64_t snapshot_bytes = 64U << 10U;  ///< see `replica_setup`
-  std::uint64_t starts_until_cut = 0;         ///< about; of a machine, by its power. 0: none is
+  std::uint64_t starts_until_cut = 0;         ///< one start in so many loses power. 0: none
   sim_duration grain = 1;                     ///< time passes in steps of so much
   sim_duration step = 0;                      ///< what a step of an actor takes, about
   bool disks_lie = false;                     ///< for tests of the checks, see `disk_manner::lies`

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What media do to a log by themselves. Always to a part that later records prove to have
-/// been durable: there the log must notice, and its replica must refuse to go on. (What is lost at
-/// the very end of a log cannot be told from what was never written; no log survives that.) And
-/// what a replica would find on its disk if it started now.
+/// \file Damage to a log, and what a replica would recover from a disk. Only parts that later
+/// records prove durable are damaged: there the log must notice, and its replica must refuse to
+/// start. Damage at the very end of a log looks like a write that never happened.
 #pragma once
 
 #include "sim/disk/disk.hpp"
@@ -21,8 +20,8 @@
 namespace atomix::sim {
 
 enum class damage_kind : std::uint8_t {
-  flipped_bit,  ///< one bit is another one
-  stray_write,  ///< what was meant for one sector went to another one
+  flipped_bit,
+  stray_write,  ///< a write goes to the wrong sector
   bad_sector,   ///< a sector cannot be read
 };
 
@@ -32,11 +31,11 @@ class damage {
   [[nodiscard]] static std::optional<damage> inflict(disk& media, damage_kind kind, prng chance);
   /// The log does not need that file any more: a snapshot stands for it.
   [[nodiscard]] bool is_gone(const disk& media) const;
-  /// As before; also for a copy of the media.
+  /// Undoes it; also on a copy of the disk.
   void mend(disk& media) const;
-  /// Whether the media hold other bytes now, or only do not give them.
+  /// False if the bytes are only unreadable.
   [[nodiscard]] bool alters_bytes() const { return !pieces_.empty(); }
-  /// "a bit of /data/00000001.log at offset 311 is another one".
+  /// "a bit of /data/00000001.log at offset 311 is flipped".
   [[nodiscard]] const std::string& words() const { return words_; }
 
  private:

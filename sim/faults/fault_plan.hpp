@@ -36,9 +36,9 @@ enum class fault_kind : std::uint8_t {
   killed,            ///< processes of some replicas are killed and started again
   power_loss,        ///< machines of some replicas lose power and come back
   blackout,          ///< all of them lose power at once
-  struck,            ///< a replica ends at the next fault point that it comes by
-  stopped,           ///< one replica is stopped in order and started again
-  paused,            ///< one replica's process stands still, its clock does not
+  struck,            ///< a replica ends at the next fault point that it reaches
+  stopped,           ///< one replica is shut down normally and started again
+  paused,            ///< one replica's process is suspended
   clock_jump,        ///< one replica's clock leaps ahead, as after a sleep of its machine
   clock_rate,        ///< one replica's clock runs at half to twice the speed
   lossy,             ///< frames are lost, repeated, reordered everywhere
@@ -53,8 +53,8 @@ enum class fault_kind : std::uint8_t {
   bit_rot,           ///< a bit flips in the middle of one replica's log
   stray_write,       ///< a sector in the middle of one replica's log got what was meant for another
   bad_sector,        ///< a sector in the middle of one replica's log cannot be read
-  lost_disk,         ///< one replica's machine is gone for good, and its disk with it
-  client_paused,     ///< one client's process stands still, time and its sessions' do not
+  lost_disk,         ///< one replica's machine is lost, with its disk
+  client_paused,     ///< one client's process is suspended
   hunted_newcomer,   ///< clients hear late that their session is open, and are cut off then
   emptied_disk,      ///< one replica comes back with an empty disk, and takes its old place
   removed_member,  ///< one replica is removed from the cluster, and joins again with an empty disk
@@ -73,13 +73,13 @@ enum class fault_kind : std::uint8_t {
 };
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
 [[nodiscard]] std::string_view to_string(fault_kind kind);
-/// Faults that cost a replica for good: rare, or all others would meet small clusters only.
+/// Faults that destroy a replica: rare, or all others would meet small clusters only.
 [[nodiscard]] constexpr bool costs_replicas(fault_kind kind) {
   return kind == fault_kind::bit_rot || kind == fault_kind::stray_write
          || kind == fault_kind::bad_sector || kind == fault_kind::lost_disk;
 }
 
-/// Faults after which the members are others, or elsewhere.
+/// Faults that replace or move members.
 [[nodiscard]] constexpr bool changes_members(fault_kind kind) {
   return kind == fault_kind::emptied_disk || kind == fault_kind::removed_member
          || kind == fault_kind::moved_member || kind == fault_kind::damaged_snapshot
@@ -106,7 +106,10 @@ struct fault {
   std::size_t target = 0;    ///< replica or client, modulo how many there are
   std::uint64_t group = 0;   ///< bits: who is in (hosts of a partition, replicas that crash)
   std::uint64_t detail = 0;  ///< what else was drawn: strength, direction, steps before a crash
-  bool lasting = false;      ///< a majority must do without those whom it hinders
+  bool lasting = false;      ///< it never ends, and hits only a minority
+  [[nodiscard]] fault with_duration(sim_duration other) const {
+    return {kind, start, other, target, group, detail, lasting};
+  }
   friend bool operator==(const fault&, const fault&) = default;
 };
 
@@ -114,7 +117,7 @@ struct fault_plan {
   std::vector<fault> faults;  ///< by start
   /// Whether some clock jumps or runs at another speed.
   [[nodiscard]] bool bends_clocks() const;
-  /// When the last one ends, of those that do not last; none if one costs a replica for good.
+  /// When the last one ends, of those that do not last; none if one destroys a replica.
   [[nodiscard]] std::optional<sim_time> end() const;
   /// One line per fault.
   [[nodiscard]] std::string to_string() const;

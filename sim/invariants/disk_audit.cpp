@@ -23,7 +23,7 @@ bool is_same_entry(const raft::entry& one, const raft::entry& other) {
 }  // namespace
 
 absl::StatusOr<raft::scanned_log> disk_audit::recover(const node& n) {
-  auto log = recover_copy(*n.media, n.harm);
+  auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
   if (!log.ok()) {
     findings_.add(
         "recovery", absl::StrCat("its media cannot be read: ", log.status().ToString()), n.name);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether the media hold what must never be lost: what their nodes have promised, and, on a
-/// majority, what is committed. Read by the real recovery, from a copy of each disk as a power cut
-/// of all machines right now would leave it at the worst.
+/// \file Checks that each disk holds its node's votes and acknowledged entries, and that a majority
+/// holds what is committed. The real recovery reads a copy of each disk, without unsynced writes.
 #pragma once
 
 #include "sim/disk/log_damage.hpp"
@@ -12,6 +11,7 @@
 #include "raft/core/entry.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,13 +24,12 @@ class disk_audit {
   disk_audit(findings& f, const promises& given) : findings_(f), given_(given) {}
 
   void add_node(node_id id, std::string name, const disk& d) {
-    nodes_[id] = {std::move(name), &d, nullptr};
+    nodes_[id] = {std::move(name), &d, std::nullopt};
   }
-  /// Its media count as what they held: that it is lost for ever is what a majority survives. Null:
-  /// they are whole.
-  void set_damage(node_id id, const damage* harm) { nodes_[id].harm = harm; }
+  /// The disk is read as it was before this damage: a majority must survive the loss of a node.
+  void set_damage(node_id id, const std::optional<damage>& harm) { nodes_[id].harm = harm; }
 
-  /// Every node's promises; and a majority of the media of `members`, with those of nodes that are
+  /// Every node's promises; and a majority of the disks of `members`, with those of nodes that are
   /// down, hold the log up to `last`.
   void check(const raft::entry_id& last, const raft::configuration& members);
   /// The promises of one node.
@@ -42,7 +41,7 @@ class disk_audit {
   struct node {
     std::string name;
     const disk* media = nullptr;
-    const damage* harm = nullptr;
+    std::optional<damage> harm;
   };
 
   /// None, and a finding, if it cannot be recovered.

@@ -11,12 +11,12 @@
 
 namespace atomix::sim {
 
-backup_download::backup_download(operator_desk& desk, std::size_t replica)
-    : desk_(desk),
-      member_(desk.members.members()[replica].name),
-      connection_(*desk.surroundings().network, desk.members.members()[replica].address) {
-  request_.set_client(desk.where.now() | 1U);
-  request_.set_at_least(desk.members.properties().committed().value());
+backup_download::backup_download(operator_context& context, std::size_t replica)
+    : context_(context),
+      member_(context.cluster.members()[replica].name),
+      connection_(*context.actor_world().network, context.cluster.members()[replica].address) {
+  request_.set_client(context.world.now() | 1U);
+  request_.set_at_least(context.cluster.properties().committed().value());
   request_.set_bytes_max(4U << 10U);
   ask();
 }
@@ -39,17 +39,20 @@ void backup_download::take(const wire::SnapshotPart& part) {
 }
 
 void backup_download::finish() {
-  auto media = desk_.new_disk();
+  auto media = context_.new_disk();
   ATOMIX_CHECK(media->make_directory("/backups").ok(), "a new disk can be written to");
   const auto file = media->open(backup_path, raft::open_mode::create);
   ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes_).ok(), "a new disk can be written to");
   const auto found = actors::inspect_snapshot(*media, backup_path);
   if (!found.ok()) return;  // the member's own file is damaged
   if (found->start.id.index.value() < request_.at_least()) {
-    desk_.report(
+    context_.report(
         "backups are complete",
         absl::StrCat(
-            "ends with index ", found->start.id.index.value(), ", not ", request_.at_least()),
+            "the backup ends at index ",
+            found->start.id.index.value(),
+            ", before the committed index ",
+            request_.at_least()),
         member_);
   }
   media_ = std::move(media);

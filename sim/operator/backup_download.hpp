@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/base/member_question.hpp"
-#include "sim/operator/operator_desk.hpp"
+#include "sim/operator/operator_context.hpp"
 
 #include "net/wire.pb.h"
 
@@ -17,7 +17,7 @@ inline constexpr const char* backup_path = "/backups/saved";
 class backup_download {
  public:
   /// Asks for all that is committed now. Faults may end the download, or keep it waiting.
-  backup_download(operator_desk& desk, std::size_t replica);
+  backup_download(operator_context& context, std::size_t replica);
 
   /// A disk with the intact file at `backup_path`; null until there is one.
   [[nodiscard]] disk* media() const { return media_.get(); }
@@ -27,7 +27,7 @@ class backup_download {
   void take(const wire::SnapshotPart& part);
   void finish();
 
-  operator_desk& desk_;
+  operator_context& context_;
   std::string member_;
   wire::SnapshotRequest request_;
   std::string bytes_;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The simulated operator: makes ordinary mistakes during the faults, and tries out promises
+/// \file The simulated operator: makes ordinary mistakes during the faults, and runs drills
 /// after them.
 #pragma once
 
 #include "sim/faults/fault_injector.hpp"
+#include "sim/operator/backup_download.hpp"
 #include "sim/operator/disk_mistakes.hpp"
 #include "sim/operator/stray_servers.hpp"
 
@@ -12,12 +13,9 @@
 
 namespace atomix::sim {
 
-class backup_download;
-
 class cluster_operator final : public fault_operator {
  public:
-  explicit cluster_operator(operator_parts parts);
-  ~cluster_operator() override;
+  explicit cluster_operator(const operator_parts& parts) : context_(parts) {}
 
   void begin(const fault& f) override;
   void stepped(const raft::status& now, const raft::effects& out) override {
@@ -30,15 +28,15 @@ class cluster_operator final : public fault_operator {
   void after_faults();
   /// All replicas have caught up.
   void after_calm();
-  /// The history has been judged: nothing of the cluster is needed any more.
+  /// The history has been checked, so the cluster may be destroyed.
   void after_judgement();
 
  private:
   void save_backup(std::size_t replica);
 
-  operator_desk desk_;
-  disk_mistakes disks_{desk_};
-  stray_servers strays_{desk_};
+  operator_context context_;
+  disk_mistakes disks_{context_};
+  stray_servers strays_{context_};
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;

@@ -15,7 +15,7 @@ index_t last_index_in(const raft::recovered_state& log) {
   return log.entries.empty() ? log.start.id.index : log.entries.back().id.index;
 }
 
-/// False if there is none, or its member could not start without it.
+/// At `where`/64 of the newest snapshot. False if there is none, or the member needs it to start.
 bool flip_bit_in_snapshot(disk& media, std::uint64_t where) {
   const auto before = recover_copy(media, nullptr);
   if (!before.ok() || before->recovered.start.id.index.is_none()) return false;
@@ -34,15 +34,15 @@ bool flip_bit_in_snapshot(disk& media, std::uint64_t where) {
 }  // namespace
 
 void disk_mistakes::block(const host_pairs& pairs, bool is_blocked) {
-  links& paths = desk_.net.paths();
+  links& paths = context_.network.paths();
   for (const auto& [from, to] : pairs)
     is_blocked ? paths.block(from, to) : paths.unblock(from, to);
 }
 
 void disk_mistakes::slow_down_all(const fault& f) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const sim_duration sync = c.election_timeout() * (f.detail % 8 + 1) / 4;
-  desk_.tell(
+  context_.announce(
       f,
       {{}, absl::StrCat("all disks take ", sync / millisecond, " ms for a sync")},
       [&c, before = c.properties().committed()] { return c.properties().committed() != before; });
@@ -51,23 +51,23 @@ void disk_mistakes::slow_down_all(const fault& f) {
       c.manner_of(i).sync_takes = time;
   };
   set(sync);
-  desk_.where.after(f.duration, process_id{}, [set] { set(0); });
+  context_.world.after(f.duration, process_id{}, [set] { set(0); });
 }
 
 bool disk_mistakes::can_damage_snapshot() const {
-  cluster& c = desk_.members;
-  if (!desk_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
+  cluster& c = context_.cluster;
+  if (!context_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
   const auto names = c.disk_of(*c.leader()).list(data_directory);
   return names.ok() && !raft::snapshots_among(*names).empty();
 }
 
 void disk_mistakes::damage_snapshot_now(const fault& f) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const std::size_t leader = *c.leader();
   if (!flip_bit_in_snapshot(c.disk_of(leader), f.detail)) return;
   damaged_.insert(leader);
   const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
-  desk_.tell(
+  context_.announce(
       f,
       {{c.host_of_replica(leader)},
        absl::StrCat("has a damaged snapshot; n", follower + 1, " has an empty disk")},
@@ -78,23 +78,24 @@ void disk_mistakes::damage_snapshot_now(const fault& f) {
 }
 
 void disk_mistakes::damage_snapshot(const fault& f) {
-  desk_.when(
+  context_.when(
       [this] { return can_damage_snapshot(); },
       f.start + f.duration,
       [this, f] { damage_snapshot_now(f); });
 }
 
 void disk_mistakes::damage_snapshot_at_rest(const fault& f) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   if (!can_damage_snapshot()) return;
   damage_snapshot_now(f);
-  if (desk_.wait_until([&c] { return c.can_spare_one(); }, 30 * second)) return;
-  desk_.report("liveness", "a member does not get past the leader's damaged snapshot", "replicas");
+  if (context_.wait_until([&c] { return c.can_spare_one(); }, 30 * second)) return;
+  context_.report(
+      "liveness", "a member does not catch up while the leader's snapshot is damaged", "replicas");
 }
 
-/// The leader knows it, and says so in its next heartbeat.
+/// Then the next heartbeat shows the replica that it has lost entries.
 bool disk_mistakes::has_acknowledged_more(std::size_t replica, index_t than) const {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const auto leader = c.leader();
   if (!leader || *leader == replica) return false;
   const raft::status& leading = c.actors_of(*leader)->view().raft;
@@ -104,7 +105,7 @@ bool disk_mistakes::has_acknowledged_more(std::size_t replica, index_t than) con
 }
 
 void disk_mistakes::put_back(const fault& f) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   std::size_t replica = f.target % c.replicas();
   if (c.leader() == replica) replica = (replica + 1) % c.replicas();
   const auto held = recover_copy(c.disk_of(replica), nullptr);
@@ -112,20 +113,20 @@ void disk_mistakes::put_back(const fault& f) {
   const auto image = std::shared_ptr<disk>{c.disk_of(replica).copy_of_media()};
   const auto can_act =
       [this, &c, replica, number = c.number_of(replica), last = last_index_in(held->recovered)] {
-        return desk_.is_settled() && c.number_of(replica) == number
+        return context_.is_settled() && c.number_of(replica) == number
                && has_acknowledged_more(replica, last);
       };
-  desk_.where.after(f.duration / 4, process_id{}, [=, this] {
-    desk_.when(can_act, f.start + f.duration, [=, this] {
+  context_.world.after(f.duration / 4, process_id{}, [=, this] {
+    context_.when(can_act, f.start + f.duration, [=, this] {
       start_image(f, replica, image->copy_of_media());
     });
   });
 }
 
 void disk_mistakes::start_image(const fault& f, std::size_t replica, std::unique_ptr<disk> image) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const std::size_t leader = *c.leader();
-  desk_.tell(
+  context_.announce(
       f,
       {{c.host_of_replica(replica)}, "starts from an earlier image of its disk"},
       [&c, replica, before = c.number_of(replica)] { return c.number_of(replica) != before; });
@@ -148,13 +149,13 @@ void disk_mistakes::stepped(const raft::status& now) {
   const bool stays = now.self == image_->leader
                          ? leads && now.state.term == image_->term && now.successor.is_none()
                          : !leads || now.state.term < image_->term;
-  if (stays && desk_.members.is_put_back(image_->replica)) return;
+  if (stays && context_.cluster.is_put_back(image_->replica)) return;
   image_->is_ending = true;
-  desk_.where.after(0, process_id{}, [this] { end_image(); });
+  context_.world.after(0, process_id{}, [this] { end_image(); });
 }
 
 void disk_mistakes::end_image() {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const earlier_image ended = *std::exchange(image_, std::nullopt);
   if (c.is_put_back(ended.replica)) {
     c.end(ended.replica, ending::killed);
@@ -166,21 +167,21 @@ void disk_mistakes::end_image() {
 }
 
 void disk_mistakes::empty_founder(const fault& f) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const std::size_t replica = f.target % c.replicas();
   // It knows no address but its own, so the others must know that one.
   const auto can_act = [this, &c, replica] {
-    return desk_.is_settled()
+    return context_.is_settled()
            && c.properties().committed_under().members.at(c.number_of(replica)).address
                   == c.members()[replica].address.to_string();
   };
-  desk_.when(can_act, f.start + f.duration / 2, [this, &c, replica, f] {
+  context_.when(can_act, f.start + f.duration / 2, [this, &c, replica, f] {
     const bool is_forbidden = f.detail % 2 == 0;
-    desk_.tell(
+    context_.announce(
         f,
         {{c.host_of_replica(replica)},
          absl::StrCat(
-             "starts with an empty disk and a list of itself, ",
+             "starts with an empty disk and only itself in its list of members, ",
              is_forbidden ? "with" : "without",
              " --no-new-cluster")},
         [&c] { return c.can_spare_one(); });
@@ -191,10 +192,10 @@ void disk_mistakes::empty_founder(const fault& f) {
   });
 }
 
-/// It must stop by itself, and stay stopped; then the operator starts it rightly. Clients are kept
-/// away: until then they would see a second cluster.
+/// It must stop by itself, and stay stopped; then the operator starts it correctly. Clients are
+/// kept away: until then they would see a second cluster.
 void disk_mistakes::found_second_cluster(std::size_t replica) {
-  cluster& c = desk_.members;
+  cluster& c = context_.cluster;
   const actors::member& self = c.members()[replica];
   host_pairs to_clients;
   for (std::size_t i = 0; i < c.clients(); ++i)
@@ -203,15 +204,14 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
   c.hold(replica, true);
   actors::replica_setup setup = c.setup_for(self);
   setup.members = {self};
-  founder_ = std::make_unique<extra_server>(desk_, setup, desk_.new_disk());
-  if (const absl::Status started = founder_->start(); !started.ok())
-    return desk_.report("recovery", "does not start: " + started.ToString(), self.name);
+  founder_ = std::make_unique<extra_server>(context_, setup, context_.new_disk());
+  if (!founder_->start_or_report()) return;
   const auto has_stopped = [this] {
     return !founder_->is_running();
   };
-  desk_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
+  context_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
     if (founder_->start().ok())
-      desk_.report("one cluster", "runs its second cluster again", founder_->setup().name);
+      context_.report("one cluster", "starts its second cluster again", founder_->setup().name);
     founder_.reset();
     block(to_clients, false);
     c.hold(replica, false);

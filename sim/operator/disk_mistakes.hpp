@@ -13,7 +13,7 @@ namespace atomix::sim {
 
 class disk_mistakes {
  public:
-  explicit disk_mistakes(operator_desk& desk) : desk_(desk) {}
+  explicit disk_mistakes(operator_context& context) : context_(context) {}
 
   void slow_down_all(const fault& f);
   void damage_snapshot(const fault& f);
@@ -44,7 +44,7 @@ class disk_mistakes {
   void found_second_cluster(std::size_t replica);
   void block(const host_pairs& pairs, bool is_blocked);
 
-  operator_desk& desk_;
+  operator_context& context_;
   std::optional<earlier_image> image_;
   std::set<std::size_t> damaged_;  // replicas: both snapshots of one must not be damaged
   std::unique_ptr<extra_server> founder_;

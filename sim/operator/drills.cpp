@@ -10,15 +10,15 @@
 namespace atomix::sim {
 namespace {
 
-/// An entry that no member has yet is committed, or a leader has nothing left to commit.
-bool writes_go_on(operator_desk& desk, sim_duration limit) {
-  cluster& c = desk.members;
+/// Waits until a new entry is committed. Also true if a leader has nothing left to commit.
+bool writes_go_on(operator_context& context, sim_duration limit) {
+  cluster& c = context.cluster;
   index_t known = c.properties().committed();
   for (std::size_t i = 0; i < c.replicas(); ++i) {
     if (const auto* running = c.actors_of(i))
       known = std::max(known, running->view().raft.last.index);
   }
-  if (desk.wait_until([&] { return c.properties().committed() > known; }, limit)) return true;
+  if (context.wait_until([&] { return c.properties().committed() > known; }, limit)) return true;
   const auto leader = c.leader();
   return leader && c.actors_of(*leader)->view().raft.last.index <= c.properties().committed();
 }
@@ -39,40 +39,40 @@ std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_
 }
 
 /// Only a bare majority runs, and the operator removes one of its members by mistake. The leader
-/// has not missed the others yet.
-void remove_needed_member(operator_desk& desk) {
-  cluster& c = desk.members;
+/// has not yet noticed that the others are down.
+void remove_needed_member(operator_context& context) {
+  cluster& c = context.cluster;
   const auto leader = c.leader();
   std::vector<std::size_t> running;
   for (std::size_t i = 0; i < c.replicas(); ++i)
     if (c.is_running(i) && i != leader) running.push_back(i);
   if (!leader || running.empty() || 2 * running.size() + 1 != c.replicas()) return;
-  desk.wait(c.election_timeout() / 2);  // their last answers have arrived
+  context.wait(c.election_timeout() / 2);  // their last answers have arrived
   if (c.leader() != leader) return;
   if (c.properties().committed_under().voters.size() != c.replicas()) return;
   const auto is_answered = std::make_shared<bool>(false);
   c.actors_of(*leader)->remove_member(
       c.members()[running.front()].name,
       [is_answered](const absl::Status&) { *is_answered = true; });
-  desk.wait_until([&] { return *is_answered; }, 4 * c.election_timeout());
+  context.wait_until([&] { return *is_answered; }, 4 * c.election_timeout());
 }
 
 }  // namespace
 
-void inspect(operator_desk& desk, const fault& f) {
-  cluster& c = desk.members;
-  // A member that is cut off is missed after an election timeout.
-  desk.wait(time_to_hand_over + time_to_stop + c.election_timeout());
+void inspect(operator_context& context, const fault& f) {
+  cluster& c = context.cluster;
+  // The leader notices a member that is cut off after an election timeout.
+  context.wait(time_to_hand_over + time_to_stop + c.election_timeout());
   std::vector<net::address> servers;
   for (const actors::member& m : c.members())
     servers.push_back(m.address);
-  // As early as the promise is given.
+  // The members fail as soon as the status says that they may.
   actors::cluster_health health;
   for (int tries = 0; tries < 4 && health.survives == 0; ++tries) {
-    desk.wait(tries == 0 ? 0 : c.election_timeout());
-    health = desk.health_of(servers);
+    context.wait(tries == 0 ? 0 : c.election_timeout());
+    health = context.health_of(servers);
   }
-  if (health.survives == 0 || !is_steady(c) || desk.where.halted()) return;
+  if (health.survives == 0 || !is_steady(c) || context.world.halted()) return;
   const std::vector<std::size_t> victims = victims_of(c, f, health.survives);
   told_fault told{{}, "ended, because status says that the cluster survives it"};
   for (const std::size_t victim : victims) {
@@ -80,13 +80,15 @@ void inspect(operator_desk& desk, const fault& f) {
     c.hold(victim, true);
     c.end(victim, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
   }
-  desk.tell(f, told, [] { return true; });
-  if (f.detail % 2 == 1) remove_needed_member(desk);
-  if (!writes_go_on(desk, 10 * second + 40 * c.election_timeout())) {
-    desk.report(
+  context.announce(f, told, [] { return true; });
+  if (f.detail % 2 == 1) remove_needed_member(context);
+  if (!writes_go_on(context, 10 * second + 40 * c.election_timeout())) {
+    context.report(
         "status is a promise",
         absl::StrCat(
-            "said \"", actors::verdict_sentences(health), "\", and writes do not survive that"),
+            "status said \"",
+            actors::verdict_sentences(health),
+            "\", but writes stopped after that failure"),
         operator_name);
   }
   for (const std::size_t victim : victims) {
@@ -95,8 +97,8 @@ void inspect(operator_desk& desk, const fault& f) {
   }
 }
 
-void elect_with_slow_disks(operator_desk& desk) {
-  cluster& c = desk.members;
+void elect_with_slow_disks(operator_context& context) {
+  cluster& c = context.cluster;
   const auto leader = c.leader();
   if (!leader) return;
   const sim_duration sync = c.election_timeout() * 7 / 4;
@@ -104,8 +106,8 @@ void elect_with_slow_disks(operator_desk& desk) {
     c.manner_of(i).sync_takes = sync;
   c.end(*leader, ending::killed);
   c.start_again(*leader);
-  if (!writes_go_on(desk, 10 * second + 150 * c.election_timeout())) {
-    desk.report(
+  if (!writes_go_on(context, 10 * second + 150 * c.election_timeout())) {
+    context.report(
         "slow disks elect a leader",
         absl::StrCat("nothing is committed while syncs take ", sync / millisecond, " ms"),
         "replicas");

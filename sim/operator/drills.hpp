@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the operator tries out after the faults, when nothing else can be the cause.
+/// \file Failures that the operator causes after the faults, when no other fault interferes.
 #pragma once
 
-#include "sim/operator/operator_desk.hpp"
+#include "sim/operator/operator_context.hpp"
 
 namespace atomix::sim {
 
 /// Asks for the cluster's health, and ends as many members as that says may fail. Writes must go
 /// on.
-void inspect(operator_desk& desk, const fault& f);
+void inspect(operator_context& context, const fault& f);
 
 /// All disks need longer than the election timeout, and the leader ends. Writes must go on.
-void elect_with_slow_disks(operator_desk& desk);
+void elect_with_slow_disks(operator_context& context);
 
 }  // namespace atomix::sim

@@ -1,45 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/extra_server.hpp"
 
-#include "raft/base/crc32c.hpp"
-
-#include <absl/strings/str_cat.h>
-
 #include <utility>
 
 namespace atomix::sim {
 
 extra_server::extra_server(
-    operator_desk& desk, actors::replica_setup setup, std::unique_ptr<disk> media)
-    : desk_(desk), setup_(std::move(setup)), media_(std::move(media)) {
-  if (setup_.uuid.empty()) setup_.uuid = desk_.new_uuid();
-  setup_.on_failure = [this](const absl::Status& why) {
-    failure_ = why;
-    desk_.where.after(0, process_id{}, [this, life = std::weak_ptr{is_alive_}] {
+    operator_context& context, actors::replica_setup setup, std::unique_ptr<disk> media)
+    : context_(context), setup_(std::move(setup)), media_(std::move(media)) {
+  if (setup_.uuid.empty()) setup_.uuid = context_.new_uuid();
+  setup_.on_failure = [this](const absl::Status&) {
+    context_.world.after(0, process_id{}, [this, life = std::weak_ptr{is_alive_}] {
       if (!life.expired()) end(ending::killed);
     });
   };
 }
 
 absl::Status extra_server::start(actors::core_observer* observer) {
-  world& where = desk_.where;
-  const host_id host = desk_.net.paths().find(setup_.listen.host);
+  world& where = context_.world;
+  const host_id host = context_.network.paths().find(setup_.listen.host);
   const std::string lane =
-      host == desk_.host() ? operator_name : desk_.members.members()[host].name;
-  failure_ = absl::OkStatus();
+      host == context_.host() ? operator_name : context_.cluster.members()[host].name;
   is_alive_ = std::make_shared<bool>(true);
-  desk_.net.paths().set_power(host, true);
-  life_ = std::make_unique<process>(where, lane, local_clock{});
-  const process_id who = life_->id();
-  port_ = desk_.net.attach(host, who);
-  desk_.net.expect_refusals(who);
+  context_.network.paths().set_power(host, true);
+  process_ = std::make_unique<process>(where, lane, local_clock{});
+  const process_id who = process_->id();
+  port_ = context_.network.attach(host, who);
+  context_.network.expect_refusals(who);
   worker_ = std::make_unique<disk_worker>(where, who, *media_, manner_);
-  const auto log = [&where, who, name = setup_.name](actors::severity, const std::string& text) {
-    where.note(trace_kind::log, who, crc32c(text), [&] { return absl::StrCat(name, ": ", text); });
-  };
+  const actors::log_sink log = log_to_trace(where, who, setup_.name + ": ");
   const std::uint64_t seed = where.chance_of_life(who, "server").next();
   auto started = actors::replica_actors::start(
-      life_->system(), {port_.get(), media_.get(), worker_.get(), seed, log, observer}, setup_);
+      process_->system(), {port_.get(), media_.get(), worker_.get(), seed, log, observer}, setup_);
   media_->complete_syncs();
   if (!started.ok()) {
     end(ending::killed);
@@ -49,16 +41,23 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   return absl::OkStatus();
 }
 
+bool extra_server::start_or_report(actors::core_observer* observer) {
+  const absl::Status started = start(observer);
+  if (!started.ok())
+    context_.report(
+        "recovery", "a server of the operator does not start: " + started.ToString(), setup_.name);
+  return started.ok();
+}
+
 void extra_server::end(ending how) {
-  if (life_ == nullptr) return;
+  if (process_ == nullptr) return;
   port_->detach_now(how != ending::power_loss);
-  life_->kill();
-  if (how == ending::power_loss) media_->crash();
-  if (how != ending::power_loss) media_->kill();
+  process_->kill();
+  how == ending::power_loss ? media_->crash() : media_->kill();
   actors_.reset();
   worker_.reset();
   port_.reset();
-  life_.reset();
+  process_.reset();
   is_alive_.reset();
 }
 

@@ -3,7 +3,7 @@
 /// checks of Raft do not see it.
 #pragma once
 
-#include "sim/operator/operator_desk.hpp"
+#include "sim/operator/operator_context.hpp"
 
 #include <memory>
 #include <set>
@@ -14,19 +14,19 @@ namespace atomix::sim {
 class extra_server {
  public:
   /// Runs on the host that `setup.listen` names. Requires: that is the operator's or a replica's.
-  extra_server(operator_desk& desk, actors::replica_setup setup, std::unique_ptr<disk> media);
+  extra_server(operator_context& context, actors::replica_setup setup, std::unique_ptr<disk> media);
   extra_server(const extra_server&) = delete;
   extra_server& operator=(const extra_server&) = delete;
   ~extra_server() { end(ending::killed); }
 
   /// Requires: it does not run.
   [[nodiscard]] absl::Status start(actors::core_observer* observer = nullptr);
-  /// Nothing if it does not run. Requires: between two steps of the world.
+  /// The same, but a failure is a violation.
+  bool start_or_report(actors::core_observer* observer = nullptr);
+  /// Does nothing if it does not run. Requires: between two steps of the world.
   void end(ending how);
 
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
-  /// Why it has stopped by itself since its last start; ok if it has not.
-  [[nodiscard]] const absl::Status& failure() const { return failure_; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }
   // These two require that it runs.
@@ -34,14 +34,13 @@ class extra_server {
   [[nodiscard]] const std::set<std::string>& hosts_dialled() const { return port_->dialled(); }
 
  private:
-  operator_desk& desk_;
+  operator_context& context_;
   actors::replica_setup setup_;
   std::unique_ptr<disk> media_;
   disk_manner manner_;
-  absl::Status failure_;
-  std::shared_ptr<bool> is_alive_;  // of this life
-  // One life; destroyed from the bottom up.
-  std::unique_ptr<process> life_;
+  std::shared_ptr<bool> is_alive_;  // expires with the process
+  // Of one process; destroyed from the bottom up.
+  std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
   std::unique_ptr<disk_worker> worker_;
   std::unique_ptr<actors::replica_actors> actors_;

@@ -11,23 +11,24 @@ namespace atomix::sim {
 
 class stray_servers {
  public:
-  explicit stray_servers(operator_desk& desk) : desk_(desk) {}
+  explicit stray_servers(operator_context& context) : context_(context) {}
 
-  void start_twin(const fault& f);
-  void start_with_wrong_address(const fault& f);
+  /// A server joins with the name of a member (`twin`), or with a `wrong_address`.
+  void start_newcomer(const fault& f);
   void start_clones(const fault& f);
 
   /// Within each step of a core.
   void stepped(const raft::status& now, const raft::effects& out);
 
  private:
-  void start_newcomer(const fault& f, const std::string& name, const net::address& told);
+  void join(const fault& f);
   void end_newcomer();
   void remove_newcomer(sim_time until);
   [[nodiscard]] bool have_same_members() const;
+  void clone_disks(const fault& f);
   void check_clones();
 
-  operator_desk& desk_;
+  operator_context& context_;
   std::unique_ptr<extra_server> newcomer_;  // one at a time
   node_id newcomer_id_;
   bool is_twin_ = false;

@@ -63,11 +63,10 @@ class simulation {
         book_([this] { return world_.now(); }, names_of_clients(what.cluster.clients)),
         network_(world_, findings_),
         cluster_(world_, network_, findings_, what.cluster, system_->machines()),
-        workload_(world_, cluster_, findings_, book_, what.calls),
-        player_(world_, network_, cluster_),
-        operator_(
-            {world_, network_, cluster_, std::bind_front(&fault_injector::announce, &player_)}) {
-    player_.work_with(operator_);
+        workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
+        faults_(world_, network_, cluster_),
+        operator_({world_, network_, cluster_, faults_, findings_}),
+        injector_(world_, cluster_, faults_, operator_) {
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
@@ -86,7 +85,8 @@ class simulation {
     network_.paths().set_calm(scenario_.calm_noise);
     run_report report;
     report.played = scenario_;
-    player_.play(scenario_.faults, scenario_.core);
+    faults_.set_core(scenario_.core);
+    injector_.play(scenario_.faults);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
     if (options_.calm_end) {
@@ -215,7 +215,7 @@ class simulation {
                             && quiet_.holds_at(world_.now() - time_to_miss_others)
                             && quiet_.holds_at(world_.now());
     if (!long_quiet) return;
-    const std::string apart = cluster_.who_is_apart();
+    const std::string apart = cluster_.disconnected_pair();
     if (apart.empty()) return;
     findings_.add(
         "peers reconnect",
@@ -256,7 +256,7 @@ class simulation {
 
   void calm() {
     if (world_.halted()) return;
-    player_.heal();
+    faults_.heal();
     workload_.stop();
     operator_.after_faults();
     run_to_rest("rest");
@@ -265,7 +265,7 @@ class simulation {
     run_to_rest("the last reads");
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
-    if (!world_.halted()) cluster_.check_media();
+    if (!world_.halted()) cluster_.check_disks();
   }
 
   // Every replica applies everything in the end; their states were compared on the way.
@@ -276,8 +276,8 @@ class simulation {
     const auto behind = [&] {
       std::string text;
       for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-        if (!player_.in_core(i)) continue;
-        const index_t applied = cluster_.applied_by(i);
+        if (!faults_.in_core(i)) continue;
+        const index_t applied = properties.applied_by(cluster_.number_of(i));
         if (applied < goal) absl::StrAppend(&text, " n", i + 1, " at ", applied.value());
       }
       return text;
@@ -294,9 +294,10 @@ class simulation {
   void fill(run_report& report) {
     report.violations = findings_.all();
     report.judged = !report.ok() || !world_.halted();
-    report.fired = player_.fired();
-    report.mattered = player_.mattered();
-    report.points = player_.points();
+    faults_.effects().close_all();
+    report.fired = faults_.effects().fired();
+    report.mattered = faults_.effects().mattered();
+    report.points = injector_.points();
     report.probed = take_probes();
     report.clients = workload_.counts();
     report.network = network_.counts();
@@ -327,8 +328,9 @@ class simulation {
   network network_;
   cluster cluster_;
   workload workload_;
-  fault_injector player_;
+  fault_actions faults_;
   cluster_operator operator_;
+  fault_injector injector_;
 };
 
 }  // namespace

@@ -6,9 +6,10 @@ atomix_test(
           engine/event_queue_test.cpp
           engine/process_test.cpp
           engine/trace_test.cpp
+          faults/fault_effects_test.cpp
           faults/fault_plan_test.cpp
           faults/fault_words_test.cpp
-          faults/targeted_faults_test.cpp
+          faults/leader_hunt_test.cpp
           history/log_order_check_test.cpp
           history/log_time_test.cpp
           history/session_events_test.cpp

@@ -2,7 +2,7 @@
 // What media do to a log by themselves: always noticed, wherever it is, and undone to the byte.
 #include "sim/disk/log_damage.hpp"
 
-#include "sim/invariants/disk_audit.hpp"
+#include "sim/disk/disk_damage.hpp"
 #include "sim/run/run.hpp"
 
 #include <gtest/gtest.h>
@@ -88,6 +88,19 @@ INSTANTIATE_TEST_SUITE_P(
 TEST(damage, of_a_log_that_is_too_short_is_none) {
   disk d{prng{1}};
   EXPECT_FALSE(damage::inflict(d, damage_kind::flipped_bit, prng{1}));
+}
+
+TEST(disk_damage, is_one_at_a_time_and_repaired_only_if_temporary) {
+  for (const permanence lasts : {permanence::temporary, permanence::permanent}) {
+    disk d{prng{1}};
+    write_log(d);
+    disk_damage harm;
+    ASSERT_TRUE(harm.inflict(d, damage_kind::flipped_bit, prng{1}, lasts));
+    EXPECT_FALSE(harm.inflict(d, damage_kind::flipped_bit, prng{2}, lasts));
+    EXPECT_FALSE(harm.forget_if_unused(d));
+    EXPECT_EQ(harm.repair(d), lasts == permanence::temporary);
+    EXPECT_EQ(recover_copy(d, nullptr).ok(), lasts == permanence::temporary);
+  }
 }
 
 TEST(damage, costs_no_more_than_a_minority_for_good) {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What all work of the simulated operator uses: the cluster, a host of its own that no
+/// \file What all parts of the simulated operator share: the cluster, a host of its own that no
 /// partition cuts off, and ways to wait.
 #pragma once
 
 #include "actors/health/cluster_health.hpp"
-#include "sim/cluster/cluster.hpp"
-#include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_words.hpp"
+#include "sim/faults/fault_actions.hpp"
 
 #include <functional>
 #include <memory>
@@ -17,31 +15,32 @@ namespace atomix::sim {
 
 inline constexpr const char* operator_name = "operator";
 
-using condition = std::function<bool()>;
-
 struct operator_parts {
-  world& where;
-  network& net;
-  cluster& members;
-  /// A fault has taken effect. The condition says later whether it made a difference.
-  std::function<void(const fault&, told_fault, condition)> tell;
+  sim::world& world;
+  sim::network& network;
+  sim::cluster& cluster;
+  fault_actions& faults;
+  findings& violations;
 };
 
-class operator_desk : public operator_parts {
+class operator_context : public operator_parts {
  public:
-  explicit operator_desk(operator_parts parts) : operator_parts(std::move(parts)) {}
-  operator_desk(const operator_desk&) = delete;
-  operator_desk& operator=(const operator_desk&) = delete;
-  ~operator_desk();
+  explicit operator_context(const operator_parts& parts) : operator_parts(parts) {}
+  operator_context(const operator_context&) = delete;
+  operator_context& operator=(const operator_context&) = delete;
+  ~operator_context();
 
   // Host and process are made at first use: runs without an operator have neither.
   [[nodiscard]] host_id host();
-  [[nodiscard]] const actors::world& surroundings();
+  [[nodiscard]] const actors::world& actor_world();
   [[nodiscard]] caf::actor_system& system();
   /// A port of that host that was never used.
   [[nodiscard]] net::address new_address();
   [[nodiscard]] std::string new_uuid();
   [[nodiscard]] std::unique_ptr<disk> new_disk();
+  /// Counts and describes a fault that has begun. `mattered` is asked later.
+  void announce(const fault& f, told_fault what, condition mattered) const;
+  /// Reports a violation, unless the run has ended.
   void report(const char* check, std::string sentence, const std::string& who) const;
 
   // During the faults.
@@ -50,7 +49,7 @@ class operator_desk : public operator_parts {
   /// All members vote and know it, and run the newest program.
   [[nodiscard]] bool is_settled() const;
 
-  // After the faults. These let the world run, so they are not for events.
+  // After the faults. These let the world run, so no event may call them.
   /// False if `holds` is still false after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit);
   void wait(sim_duration time);
@@ -58,15 +57,15 @@ class operator_desk : public operator_parts {
   [[nodiscard]] actors::cluster_health health_of(const std::vector<net::address>& servers);
 
  private:
-  void move_in();
+  void create_host();
   [[nodiscard]] actors::member_answers ask_all(const std::vector<net::address>& servers);
 
   host_id host_ = 0;
   std::uint16_t ports_used_ = 0;
   std::uint64_t drawn_ = 0;  // UUIDs and disks
-  std::unique_ptr<process> life_;
+  std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
-  actors::world surroundings_;
+  actors::world actor_world_;
 };
 
 }  // namespace atomix::sim

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Faults that wait for their prey: they find it, in every play alike, and nowhere else.
+// Faults that wait for their target find it, and find the same one in a replay.
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
@@ -36,7 +36,7 @@ TEST(hunt, leaders_are_struck_one_after_the_other) {
   EXPECT_GT(elections, 40U);
 }
 
-TEST(hunt, candidates_are_found_once_somebody_must_be_elected) {
+TEST(hunt, candidates_are_found_when_an_election_is_needed) {
   std::uint64_t struck = 0;
   for (std::uint64_t detail = 0; detail < 10; ++detail) {
     scenario s = hunt_of(fault_kind::hunted_candidate, 1 + detail, detail);
@@ -53,7 +53,7 @@ TEST(hunt, newcomers_are_struck_once_each) {
     scenario s = hunt_of(fault_kind::hunted_newcomer, seed, 0);
     s.faults.faults.front().start = 0;
     const run_report report = play(s);
-    // Each stands still, and then is cut off.
+    // Each is paused, and then is cut off.
     EXPECT_EQ(report.fired.at(fault_kind::hunted_newcomer), 2 * s.cluster.clients);
   }
 }
@@ -65,7 +65,7 @@ TEST(hunt, strikes_the_same_in_a_play_of_what_was_written) {
   EXPECT_EQ(play(read->what).trace_hash, play(drawn).trace_hash);
 }
 
-TEST(hunt, who_leads_alone_is_struck_too) {
+TEST(hunt, a_lone_leader_is_struck_too) {
   scenario s = hunt_of(fault_kind::hunted_leader, 3, 1);
   s.cluster.replicas = 1;
   EXPECT_GT(play(s).fired.at(fault_kind::hunted_leader), 0U);

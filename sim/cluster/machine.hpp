@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A simulated computer: a host of the network, a clock, and at most one process.
+#pragma once
+
+#include "actors/base/world.hpp"
+#include "sim/engine/process.hpp"
+#include "sim/network/network.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace atomix::sim {
+
+/// Writes the log of a process into the trace. `prefix` does not enter the hash.
+[[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
+
+class machine {
+ public:
+  /// Its clock is up to `drift_ppm` slow or fast.
+  machine(world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm);
+
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] host_id host() const { return host_; }
+  /// Its own generator: what happens to other machines does not shift what it draws.
+  [[nodiscard]] prng& chance() { return chance_; }
+  /// What its clock is when a process starts.
+  [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
+
+  /// Switches it on and starts a process. Requires: none runs.
+  void start();
+  /// Stops all actors and connections. Peers are told only if the kernel is alive.
+  void kill(bool kernel_alive);
+  /// Kills and destroys the process. Requires: all handles to its actors are gone.
+  void end(bool kernel_alive);
+  /// It comes back with another clock.
+  void switch_off();
+
+  [[nodiscard]] bool is_running() const { return process_ != nullptr; }
+  [[nodiscard]] bool runs(process_id who) const { return is_running() && id() == who; }
+  // These three require that it runs.
+  [[nodiscard]] process_id id() const { return process_->id(); }
+  [[nodiscard]] caf::actor_system& system() const { return process_->system(); }
+  [[nodiscard]] endpoint* port() const { return port_.get(); }
+
+  // These do nothing if it does not run.
+  void pause();
+  void unpause();
+  /// As `unpause`, but its clock has been stopped too, as in a frozen virtual machine.
+  void thaw();
+  void jump_clock(sim_duration by);
+  void set_clock_rate(std::uint64_t rate_ppm);
+
+  /// It is paused, and has work waiting.
+  [[nodiscard]] bool is_held_up() const { return is_running() && world_.is_held_up(id()); }
+  /// It runs, and has no work left from a pause.
+  [[nodiscard]] bool is_responsive() const { return is_running() && !world_.is_behind(id()); }
+  /// What its clock shows; 0 if it does not run.
+  [[nodiscard]] std::uint64_t clock_ms() const;
+  /// Pauses count too: to the process they look like jumps.
+  [[nodiscard]] std::uint64_t clock_jumps() const { return clock_jumps_; }
+
+ private:
+  void draw_clock();
+  void record_clock() const;
+
+  world& world_;
+  network& network_;
+  std::string name_;
+  host_id host_;
+  prng chance_;
+  std::uint64_t drift_ppm_;
+  local_clock clock_;
+  bool is_paused_ = false;
+  sim_time paused_at_ = 0;
+  std::uint64_t clock_jumps_ = 0;
+  std::unique_ptr<process> process_;
+  std::unique_ptr<endpoint> port_;
+};
+
+}  // namespace atomix::sim

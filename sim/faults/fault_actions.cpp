@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/faults/fault_actions.hpp"
+
+#include "sim/recording/recorder.hpp"
+
+#include <absl/status/status.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::*what) {
+  const auto sum = [&paths, pairs, what] {
+    std::uint64_t total = 0;
+    for (const auto& [from, to] : pairs)
+      total += paths.counts(from, to).*what;
+    return total;
+  };
+  return [sum, before = sum()] {
+    return sum() != before;
+  };
+}
+
+std::string ending_words(ending how) {
+  if (how == ending::power_loss) return "loses power";
+  return how == ending::killed ? "killed" : "stopped";
+}
+
+}  // namespace
+
+void fault_actions::undo_later(const fault& f, condition mattered, action undo) {
+  const std::size_t effect = effects_.open(f.kind, std::move(mattered));
+  world_.after(f.duration, process_id{}, [this, effect, undo = std::move(undo)]() mutable {
+    effects_.close(effect);
+    undo();
+  });
+}
+
+void fault_actions::schedule(sim_duration wait, action act) {
+  world_.after(wait, process_id{}, [this, act = std::move(act)]() mutable {
+    if (!is_healed_) act();
+  });
+}
+
+void fault_actions::describe(std::string_view kind, sim_duration lasts, told_fault what) const {
+  if (!world_.trace().is_read()) return;
+  const std::string name{kind};
+  const std::string who = names_of(what.who, hosts());
+  world_.remark(
+      trace_kind::fault, absl::StrCat(name, ": ", who, who.empty() ? "" : " ", what.words));
+  if (recorder* const record = world_.recording())
+    record->fault({name, world_.now(), world_.now() + lasts, what.who, std::move(what.words)});
+}
+
+void fault_actions::partition(const fault& f, const host_pairs& pairs) {
+  if (pairs.empty()) return;
+  describe(to_string(f.kind), f.duration, words_of_cut(f, pairs, hosts()));
+  for (const auto& [from, to] : pairs)
+    network_.paths().block(from, to);
+  blocked_.insert(blocked_.end(), pairs.begin(), pairs.end());
+  undo_later(f, has_changed_on(network_.paths(), pairs, &link_counts::swallowed), [this, pairs] {
+    if (is_healed_) return;
+    for (const auto& pair : pairs) {
+      network_.paths().unblock(pair.first, pair.second);
+      blocked_.erase(std::find(blocked_.begin(), blocked_.end(), pair));
+    }
+  });
+}
+
+void fault_actions::worsen_links(const fault& f) {
+  link_quality worse = network_.paths().normal();
+  const auto strength = static_cast<std::uint32_t>(f.detail % 4 + 1);
+  const auto of_one = pairs_around(replica_of(f), hosts());
+  switch (f.kind) {
+    case fault_kind::slow_link:
+      worse.base = f.detail * 4 * millisecond;
+      worse.tail = f.detail * millisecond;
+      return change_links(f, of_one, worse);
+    case fault_kind::clogged:
+      worse.base = f.duration;
+      worse.tail = 0;
+      return change_links(f, of_one, worse);
+    case fault_kind::corrupting:
+      worse.corrupt_ppm = strength * 1'000;
+      return change_links(f, all_pairs(hosts()), worse);
+    default:
+      worse.lost_ppm = strength * strength * 10'000;
+      worse.repeated_ppm = strength * 20'000;
+      worse.reordered_ppm = strength * 50'000;
+      return change_links(f, all_pairs(hosts()), worse);
+  }
+}
+
+void fault_actions::change_links(
+    const fault& f, const host_pairs& pairs, const link_quality& quality) {
+  describe(to_string(f.kind), f.duration, words_of_links(f, pairs, quality));
+  for (const auto& [from, to] : pairs)
+    network_.paths().set_quality(from, to, quality);
+  const auto what = quality.harms_frames() ? &link_counts::harmed : &link_counts::carried;
+  // If two such faults overlap, the first to end ends both. So it is for disks and clocks, too.
+  undo_later(f, has_changed_on(network_.paths(), pairs, what), [this, pairs] {
+    for (const auto& [from, to] : pairs)
+      network_.paths().reset_quality(from, to);
+  });
+}
+
+void fault_actions::open_half(const fault& f) {
+  const std::size_t broken = network_.open_half(cluster_.host_of_replica(replica_of(f)), f.detail);
+  if (broken == 0) return;
+  effects_.open(f.kind, has_changed(network_.counts().half_open_met));
+  describe(
+      f.with_duration(0), replica_of(f), absl::StrCat("has ", broken, " half-open connections"));
+}
+
+void fault_actions::crash(const fault& f, std::size_t replica, ending how) {
+  if (!cluster_.is_running(replica)) return;
+  effects_.count_fired(f.kind);
+  describe(f, replica, ending_words(how));
+  // Half of the crashes come while the actors are busy.
+  const std::uint64_t steps =
+      f.kind == fault_kind::blackout || f.detail % 2 == 0 ? 0 : f.detail / 2;
+  world_.after_actor_steps(steps, [this, kind = f.kind, replica, how, down = f.duration] {
+    end_replica(kind, replica, how);
+    restart(replica, how == ending::stopped ? down + time_to_hand_over + time_to_stop : down);
+  });
+}
+
+void fault_actions::crash_at_point(const fault& f, std::size_t replica, std::string_view point) {
+  effects_.count_fired(f.kind);
+  const ending how = f.detail % 2 == 0 ? ending::power_loss : ending::killed;
+  describe(f, replica, absl::StrCat(ending_words(how), " at the fault point ", std::string{point}));
+  // The present step ends first; what it still writes or sends is cut off with the process.
+  world_.after_actor_steps(
+      1, [this, kind = f.kind, replica, how] { end_replica(kind, replica, how); });
+  restart(replica, f.duration);
+}
+
+void fault_actions::end_replica(fault_kind kind, std::size_t replica, ending how) {
+  const bool led = cluster_.leader() == replica;
+  const disk_counts before = cluster_.disk_of(replica).counts();
+  cluster_.end(replica, how);
+  const disk_counts& after = cluster_.disk_of(replica).counts();
+  const bool lost_writes = after.cut_off != before.cut_off || after.pages_lost != before.pages_lost
+                           || after.pages_torn != before.pages_torn;
+  if (led || lost_writes) effects_.count_mattered(kind);
+}
+
+void fault_actions::restart(std::size_t replica, sim_duration after) {
+  world_.after(after + 60 * millisecond, process_id{}, [this, replica] {
+    if (!is_healed_ || in_core(replica)) cluster_.start_again(replica);
+  });
+}
+
+void fault_actions::pause(const fault& f) {
+  machine& m = cluster_.machine_of(replica_of(f));
+  if (!m.is_running()) return;
+  const bool frozen = f.detail % 2 == 1;
+  describe(f, replica_of(f), frozen ? "paused, with its clock stopped" : "paused");
+  m.pause();
+  undo_later(
+      f, [&m] { return m.is_held_up(); }, [&m, frozen] { frozen ? m.thaw() : m.unpause(); });
+}
+
+void fault_actions::pause_client(const fault& f) {
+  machine& m = cluster_.all_clients().machine_of(f.target % cluster_.clients());
+  describe(to_string(f.kind), f.duration, {{m.host()}, "paused"});
+  m.pause();
+  undo_later(
+      f, [&m] { return m.is_held_up(); }, [&m] { m.unpause(); });
+}
+
+void fault_actions::change_clock(const fault& f) {
+  const std::size_t replica = replica_of(f);
+  machine& m = cluster_.machine_of(replica);
+  if (!m.is_running()) return;
+  const bool leads = cluster_.leader() == replica;  // then its clock is the log time
+  if (f.kind == fault_kind::clock_jump) {
+    // From 5 ms to 41 s.
+    const std::uint64_t by_ms = std::uint64_t{5} << (f.detail % 14);
+    effects_.open(f.kind, [leads] { return leads; });
+    describe(
+        f.with_duration(0), replica, absl::StrCat("has its clock jump ahead by ", by_ms, " ms"));
+    return m.jump_clock(by_ms * millisecond);
+  }
+  const std::uint64_t rate = 500'000 + f.detail * 23'000;
+  describe(f, replica, absl::StrCat("has a clock at ", rate / 10'000, " % of normal speed"));
+  m.set_clock_rate(rate);
+  const auto mattered = [this, leads, replica, since = world_.now()] {
+    return leads || active_[replica] > since;
+  };
+  undo_later(f, mattered, [&m] { m.set_clock_rate(1'000'000); });
+}
+
+void fault_actions::slow_disks(
+    const fault& f, const std::vector<std::size_t>& replicas, std::uint64_t slower) {
+  const char* const disks = replicas.size() == 1 ? "has a disk " : "have disks ";
+  describe(
+      to_string(f.kind), f.duration, {replicas, absl::StrCat(disks, slower, " times as slow")});
+  std::vector<condition> worked;
+  for (const std::size_t replica : replicas) {
+    cluster_.manner_of(replica).slower = slower;
+    worked.push_back(has_changed(cluster_.disk_of(replica).counts().writes));
+    worked.push_back(has_changed(cluster_.disk_of(replica).counts().syncs));
+  }
+  const auto mattered = [worked] {
+    return std::any_of(worked.begin(), worked.end(), [](const condition& one) { return one(); });
+  };
+  undo_later(f, mattered, [this, replicas] {
+    for (const std::size_t replica : replicas)
+      cluster_.manner_of(replica).slower = 1;
+  });
+}
+
+void fault_actions::fail_disk(const fault& f) {
+  if (!cluster_.is_running(replica_of(f))) return;
+  const bool syncs = f.kind == fault_kind::failed_sync;
+  describe(f, replica_of(f), syncs ? "will fail its next sync" : "will fail its next write");
+  disk& media = cluster_.disk_of(replica_of(f));
+  const auto fail_next = [&media, syncs](absl::Status error) {
+    syncs ? media.fail_next_sync(std::move(error)) : media.fail_next_write(std::move(error));
+  };
+  fail_next(absl::InternalError("The device reports an error."));
+  const std::uint64_t& failures =
+      syncs ? media.counts().failed_syncs : media.counts().failed_writes;
+  undo_later(f, has_changed(failures), [fail_next] { fail_next(absl::OkStatus()); });
+}
+
+void fault_actions::fill_disk(const fault& f) {
+  describe(f, replica_of(f), "has a full disk");
+  disk& media = cluster_.disk_of(replica_of(f));
+  media.space_bytes(media.used_bytes() + f.detail * 64);
+  undo_later(f, has_changed(media.counts().failed_writes), [&media] {
+    media.space_bytes(~std::uint64_t{0});
+  });
+}
+
+void fault_actions::heal() {
+  is_healed_ = true;
+  if (recorder* const record = world_.recording()) record->healed();
+  effects_.poll();
+  for (const auto& [from, to] : blocked_)
+    network_.paths().unblock(from, to);
+  blocked_.clear();
+  for (const auto& [from, to] : all_pairs(hosts()))
+    network_.paths().reset_quality(from, to);
+  network_.paths().set_normal({});
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
+    cluster_.machine_of(i).unpause();
+    cluster_.repair_log(i);
+    if (!in_core(i)) {
+      leave_out(i);
+      continue;
+    }
+    cluster_.manner_of(i).slower = 1;
+    cluster_.manner_of(i).sync_takes = 0;
+    cluster_.disk_of(i).forget_faults();
+    cluster_.machine_of(i).set_clock_rate(1'000'000);
+    if (cluster_.is_old(i)) cluster_.end(i, ending::killed);
+    cluster_.start_again(i);
+  }
+}
+
+void fault_actions::leave_out(std::size_t replica) {
+  const bool is_down = ((core_ >> (replica + 32)) & 1U) != 0;
+  const char* const words = is_down || cluster_.is_lost(replica) ? "stays down" : "stays cut off";
+  describe("left-out", permanently, {{cluster_.host_of_replica(replica)}, words});
+  if (is_down) return cluster_.end(replica, ending::power_loss);
+  for (const auto& [from, to] : pairs_around(replica, hosts()))
+    network_.paths().block(from, to);
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The basic faults of links, processes, clocks and disks. Each one is counted, described in
+/// the trace, and undone after its duration. Plans, hunts and the operator build on them.
+#pragma once
+
+#include "sim/cluster/cluster.hpp"
+#include "sim/faults/fault_effects.hpp"
+#include "sim/faults/fault_words.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace atomix::sim {
+
+/// The duration that reports show for a permanent fault.
+inline constexpr sim_duration permanently = 3'600 * second;
+
+class fault_actions {
+ public:
+  fault_actions(world& w, network& n, cluster& c) : world_(w), network_(n), cluster_(c) {}
+
+  [[nodiscard]] host_counts hosts() const { return {cluster_.replicas(), cluster_.clients()}; }
+  [[nodiscard]] std::size_t replica_of(const fault& f) const {
+    return f.target % cluster_.replicas();
+  }
+  [[nodiscard]] fault_effects& effects() { return effects_; }
+
+  void partition(const fault& f, const host_pairs& pairs);
+  void worsen_links(const fault& f);
+  void open_half(const fault& f);
+  /// Ends the replica, if it runs, and starts it again after the fault.
+  void crash(const fault& f, std::size_t replica, ending how);
+  /// The same, right after the present step, which has reached this fault point.
+  void crash_at_point(const fault& f, std::size_t replica, std::string_view point);
+  void pause(const fault& f);
+  void pause_client(const fault& f);
+  void change_clock(const fault& f);
+  void slow_disk(const fault& f) { slow_disks(f, {replica_of(f)}, 4 + f.detail * f.detail / 4); }
+  void slow_disks(const fault& f, const std::vector<std::size_t>& replicas, std::uint64_t slower);
+  void fail_disk(const fault& f);
+  void fill_disk(const fault& f);
+
+  /// Ends it now. The fault has mattered if the replica led, or lost writes.
+  void end_replica(fault_kind kind, std::size_t replica, ending how);
+  /// After `heal`, only replicas of the core are started.
+  void restart(std::size_t replica, sim_duration after);
+  /// Runs `act` after `wait`, unless the faults are healed by then.
+  void schedule(sim_duration wait, action act);
+  /// Writes what a fault does into the trace and the report.
+  void describe(std::string_view kind, sim_duration lasts, told_fault what) const;
+  void describe(const fault& f, std::size_t replica, std::string words) const {
+    describe(
+        to_string(f.kind), f.duration, {{cluster_.host_of_replica(replica)}, std::move(words)});
+  }
+  /// The replica leads or asks for votes, so the rate of its clock matters now.
+  void note_active(std::size_t replica) { active_[replica] = world_.now(); }
+
+  /// The core is the majority that `heal` heals (bits, by replica). The others stay down, if bit
+  /// 32 + replica is set, or else cut off.
+  void set_core(std::uint64_t core) { core_ = core; }
+  /// A replica whose log or disk is lost is not in the core.
+  [[nodiscard]] bool in_core(std::size_t replica) const {
+    return ((core_ >> replica) & 1U) != 0 && !cluster_.is_doomed(replica);
+  }
+  /// Ends all faults.
+  void heal();
+  [[nodiscard]] bool is_healed() const { return is_healed_; }
+
+ private:
+  /// Counts the fault, and undoes it after its duration.
+  void undo_later(const fault& f, condition mattered, action undo);
+  void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
+  void leave_out(std::size_t replica);
+
+  world& world_;
+  network& network_;
+  cluster& cluster_;
+  fault_effects effects_;
+  std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
+  host_pairs blocked_;                      // once for each partition that blocks a pair
+  std::uint64_t core_ = 0;
+  bool is_healed_ = false;
+};
+
+}  // namespace atomix::sim
