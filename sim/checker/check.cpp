@@ -30,8 +30,8 @@ std::string states_text(const model& m, const std::vector<value>& states) {
   return all;
 }
 
-// The fallback explanation for failures that no screen explains. It lists only the states that the
-// search visited.
+// The fallback explanation for failures that no precheck explains. It lists only the states that
+// the search visited.
 std::string general_sentence(
     const model& m, const operation& failing, const first_failure& f, const part_report& report) {
   if (!f.proven) {

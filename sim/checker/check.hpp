@@ -26,7 +26,7 @@ struct part_report {
   std::optional<value> key;
   verdict answer = verdict::unknown;
   std::size_t operations = 0;
-  std::size_t configurations = 0;  ///< that the search met; 0 if a screen was enough
+  std::size_t configurations = 0;  ///< that the search met; 0 if a precheck was enough
   /// An order that explains all results. If invalid: one of what returned before `failing`, if
   /// known. If unknown: the longest beginning of one that the search met.
   std::vector<std::size_t> order;
@@ -53,7 +53,7 @@ struct check_report {
 /// with the results that the model gives. Deterministic.
 ///
 /// Errors: invalid_argument if the model does not know an operation of the history.
-/// Cost:   screens are about linear; the search is exponential in the number of operations that
+/// Cost:   prechecks are about linear; the search is exponential in the number of operations that
 ///         overlap, in the worst case. If a limit is reached the answer is unknown, never valid.
 /// Source: docs/checker.md.
 [[nodiscard]] absl::StatusOr<check_report> check(

@@ -67,7 +67,7 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
       return damage{
           hit->path,
           {{hit->path, hit->offset, before}},
-          absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is another one")};
+          absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
     }
     case damage_kind::stray_write: {
       // Both in the last segment before the last batch: the one lacks what the other one got.
@@ -84,7 +84,7 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
       return damage{
           path,
           {{path, meant, written}, {path, met, before}},
-          absl::StrCat("what was meant for offset ", meant, " of ", path, " went to ", met)};
+          absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
     }
     case damage_kind::bad_sector:
       // Where nothing is written any more: a write would make it readable.

@@ -23,7 +23,7 @@ bool has_pair(const host_pairs& pairs, host_id from, host_id to) {
 /// `one` and these others cannot talk, either way.
 std::string words_of_both_ways(
     host_id one, const std::vector<host_id>& others, const host_counts& hosts) {
-  if (others.size() + 1 == hosts.all()) return "reaches nobody";
+  if (others.size() + 1 == hosts.all()) return "is cut off from all hosts";
   std::vector<host_id> left;
   for (host_id replica = 0; replica < hosts.replicas; ++replica) {
     const bool gone = std::find(others.begin(), others.end(), replica) != others.end();
@@ -47,10 +47,10 @@ std::string words_around(host_id one, const host_pairs& cut, const host_counts& 
   const auto side = [&](const std::vector<host_id>& others, const char* all, const char* some) {
     return others.size() + 1 == hosts.all() ? std::string{all} : some + names_of(others, hosts);
   };
-  std::string hears = side(unheard, "hears nobody", "does not hear ");
-  std::string heard = side(deaf, "is heard by nobody", "is not heard by ");
-  if (deaf.empty()) return hears;
-  return unheard.empty() ? heard : hears + ", " + heard;
+  std::string incoming = side(unheard, "receives nothing", "does not receive from ");
+  std::string outgoing = side(deaf, "cannot send", "cannot send to ");
+  if (deaf.empty()) return incoming;
+  return unheard.empty() ? outgoing : incoming + ", " + outgoing;
 }
 
 std::string words_of_sides(const fault& f, const host_counts& hosts) {
@@ -107,13 +107,13 @@ told_fault words_of_links(const fault& f, const host_pairs& worse, const link_qu
     return absl::StrCat(ppm / 1'000, " of 1000 messages ", what);
   };
   if (f.kind == fault_kind::clogged) {
-    told.words = "sends and hears nothing until the end, then all at once";
+    told.words = "has all its messages held back until the fault ends";
   } else if (quality.corrupt_ppm != 0) {
     told.words = share(quality.corrupt_ppm, "altered");
   } else if (quality.lost_ppm != 0) {
     told.words = share(quality.lost_ppm, "lost");
   } else {
-    told.words = absl::StrCat("sends and hears ", quality.base / millisecond, " ms late");
+    told.words = absl::StrCat("sends and receives ", quality.base / millisecond, " ms late");
   }
   return told;
 }

@@ -14,7 +14,7 @@ namespace atomix::sim {
 
 struct told_fault {
   std::vector<host_id> who;  ///< goes before `words`; nobody: they say all
-  std::string words;         ///< "hears nobody", "cut from n2", "n1 c1 | n2 n3"
+  std::string words;         ///< "receives nothing", "cut from n2", "n1 c1 | n2 n3"
 };
 
 /// "n1, c2".

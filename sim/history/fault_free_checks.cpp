@@ -34,11 +34,11 @@ void fault_free_checks::follow(
   found_.push_back(
       {"deadlines",
        absl::StrCat(
-           "nothing followed index ",
+           "no entry followed index ",
            last.entry.id.index.value(),
            " until ",
            show_time(std::min(next, quiet_.end)),
-           ", though something was due at ",
+           ", although a timeout was due at ",
            show_time(std::max(since, quiet_.begin))),
        "replicas",
        {}});
@@ -62,7 +62,7 @@ void fault_free_checks::follow_time(const committed_entry& last, const committed
            passed_ms,
            " ms after the entry before, which was committed ",
            least_ms,
-           " ms before its leader was struck"),
+           " ms before its leader failed"),
        "replicas",
        {}});
 }
@@ -125,7 +125,7 @@ void fault_free_checks::check_sessions(const std::map<session_id, reference_sess
              s.id.value(),
              " expired at ",
              show_time(s.state_since),
-             ", though nothing hindered it from saying in time that it lives"),
+             ", although no fault delayed its keep-alives"),
          book_.client_of(s),
          {}});
     return;

@@ -94,7 +94,8 @@ class log_order_check {
       answer();
     }
     for (; next != asked.end(); ++next)
-      object("linearizability", next->second, "is told an index that was never committed");
+      object(
+          "linearizability", next->second, "was answered with an index that was never committed");
   }
 
   void check_time(std::size_t i) {
@@ -111,14 +112,15 @@ class log_order_check {
     if (seen->second.sessions != replayed_.living()) {
       const auto wanted = replayed_.living();
       return add_state(
-          "session", absl::StrCat(seen->second.sessions, " live", place, ", not ", wanted));
+          "session",
+          absl::StrCat(seen->second.sessions, " sessions are open", place, ", not ", wanted));
     }
     if (seen->first < next_state_ && std::next(seen) != states_->end()) return;
     next_state_ = index_t{seen->first.value() + entries_between_states};
     if (seen->second.resources != replayed_.hash_of_resources()) {
       add_state(
           "state follows from the log",
-          absl::StrCat("their state", place, " is not what the log gives"));
+          absl::StrCat("their state", place, " differs from a replay of the log"));
     }
   }
 
@@ -130,7 +132,10 @@ class log_order_check {
         replayed_.query(s.id, call.resource.name, call.resource.type, call.operation);
     const bool atomic = call.level == consistency::atomic;
     if (expected.code != absl::StatusCode::kOk || expected.result != call.result)
-      object(atomic ? "linearizability" : "session", position, "has not the answer of its index");
+      object(
+          atomic ? "linearizability" : "session",
+          position,
+          "got another answer than the state at its index gives");
     if (atomic && call.index < call.floor) {
       const recorded_call& other = book_.calls()[call.floor_from];
       object(
@@ -141,12 +146,12 @@ class log_order_check {
               call.floor.value(),
               ", which ",
               book_.client_of(other),
-              " had been told at ",
+              " had seen at ",
               show_time(other.returned_at)),
           call.floor_from);
     }
     if (call.level != consistency::local && call.index < call.session_floor)
-      object("session", position, "goes back behind what its session had seen");
+      object("session", position, "sees an older state than its session had seen");
   }
 
   // Commands have the numbers 1, 2, ... in the order of the calls, apart from those that were
@@ -174,7 +179,7 @@ class log_order_check {
       if (call.ok()) {
         check_command(position, same ? c : nullptr);
       } else if (c != nullptr && !same) {
-        object("session", position, "is another command in the log");
+        object("session", position, "differs from the command in the log");
       }
       check_real_time(position, c);
     }
@@ -202,9 +207,10 @@ class log_order_check {
       object(
           "linearizability",
           position,
-          absl::StrCat("took effect at index ", c->index.value(), ", not where it was told"));
+          absl::StrCat(
+              "took effect at index ", c->index.value(), ", not at the index in its reply"));
     } else if (c->code != absl::StatusCode::kOk || c->result != call.result) {
-      object("linearizability", position, "has not the answer of its place in the log");
+      object("linearizability", position, "got another answer than a replay of the log gives");
     }
   }
 
@@ -222,7 +228,7 @@ class log_order_check {
             call.floor.value(),
             ", which ",
             book_.client_of(other),
-            " had been told before the call"),
+            " had seen before the call"),
         call.floor_from);
   }
 
@@ -234,7 +240,7 @@ class log_order_check {
       return add(
           {"session",
            absl::StrCat(
-               "session ", id.value(), ", given up long ago, is given up ", late, " times more"),
+               "session ", id.value(), " ended long ago, but is ended ", late, " more times"),
            "replicas",
            {}});
     }

@@ -21,12 +21,13 @@ std::optional<history_violation> passing_time::follow(const raft::entry& e, sim_
   const auto object = [&e](const std::string& sentence) {
     return history_violation{
         "log time",
-        absl::StrCat("index ", e.id.index.value(), " is of ", e.time.value(), " ms, ", sentence),
+        absl::StrCat(
+            "index ", e.id.index.value(), " has the time ", e.time.value(), " ms, ", sentence),
         "replicas",
         {}};
   };
   if (e.time < before)
-    return object(absl::StrCat("after one of ", before.value(), " ms: time went back"));
+    return object(absl::StrCat("after an entry with ", before.value(), " ms: time went back"));
   if (!begin_) begin_ = at;
   if (at == *begin_) begin_time_ = e.time;
   // Within a term the leader's clock is looked at (`leaders_time`).
@@ -35,7 +36,7 @@ std::optional<history_violation> passing_time::follow(const raft::entry& e, sim_
   const log_time latest =
       later(begin_time_, real_ms + real_ms * drift_ppm_ / 1'000'000 + two_ticks_ms());
   if (e.time <= latest) return std::nullopt;
-  return object(absl::StrCat("but can't be of more than ", latest.value(), " ms in real time"));
+  return object(absl::StrCat("but real time allows at most ", latest.value(), " ms"));
 }
 
 void leaders_time::restarted(node_id id) {
@@ -94,7 +95,7 @@ void leaders_time::check(const node_facts& leader, const raft::entry& e, std::ui
           e.id.term.value(),
           " is ",
           borne,
-          " ms younger than the first one of its leader, on whose clock ",
+          " ms after the first entry of its leader, on whose clock ",
           passed,
           " ms have passed"),
       leader.name);
@@ -117,7 +118,7 @@ void leaders_time::check_start(const node_facts& leader, const raft::entry& firs
           first.time.value(),
           " ms, though its leader knew of ",
           least.value(),
-          " ms, and the one before had counted ",
+          " ms, and the previous leader had reached ",
           most.value(),
           " ms"),
       leader.name);

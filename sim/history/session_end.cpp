@@ -57,9 +57,9 @@ class end_of_session {
         absl::StrCat(
             "session ",
             s_.id.value(),
-            " was taken up again after its client had closed it at ",
+            " was attached again after its client had closed it at ",
             show_time(*s_.left),
-            ", and nobody was told that"));
+            ", and the client did not repeat the close"));
   }
 
   // Nobody else may close a session whose time is not over.
@@ -72,7 +72,7 @@ class end_of_session {
             s_.id.value(),
             " was closed at index ",
             log_.ended.value(),
-            " before its time was over, and not by its client"));
+            " before its timeout, and not by its client"));
   }
 
   // A client counts from when it sent the last word that the log holds, not from when it was told
@@ -91,9 +91,9 @@ class end_of_session {
         absl::StrCat(
             "session ",
             s_.id.value(),
-            ": its client believed in it for ",
+            ": its client considered it open for ",
             s_.state_since_ms - log_.kept_ms,
-            " ms after the last sign of life that the log holds, and must not for longer than ",
+            " ms after its last message in the log; the limit is ",
             patience_ms));
   }
 
@@ -123,7 +123,7 @@ class end_of_session {
             s_.id.value(),
             " expired at ",
             show_time(over),
-            ", and its client believes in it"));
+            ", but its client still considers it open"));
   }
 
   void check_events(sim_time over) {

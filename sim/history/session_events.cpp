@@ -83,7 +83,7 @@ class events_of_session {
         due.index.value(),
         ", committed at ",
         show_time(at),
-        ", never came, though the session lives"));
+        ", never arrived, although the session is open"));
   }
 
   // A client that is told of a command or query at some index has heard all events of earlier ones,
@@ -136,7 +136,7 @@ class events_of_session {
         idle->resource,
         " came at index ",
         idle->index.value(),
-        ", though nobody listened any more, and the log said so"));
+        ", although the log had ended the subscription"));
   }
 
   void object(std::string sentence) {

@@ -26,7 +26,7 @@ absl::StatusOr<raft::scanned_log> disk_audit::recover(const node& n) {
   auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
   if (!log.ok()) {
     findings_.add(
-        "recovery", absl::StrCat("its media cannot be read: ", log.status().ToString()), n.name);
+        "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
   }
   return log;
 }
@@ -37,7 +37,7 @@ void disk_audit::check_promises(node_id id, const raft::recovered_state& kept) {
   if (forgotten.empty()) return;
   findings_.add(
       "votes and acknowledgements are durable",
-      absl::StrCat("its media do not hold ", forgotten),
+      absl::StrCat("its disk lacks ", forgotten),
       nodes_.at(id).name);
 }
 
@@ -96,11 +96,11 @@ void disk_audit::check_majority(
           what.term.value(),
           " index ",
           what.index.value(),
-          " is committed, and only ",
+          " is committed, but only ",
           holding.size(),
-          " media of ",
+          " of ",
           members.voters.size(),
-          " hold it"),
+          " disks have it"),
       without);
 }
 

@@ -17,7 +17,7 @@ std::string promised::forgotten_by(const raft::hard_state& state, holds held) co
     return absl::StrCat(
         "its vote in term ",
         vote_term.value(),
-        " (it knows term ",
+        " (it has term ",
         state.term.value(),
         state.vote.is_none() ? " and no vote)" : " and another vote)");
   }
@@ -54,7 +54,7 @@ void promises::voted(node_id voter, node_id candidate, term_t term) {
   if (n.fresh || keeps_vote(n.state, term, candidate)) return;
   findings_.add(
       "votes and acknowledgements survive restarts",
-      absl::StrCat("its vote in term ", term.value(), " arrived when it had forgotten it"),
+      absl::StrCat("its vote in term ", term.value(), " arrived after a restart had lost it"),
       n.name);
 }
 

@@ -81,11 +81,11 @@ void quorum_properties::check_campaign(
       absl::StrCat(
           "asks for votes in term ",
           now.state.term.value(),
-          ", which of the others only ",
+          ", with pre-votes only from ",
           names_of(allowed),
-          " allowed; ",
+          "; it needs ",
           others_needed(node),
-          " must"),
+          " from others"),
       node);
 }
 
@@ -100,11 +100,11 @@ void quorum_properties::check_forgotten(
   if (lost != nullptr && lost->peer == node.follows) return;
   add("leader stickiness",
       absl::StrCat(
-          "has just heard ",
+          "has just heard from ",
           nodes_[node.follows].name,
           ", the leader of term ",
           node.term.value(),
-          ", and gives it up"),
+          ", but abandons that leader"),
       node);
 }
 
@@ -134,7 +134,7 @@ void quorum_properties::check_stepped_down(
       node.heard.begin(), node.heard.end(), [&](const auto& each) { return is_heard(each.first); });
   add("leader stickiness",
       absl::StrCat(
-          "has just heard ", heard, " others, and does not lead term ", node.term.value(), " on"),
+          "has just heard from ", heard, " others, but steps down in term ", node.term.value()),
       node);
 }
 
@@ -171,19 +171,17 @@ void quorum_properties::check_ballot(
   if (!sticks && !answers_ballot(out, in.from)) {
     add("vote requests get replies",
         absl::StrCat(
-            "hears no leader, and leaves ",
-            nodes_[in.from].name,
-            ", who asks for votes, without an answer"),
+            "has no leader, but does not answer the vote request of ", nodes_[in.from].name),
         node);
   }
   if (!grants_vote(out, in.from)) return;
   if (sticks) {
     add("leader stickiness",
         absl::StrCat(
-            node.leads ? "leads" : "hears " + nodes_[node.follows].name + ", the leader of",
+            node.leads ? "leads" : "follows " + nodes_[node.follows].name + ", the leader of",
             " term ",
             node.term.value(),
-            ", and gives ",
+            ", but gives ",
             vote_words(*asked, nodes_[in.from].name)),
         node);
   }
@@ -212,7 +210,7 @@ void quorum_properties::check_term(const node_facts& node, const raft::status& n
           node.term.value(),
           " to ",
           term.value(),
-          ", in which nobody has asked for votes"),
+          ", in which no node has asked for votes"),
       node);
 }
 

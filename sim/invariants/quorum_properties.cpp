@@ -141,7 +141,7 @@ void quorum_properties::check_lost(
   const auto* lost = std::get_if<raft::peer_lost>(&in);
   if (lost == nullptr || linked_ == nullptr || !linked_(now.self, lost->peer)) return;
   add("lost connections",
-      absl::StrCat("takes ", nodes_[lost->peer].name, " for lost, and is connected with it"),
+      absl::StrCat("reports ", nodes_[lost->peer].name, " as lost, but is connected to it"),
       node);
 }
 
@@ -213,13 +213,13 @@ void quorum_properties::check_elected(const node_facts& leader) {
       absl::StrCat(
           "leads term ",
           leader.term.value(),
-          " by ",
+          " with ",
           leader.ballots.size(),
           " of ",
           leader.members.voters.size(),
           " votes (",
           names_of(leader.ballots),
-          "), and needs ",
+          "), but needs ",
           others_needed(leader) + 1),
       leader);
 }
@@ -250,7 +250,7 @@ void quorum_properties::check_read(
             granted.value(),
             ", though index ",
             asked.committed.value(),
-            " was committed when it came"),
+            " was committed when it arrived"),
         node);
   }
   const auto has_confirmed = [&](node_id id) {
@@ -266,10 +266,10 @@ void quorum_properties::check_read(
       absl::StrCat(
           "answers a read without knowing that it still leads term ",
           node.term.value(),
-          ": since the read came ",
+          ": since the read arrived ",
           others,
           others == 1 ? " other has" : " others have",
-          " confirmed it, and ",
+          " confirmed it, but ",
           others_needed(node),
           " must"),
       node);
@@ -291,8 +291,8 @@ void quorum_properties::check_majority(node_id self, std::uint64_t ticks) {
       absl::StrCat(
           "leads term ",
           leader.term.value(),
-          ", and for long nobody",
-          heard.empty() ? "" : " but " + names_of(heard),
+          ", but for a long time no member",
+          heard.empty() ? "" : " except " + names_of(heard),
           " has answered it; it needs ",
           others_needed(leader),
           " others"),
@@ -323,9 +323,9 @@ void quorum_properties::check_prompt(
   if (!counts || common <= now.commit) return;
   add("commits are prompt",
       absl::StrCat(
-          "has been told that a majority holds index ",
+          "knows that a majority has index ",
           common.value(),
-          " of its term, and has committed up to ",
+          " of its term, but has committed up to ",
           now.commit.value(),
           " only"),
       leader);

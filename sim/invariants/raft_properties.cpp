@@ -65,7 +65,7 @@ void raft_properties::went_on_from(node_id id, const raft::entry_id& last) {
       && (last.term.is_none() || golden_[last.index.value() - 1].term == last.term);
   if (last.index.is_none() || is_known) return;
   add("snapshots hold what was committed",
-      absl::StrCat("goes on from a snapshot of ", place_words(last), ", which was not"),
+      absl::StrCat("installs a snapshot of ", place_words(last), ", which was not committed"),
       node);
 }
 
@@ -174,7 +174,8 @@ void raft_properties::saw_status(const raft::status& now, const raft::effects& o
   node_facts& node = nodes_[now.self];
   if (now.state.term < node.term) {
     add("terms never go back",
-        absl::StrCat("was in term ", node.term.value(), ", is in ", now.state.term.value()),
+        absl::StrCat(
+            "was in term ", node.term.value(), ", and is now in term ", now.state.term.value()),
         node);
   }
   if (now.role == raft::role_name::leader) {
@@ -186,7 +187,7 @@ void raft_properties::saw_status(const raft::status& now, const raft::effects& o
           absl::StrCat(
               "its log ended at ",
               place_words(node.last),
-              ", it saved ",
+              ", but it overwrote it from ",
               place_words(saved.front().id)),
           node);
     }
@@ -246,9 +247,9 @@ void raft_properties::check_known_leader(const raft::status& now) {
   if (led != leaders_.end() && led->second == now.leader) return;
   add("reported leaders exist",
       absl::StrCat(
-          "takes ",
+          "reports ",
           nodes_[now.leader].name,
-          " for the leader of term ",
+          " as the leader of term ",
           now.state.term.value(),
           ", which it never was"),
       nodes_[now.self]);

@@ -93,10 +93,7 @@ void redundant_traffic::check_time(node_facts& node, const raft::effects& out) {
     if (!node.leads.is_none() && e.kind == raft::entry_kind::time && in_vain) {
       findings_.add(
           "time entries",
-          absl::StrCat(
-              "index ",
-              e.id.index.value(),
-              " only carries time on, and what is due comes by the entries before it"),
+          absl::StrCat("index ", e.id.index.value(), " is a time entry, but no timeout needs it"),
           node.name);
     }
     node.last_time = e.time;

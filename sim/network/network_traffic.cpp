@@ -222,7 +222,7 @@ void network::hand_over(end_ref to, std::string_view bytes) {
   if (!receiver.altered) {
     findings_.add(
         "framing",
-        absl::StrCat("bytes that nothing altered were not understood: ", parsed.message()),
+        absl::StrCat("unaltered bytes could not be parsed: ", parsed.message()),
         world_.name_of(receiver.process));
   }
   ++counts_.connections_broken;
@@ -248,7 +248,7 @@ void network::check_refusal(end_ref to, const net::frame& refusal) {
   if (readable && said.removed()) return;  // as was asked for
   findings_.add(
       "valid requests are served",
-      absl::StrCat("is refused: ", readable ? said.message() : "nobody can read why"),
+      absl::StrCat("is refused: ", readable ? said.message() : "the reason cannot be parsed"),
       world_.name_of(find(to)->process));
 }
 

@@ -95,7 +95,7 @@ bool operator_context::wait_until(const condition& holds, sim_duration limit) {
   const sim_time end = world.now() + limit;
   while (!world.halted() && !holds() && world.now() < end) {
     world.run_until(world.now() + poll_interval);
-    if (world.stuck()) report("progress", "Actors go on for ever without time passing.", "world");
+    if (world.stuck()) report("progress", "Actors run endlessly while no time passes.", "world");
   }
   return !world.halted() && holds();
 }

@@ -52,7 +52,7 @@ std::string data_words(const std::string& bytes, const more_words& more) {
     case log::Entry::kKeepAlive:
       return absl::StrCat("session ", e.keep_alive().session(), " lives");
     case log::Entry::kKeepAlives:
-      return absl::StrCat(e.keep_alives().sessions_size(), " sessions live");
+      return absl::StrCat(e.keep_alives().sessions_size(), " keep-alives");
     case log::Entry::kCloseSession:
       return absl::StrCat("session ", e.close_session().session(), " closes");
     case log::Entry::BODY_NOT_SET:
@@ -66,7 +66,7 @@ std::string request_words(const wire::Request& r, const more_words& more) {
     case wire::Request::kOpenSession:
       return "opens a session";
     case wire::Request::kAttach:
-      return absl::StrCat("takes up session ", r.attach().session());
+      return absl::StrCat("attaches session ", r.attach().session());
     case wire::Request::kCommand:
       return data_words(r.command().entry(), more);
     case wire::Request::kQuery: {
@@ -112,7 +112,7 @@ std::string response_words(const wire::Response& r) {
     case wire::Response::kSessionOpened:
       return absl::StrCat("session ", r.session_opened().session(), " is open");
     case wire::Response::kAttached:
-      return absl::StrCat("session ", r.attached().session(), " is taken up");
+      return absl::StrCat("session ", r.attached().session(), " is attached");
     case wire::Response::kReply:
       return absl::StrCat(
           "reply to #",
@@ -136,15 +136,15 @@ std::string response_words(const wire::Response& r) {
           ", index ",
           r.event().index());
     case wire::Response::kSessionKept:
-      return absl::StrCat("session ", r.session_kept().session(), " is kept");
+      return absl::StrCat("session ", r.session_kept().session(), " is kept alive");
     case wire::Response::kSessionGone:
       return absl::StrCat("session ", r.session_gone().session(), " is gone");
     case wire::Response::kRedirect:
-      return absl::StrCat("elsewhere: term ", r.redirect().leadership().term());
+      return absl::StrCat("redirect: term ", r.redirect().leadership().term());
     case wire::Response::kOutOfOrder:
       return absl::StrCat("send again from #", r.out_of_order().expected());
     case wire::Response::kAcknowledge:
-      return absl::StrCat("session ", r.acknowledge().session(), " is to acknowledge its events");
+      return absl::StrCat("session ", r.acknowledge().session(), " must acknowledge its events");
     case wire::Response::kStatus:
       return "status";
     case wire::Response::kPong:
@@ -182,7 +182,7 @@ std::string frame_words(const net::frame& f, const more_words& more) {
     case net::frame_type::client_hello:
       return "hello";
     case net::frame_type::server_hello:
-      return "hello back";
+      return "hello reply";
     case net::frame_type::refusal:
       return "refusal";
     case net::frame_type::raft_message: {

@@ -68,7 +68,7 @@ struct fault_band {
   sim_time from = 0;
   sim_time to = 0;
   std::vector<std::size_t> lanes;  ///< that it concerns; empty: all
-  std::string label;               ///< goes on after their names: "hears nobody"
+  std::string label;               ///< goes on after their names: "receives nothing"
 };
 
 /// How far a lane's clock is from virtual time, from this moment to its next point.

@@ -71,7 +71,7 @@ absl::Status file_error(std::string_view verb, const std::string& path, int erro
           what
           + " Something else is in the way: move it, or choose another directory for reports.");
     default:
-      return absl::UnavailableError(what + " Look after the disk, then write the report again.");
+      return absl::UnavailableError(what + " Check the disk, then write the report again.");
   }
 }
 

@@ -12,7 +12,7 @@ void exclusive_holders::granted(const std::string& client, std::uint64_t token, 
   if (token == last_token_ || (token < last_token_ && reliable_(client))) {
     findings_.add(
         "fencing token",
-        absl::StrCat(name_, " was granted by token ", token, " after token ", last_token_),
+        absl::StrCat(name_, " was granted with token ", token, " after token ", last_token_),
         client);
   }
   last_token_ = std::max(last_token_, token);
@@ -65,7 +65,7 @@ void exclusive_grant::check_told(bool either) {
   if (told_lost_ != lost_ && !either) {
     of_.by.report(
         of_.resource,
-        told_lost_ ? "told of the loss of what it did not hold"
+        told_lost_ ? "told that it lost a resource that it did not hold"
                    : "not told that its session expired while it held the " + of_.resource);
   }
   told_lost_ = lost_ = std::nullopt;

@@ -110,7 +110,7 @@ void specified_machine::compare(
   sort_by_session(events);
   if (events != wanted.events) {
     object(absl::StrCat(
-        "tells ",
+        "publishes ",
         show_events(resource_, events),
         when,
         "; its specification: ",
@@ -131,8 +131,8 @@ bool specified_machine::is_undo(std::string_view operation) {
   if (specification_ == nullptr || specification_->is_undo(operation) == seen) return seen;
   const std::string said = describe_call(resource_, false, operation).text();
   object(
-      seen ? absl::StrCat("is not made for ", said, "; its specification: it is")
-           : absl::StrCat("is made for ", said, "; its specification: that takes back something"));
+      seen ? absl::StrCat("treats ", said, " as an undo; its specification does not")
+           : absl::StrCat("does not treat ", said, " as an undo; its specification does"));
   return seen;
 }
 

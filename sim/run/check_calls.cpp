@@ -61,7 +61,7 @@ recorded_history history_of(const run_record& record) {
 std::string checked_calls::to_string() const {
   const char* const verdict = answer == checker::verdict::valid     ? "linearizable"
                               : answer == checker::verdict::invalid ? "not linearizable"
-                                                                    : "too large to say";
+                                                                    : "too large to decide";
   const char* const of = objects == 1 ? " object" : " objects";
   return absl::StrCat(verdict, ", ", calls, " calls of ", objects, of);
 }

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr const char* ended_before = "(nothing: it ended before)";
+constexpr const char* ended_before = "(nothing: the run had ended)";
 
 std::vector<trace_mark> marks_of(const scenario& what, const run_options& options) {
   return run(what, options).marks;
@@ -35,9 +35,9 @@ void compare_events(const scenario& what, run_options options, divergence& found
 std::string divergence::words() const {
   if (event == 0) {
     return absl::StrCat(
-        "NOT DETERMINISTIC behind checkpoint ",
+        "NOT DETERMINISTIC after checkpoint ",
         checkpoint,
-        " of the trace; two more plays did not part there\n");
+        " of the trace; two more runs did not differ there\n");
   }
   return absl::StrCat(
       "NOT DETERMINISTIC at event ", event, "\n  once   ", first, "\n  again  ", second, "\n");

@@ -205,7 +205,7 @@ class simulation {
     while (world_.now() < end && !world_.halted()) {
       world_.run_until(std::min(end, world_.now() + slice));
       if (world_.stuck())
-        findings_.add("progress", "Actors go on for ever without time passing.", "world");
+        findings_.add("progress", "Actors run endlessly while no time passes.", "world");
       check_links();
     }
   }
@@ -219,7 +219,7 @@ class simulation {
     if (apart.empty()) return;
     findings_.add(
         "peers reconnect",
-        absl::StrCat(apart, " are not connected, and nothing is between them"),
+        absl::StrCat(apart, " are not connected, although no fault separates them"),
         "replicas");
   }
 
@@ -232,21 +232,21 @@ class simulation {
         "liveness",
         absl::StrCat(
             what,
-            " not reached ",
+            " have not ended ",
             options_.calm_limit / second,
             " s after the last fault; waiting: ",
             workload_.not_at_rest(),
-            who_waits_longest(),
-            cluster_.leader() ? "" : "; nobody leads"),
+            oldest_pending_call(),
+            cluster_.leader() ? "" : "; there is no leader"),
         "clients");
   }
-  [[nodiscard]] std::string who_waits_longest() const {
+  [[nodiscard]] std::string oldest_pending_call() const {
     const auto& calls = book_.calls();
     const auto open = std::find_if(
         calls.begin(), calls.end(), [](const recorded_call& c) { return !c.returned; });
     if (open == calls.end()) return {};
     return absl::StrCat(
-        "; longest: ",
+        "; oldest call: ",
         book_.client_of(*open),
         " for ",
         open->resource.name.empty() ? "the list of resources" : open->resource.name,
@@ -259,7 +259,7 @@ class simulation {
     faults_.heal();
     workload_.stop();
     operator_.after_faults();
-    run_to_rest("rest");
+    run_to_rest("the pending calls");
     if (world_.halted()) return;
     workload_.check_outcome();
     run_to_rest("the last reads");

@@ -24,6 +24,7 @@ std::string seconds_of(sim_duration time) {
   return absl::StrCat(tenths / 10, ".", tenths % 10, " s");
 }
 
+// The names are keys in results.edn; `page/words.js` has the labels of the page.
 void tell_figures(const run_report& report, run_record& record) {
   auto& figures = record.statistics;
   const auto put = [&figures](const char* name, std::uint64_t value) {

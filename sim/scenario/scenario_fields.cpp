@@ -203,7 +203,8 @@ void scenario_fields::expect_no_others() const {
     throw std::invalid_argument(absl::StrCat(
         place_,
         checker::brief_text(name),
-        " is no field that this program knows: is it misspelt, or did a later version write it?"));
+        " is not a field that this program knows: is it misspelt, or did a later version write "
+        "it?"));
   }
 }
 

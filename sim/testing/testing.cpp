@@ -32,8 +32,7 @@ finding finding_of(const sim::violation& v) {
 class campaign {
  public:
   explicit campaign(const experiment_maker& what) : topic_(topic_of(what, sums_)) {
-    if (topic_->programs.empty())
-      give_up("an experiment needs a program: nobody would call anything");
+    if (topic_->programs.empty()) give_up("an experiment needs a program that makes calls");
     play_.about = topic_;
     play_.checkpoints = true;
   }
@@ -97,8 +96,8 @@ class campaign {
     result_.found = finding{
         "determinism",
         absl::StrCat(
-            "the same seed was played twice and went two ways: something of yours depends on more "
-            "than its input (a clock, chance of its own, a pointer, a static variable)\n",
+            "two runs with the same seed differ: your code depends on more "
+            "than its input (a clock, its own random numbers, a pointer, a static variable)\n",
             parted->words()),
         "the experiment",
         {}};

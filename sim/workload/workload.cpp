@@ -35,7 +35,8 @@ void program::check_session_is_over() {
   if (still_waits()) {
     parts_.found.add(
         "liveness",
-        absl::StrCat("a call of ", std::string{name()}, " goes on after its session"),
+        absl::StrCat(
+            "a call of ", std::string{name()}, " is still pending after its session ended"),
         parts_.client);
   }
   check_farewell();
@@ -94,7 +95,9 @@ void program::check_session_ends() {
     parts_.found.add(
         "unknown outcomes",
         absl::StrCat(
-            "a call of ", std::string{name()}, " ended, nobody knows how, and its session goes on"),
+            "a call of ",
+            std::string{name()},
+            " ended with an unknown outcome, although its session is open"),
         parts_.client);
   });
 }

@@ -102,7 +102,7 @@ class Reports(unittest.TestCase):
             self.assertIn("VIOLATION", run.stdout.readline())
             run.send_signal(signal.SIGINT)
             said = run.communicate(timeout=100)[0]
-        self.assertRegex(said, r"interrupted after \d+ of 30 seeds; the same command goes on here")
+        self.assertRegex(said, r"interrupted after \d+ of 30 seeds; the same command continues here")
         sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|faults|probes) ", line)]
         whole = self.atomix(*campaign[:-2], code=1).stdout
         self.assertEqual(sums(self.atomix(*campaign, code=1).stdout), sums(whole))

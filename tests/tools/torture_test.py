@@ -29,7 +29,7 @@ class Torture(unittest.TestCase):
         print(said, end="")
         self.assertEqual(code, VALID, said)
         self.assertGreater(int(re.search(r"(\d+) acknowledged", said)[1]), 20, said)
-        self.assertIn("entries judged", said)
+        self.assertIn("entries checked", said)
         self.assertEqual(os.listdir(self.place), [], "nothing is left behind")
         return said
 

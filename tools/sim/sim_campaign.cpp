@@ -56,13 +56,13 @@ int campaign::carry_out() {
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
               << (flags_.progress_file.empty()
-                      ? "with --progress FILE the next one would go on here"
-                      : "the same command goes on here")
+                      ? "use --progress FILE to continue an interrupted campaign"
+                      : "the same command continues here")
               << "\n";
   }
   if (reported_ > flags_.reports_max) {
     std::cout << "  reports      of the first " << flags_.reports_max << " of " << reported_
-              << " failures; --reports-max says how many\n";
+              << " failures; --reports-max sets the limit\n";
   }
   if (!all_written_) return exit_internal_error;
   const bool clean = sums_.found == 0 && reached_all_probes();
@@ -215,7 +215,7 @@ bool campaign::read_progress(std::istream& file) {
   std::getline(file, known);
   std::getline(file, sums);
   if (known != settings() && known.starts_with("atomix sim ")) {
-    std::cerr << "atomix sim: " << flags_.progress_file << " is of another campaign (" << known
+    std::cerr << "atomix sim: " << flags_.progress_file << " belongs to another campaign (" << known
               << "). ";
     return false;
   }

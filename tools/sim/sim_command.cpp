@@ -56,7 +56,7 @@ bool parse_time(const std::string& text, sim::sim_duration& time) {
 // A crash of the simulator, or of what runs in it: say which seed it was.
 thread_local std::uint64_t present_seed = 0;
 
-void say_last_words(int signal) {
+void report_crash(int signal) {
   constexpr std::string_view head = "The simulator was running seed ";
   std::array<char, 24> digits{};
   const auto end = std::to_chars(digits.begin(), digits.end() - 1, present_seed).ptr;
@@ -152,13 +152,15 @@ int sim_command(const sim_flags& flags) {
   }
   if (!flags.bug.empty() && !plant_bug(flags.bug)) {
     return refuse_sim(absl::StrCat(
-        "--bug: '", flags.bug, "' cannot be planted; --list-bugs tells those that can"));
+        "--bug: '", flags.bug, "' cannot be planted; --list-bugs lists those that can"));
   }
   sim::run_options options;
   if (!parse_time(flags.time, options.time))
     return refuse_sim("--time wants a duration of at most 4 hours, such as 60s or 1.5m");
-  if (flags.nodes > 9) return refuse_sim("--nodes wants a number from 1 to 9, or 0 to draw it");
-  if (flags.clients > 9) return refuse_sim("--clients wants a number from 1 to 9, or 0 to draw it");
+  if (flags.nodes > 9)
+    return refuse_sim("--nodes wants a number from 1 to 9, or 0 for a random one");
+  if (flags.clients > 9)
+    return refuse_sim("--clients wants a number from 1 to 9, or 0 for a random one");
   const auto kinds = sim::parse_fault_kinds(flags.faults);
   if (!kinds.ok()) return refuse_sim(std::string{kinds.status().message()});
   options.seed = flags.seed;
@@ -171,7 +173,7 @@ int sim_command(const sim_flags& flags) {
       return refuse_sim(absl::StrCat("--report: ", std::string{ready.message()}));
   }
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL})
-    std::signal(signal, say_last_words);
+    std::signal(signal, report_crash);
   if (!flags.replay.empty()) return replay(flags, options);
   if (!flags.seeds.empty()) return run_many(flags, options);
   return play_one(flags, sim::scenario_of(options), options);
@@ -191,8 +193,9 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");
   command->add_option("--replay", flags->replay, "Replay a scenario file of --shrink");
   command->add_option("--time", flags->time, "Simulated time with faults")->capture_default_str();
-  command->add_option("--nodes", flags->nodes, "Replicas; 0: drawn, 1 to 7")->capture_default_str();
-  command->add_option("--clients", flags->clients, "Clients; 0: drawn, 1 to 6")
+  command->add_option("--nodes", flags->nodes, "Replicas; 0: random, 1 to 7")
+      ->capture_default_str();
+  command->add_option("--clients", flags->clients, "Clients; 0: random, 1 to 6")
       ->capture_default_str();
   command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
       ->capture_default_str();
@@ -216,7 +219,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   command->add_flag("--twice", flags->twice, "Run each seed twice and compare the traces");
   command->add_flag("--trace", flags->trace, "Print the plan of faults and the trace");
-  command->add_option("--until", flags->until, "End after so many events and steps of actors");
+  command->add_option("--until", flags->until, "End after this many events and actor steps");
   command->add_option("--bug", flags->bug, "Run with this bug of --list-bugs, by name or id");
   command->add_flag("--probes", flags->probes, "Print how often each rare situation was reached");
   command->add_flag("--list-bugs", flags->list_bugs, "List the catalogue of bugs");

@@ -26,7 +26,7 @@ bool write_one(sim::run_record record, const sim_flags& flags, const std::string
     record.planted = absl::StrCat(
         std::string{bug->name}, " (", std::string{bug->id}, "): ", std::string{bug->sentence});
   }
-  if (flags.disks_lie) record.planted = "lying-disks: disks forget what they said was durable";
+  if (flags.disks_lie) record.planted = "lying-disks: disks lose data that they reported as synced";
   const sim::report_place place{flags.report, "atomix-sim", stamp};
   const absl::Status written = sim::write_report(record, place);
   if (!written.ok()) {

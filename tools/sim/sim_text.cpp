@@ -94,7 +94,7 @@ namespace {
 
 std::string_view verdict_word(const sim::run_report& report) {
   if (!report.ok()) return "VIOLATION";
-  return report.judged ? "valid" : "unknown: --until ended it before it was judged";
+  return report.judged ? "valid" : "unknown: --until ended the run before it was checked";
 }
 
 }  // namespace
@@ -106,11 +106,12 @@ std::string show_run(
       "seed %d: %s\n%s"
       "  trace hash   %016x\n"
       "  simulated    %.1f s in %.2f s of real time (%.0f times as fast)\n"
-      "  steps        %d of actors, %d events\n"
-      "  cluster      %d replicas, %d elections, %d ends of replicas, %d lost for good, %d entries "
+      "  steps        %d actor steps, %d events\n"
+      "  cluster      %d replicas, %d elections, %d crashes and stops, %d replicas lost, %d "
+      "entries "
       "committed\n"
       "  clients      %d, %d calls: %d done, %d refused, %d unknown; %d sessions\n"
-      "  network      %d deliveries, %d writes swallowed; frames: %d lost, %d repeated, %d "
+      "  network      %d deliveries, %d writes dropped; frames: %d lost, %d repeated, %d "
       "reordered, %d corrupted\n"
       "  faults       %s\n"
       "  repeat with  %s\n",

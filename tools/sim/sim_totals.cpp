@@ -121,9 +121,9 @@ std::string campaign_totals::text(double seconds) const {
       "%d seeds, %d with violations; %.0f simulated seconds in %.1f s (%.0f times as fast, %.1f "
       "runs a second)\n"
       "  one run      %.0f times as fast in the median, %.0f in the slowest tenth; %.0f calls a "
-      "simulated second; the process took %d MB at most\n"
+      "simulated second; peak memory %d MB\n"
       "  clients      %d calls: %d done, %d refused, %d unknown\n"
-      "  cluster      %d elections, %d ends of replicas, %d lost for good\n"
+      "  cluster      %d elections, %d crashes and stops, %d replicas lost\n"
       "  faults       %s\n"
       "  fault points %s\n"
       "  probes       %s\n",

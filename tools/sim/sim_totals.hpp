@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What the runs of a campaign add up to: printed in the end, and kept in between, so that a
-/// campaign that was interrupted knows what it had come by.
+/// campaign that was interrupted can continue.
 #pragma once
 
 #include "sim/run/run.hpp"

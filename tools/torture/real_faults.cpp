@@ -175,7 +175,7 @@ std::vector<std::string> real_faults::troubles() {
     const auto code = cluster_.exit_code(i);
     if (!code) continue;
     members_[i].down = true;
-    troubles_.push_back(absl::StrCat("n", i + 1, " ended by itself, with ", *code));
+    troubles_.push_back(absl::StrCat("n", i + 1, " exited unexpectedly, with ", *code));
   }
   return std::exchange(troubles_, {});
 }

@@ -48,7 +48,7 @@ const char* verdict_text(verdict v) {
 std::string show_checks(const torture_report& report) {
   if (report.log_entries == 0) return report.checked.to_string();
   return absl::StrCat(
-      report.checked.to_string(), "; log of ", report.log_entries, " entries judged");
+      report.checked.to_string(), "; log of ", report.log_entries, " entries checked");
 }
 
 std::string show(const torture_flags& flags, const torture_report& report) {
@@ -109,7 +109,7 @@ absl::Status choose_server(torture_flags& flags) {
   const sim::zoo_entry* const found = sim::find_bug(flags.bug);
   if (found == nullptr || !found->pending.empty()) {
     return absl::InvalidArgumentError(absl::StrCat(
-        "--bug: '", flags.bug, "' cannot be planted; atomix sim --list-bugs tells those that can"));
+        "--bug: '", flags.bug, "' cannot be planted; atomix sim --list-bugs lists those that can"));
   }
   flags.options.command = {beside_this("atomix-sim"), "server", "--bug", flags.bug};
   return absl::OkStatus();
@@ -127,7 +127,7 @@ int torture_command(torture_flags& flags) {
       flags.options.faults.insert(kind);
     } else if (flags.faults != "all") {
       return refuse_torture(absl::StrCat(
-          "--faults: only the simulator can bring about ", std::string{sim::to_string(kind)}));
+          "--faults: only the simulator can inject ", std::string{sim::to_string(kind)}));
     }
   }
   if (absl::Status chosen = choose_server(flags); !chosen.ok())
@@ -158,8 +158,8 @@ void add_torture_command(CLI::App& app, int& exit_code) {
       "Run a cluster of real servers on this machine under faults (kill -9, pauses, cut, slow and\n"
       "broken connections) and check what their clients see.\n"
       "Exit codes: 0 valid, 1 a violation, 2 unknown, 254 wrong arguments, 255 internal error.");
-  command->add_option("--seed", o.seed, "Of faults and calls")->capture_default_str();
-  command->add_option("--time", flags->time, "How long there are faults and calls")
+  command->add_option("--seed", o.seed, "Seed of the faults and calls")->capture_default_str();
+  command->add_option("--time", flags->time, "Duration of the faults and calls")
       ->capture_default_str();
   command->add_option("--servers", o.members, "1 to 7")
       ->check(in_range(1, 7))
@@ -169,11 +169,13 @@ void add_torture_command(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
       ->capture_default_str();
-  command->add_option("--dir", o.directory, "For data and logs; else a temporary one here");
+  command->add_option(
+      "--dir", o.directory, "Directory for data and logs; default: a temporary one here");
   command->add_option("--report", o.report, "Write the report of the run below this directory");
-  command->add_option("--server", flags->server, "Program that runs the servers, if another");
-  command->add_option("--bug", flags->bug, "Servers with this bug of atomix sim --list-bugs");
-  command->add_flag("--trace", flags->trace, "Print faults, sessions and the ends of calls");
+  command->add_option("--server", flags->server, "Another program to run the servers");
+  command->add_option(
+      "--bug", flags->bug, "Run the servers with this bug of atomix sim --list-bugs");
+  command->add_flag("--trace", flags->trace, "Print faults, sessions and the results of calls");
   command->callback([flags, &exit_code] { exit_code = torture_command(*flags); });
 }
 

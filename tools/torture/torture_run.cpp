@@ -157,7 +157,7 @@ class one_run {
     faults_->heal();
     if (is_over()) return;
     clients_->stop();
-    if (!come_to_rest("rest")) return;
+    if (!come_to_rest("the pending calls")) return;
     clients_->check_outcome();
     come_to_rest("the last reads");
   }
@@ -171,7 +171,7 @@ class one_run {
             "liveness",
             absl::StrCat(
                 what,
-                " not reached ",
+                " have not ended ",
                 calm_patience.count() / 1000,
                 " s after the last fault; waiting: ",
                 clients_->not_at_rest()));

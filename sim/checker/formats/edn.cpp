@@ -199,7 +199,7 @@ absl::StatusOr<std::vector<value>> edn_reader::read_until(char end) {
     reserve_ahead(items, at_ - start, text_.size() - start);
     items.push_back(*std::move(item));
   }
-  give_back_room(items);
+  release_unused(items);
   return items;
 }
 

@@ -8,7 +8,7 @@
 
 namespace atomix::checker {
 
-/// Before an item is added to `items`, which `read` of the `whole` characters gave: room for as
+/// Before an item is added to `items`, which `read` of the `whole` characters gave: reserves as
 /// many as the rest will give at this rate. Memory that is reserved and never written costs
 /// nothing.
 template <class T>
@@ -23,7 +23,7 @@ void reserve_ahead(std::vector<T>& items, std::size_t read, std::size_t whole) {
 
 /// Once no more are added.
 template <class T>
-void give_back_room(std::vector<T>& items) {
+void release_unused(std::vector<T>& items) {
   if (items.size() < items.capacity() / 2) items.shrink_to_fit();
 }
 

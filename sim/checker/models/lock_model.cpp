@@ -55,8 +55,8 @@ class lock_model final : public model {
     return value::of({value{*token}, true, op.process, value{*token}});
   }
   [[nodiscard]] std::optional<finding> screen(const part& p) const override {
-    if (auto found = screen_tokens(p)) return found;
-    return screen_holders(p);
+    if (auto found = precheck_tokens(p)) return found;
+    return precheck_holders(p);
   }
   [[nodiscard]] std::string show(const value& state) const override {
     const auto& now = *state.items();
@@ -66,7 +66,7 @@ class lock_model final : public model {
 
  private:
   // Tokens grow in real time.
-  [[nodiscard]] std::optional<finding> screen_tokens(const part& p) const {
+  [[nodiscard]] std::optional<finding> precheck_tokens(const part& p) const {
     std::vector<std::size_t> by_return;
     for (std::size_t i = 0; i < p.size(); ++i)
       if (p.at(i).f == words_.acquire && token_of(p.at(i)) != nullptr) by_return.push_back(i);
@@ -103,7 +103,7 @@ class lock_model final : public model {
 
   // From the return of an acquisition to the call of the next release by the same process (or of
   // its token) there is no doubt who holds the lock.
-  [[nodiscard]] std::optional<finding> screen_holders(const part& p) const {
+  [[nodiscard]] std::optional<finding> precheck_holders(const part& p) const {
     struct span {
       std::size_t from, to, i;
     };

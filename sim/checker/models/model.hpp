@@ -87,9 +87,9 @@ class model {
   /// Of operations that may come next, those of lower rank are tried first; of equals, who returns
   /// first. Changes nothing but how soon an order is found.
   [[nodiscard]] virtual std::size_t rank(const operation&) const { return 0; }
-  /// Nothing can lead from `state` to the end. May err on the side of false.
+  /// For pruning: no order leads from `state` to the end. May wrongly be false, never wrongly true.
   [[nodiscard]] virtual bool hopeless(const value&, const outlook&) const { return false; }
-  /// Looks for proofs that no order exists, in about linear time. Finding nothing means nothing.
+  /// The precheck: looks for a proof that no order exists, in about linear time. May miss one.
   [[nodiscard]] virtual std::optional<finding> screen(const part&) const { return std::nullopt; }
   /// Decides parts of a kind for which that is quick. Only asked if `screen` found nothing.
   [[nodiscard]] virtual std::optional<decision> decide(const part&) const { return std::nullopt; }

@@ -23,25 +23,25 @@ class queue_model final : public model {
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {
     const auto& items = *state.items();
     if (op.f == "enqueue") {
-      if (outlook_.refuses(items, op)) return std::nullopt;
+      if (pruning_.refuses(items, op)) return std::nullopt;
       std::vector<value> next = items;
-      next.push_back(outlook_.stored(op.argument));
+      next.push_back(pruning_.stored(op.argument));
       return value::of(std::move(next));
     }
     const bool ok = op.known == certainty::ok;
     if (items.empty()) return ok && !op.result.is_nil() ? std::nullopt : std::optional{state};
-    if (ok ? items.front() != op.result : outlook_.promised(items.front())) return std::nullopt;
+    if (ok ? items.front() != op.result : pruning_.promised(items.front())) return std::nullopt;
     return value::of({items.begin() + 1, items.end()});
   }
   [[nodiscard]] std::optional<decision> decide(const part& p) const override {
     if (!initial_.items()->empty()) return std::nullopt;
     return distinct_queue{p, discipline::first_in_first_out}.decide();
   }
-  void study(const part& p) override { outlook_ = queue_pruning{p, initial_}; }
-  void forget() override { outlook_ = {}; }
-  [[nodiscard]] std::size_t rank(const operation& op) const override { return outlook_.rank(op); }
+  void study(const part& p) override { pruning_ = queue_pruning{p, initial_}; }
+  void forget() override { pruning_ = {}; }
+  [[nodiscard]] std::size_t rank(const operation& op) const override { return pruning_.rank(op); }
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
-    return outlook_.refutes(*state.items(), now);
+    return pruning_.refutes(*state.items(), now);
   }
   [[nodiscard]] std::optional<finding> screen(const part& p) const override {
     return queue_precheck{p, initial_, discipline::first_in_first_out}.look();
@@ -49,7 +49,7 @@ class queue_model final : public model {
 
  private:
   value initial_;
-  queue_pruning outlook_;
+  queue_pruning pruning_;
 };
 
 }  // namespace

@@ -19,9 +19,9 @@ struct setter {
   std::uint32_t value_id;
 };
 
-class register_screen {
+class register_precheck {
  public:
-  register_screen(const history& h, const register_view& view) : history_(h), view_(view) {}
+  register_precheck(const history& h, const register_view& view) : history_(h), view_(view) {}
 
   std::optional<finding> look() {
     const std::uint32_t first = number_of(*view_.initial);
@@ -163,7 +163,7 @@ class register_screen {
 }  // namespace
 
 std::optional<finding> precheck_register(const history& h, const register_view& view) {
-  return register_screen{h, view}.look();
+  return register_precheck{h, view}.look();
 }
 
 }  // namespace atomix::checker

@@ -128,12 +128,12 @@ class set_model final : public model {
     return growing.decide();
   }
   void study(const part& p) override {
-    outlook_ = set_pruning{p, [this](const value& v) {
+    pruning_ = set_pruning{p, [this](const value& v) {
                              return unobserved(v);
                            }};
   }
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
-    return outlook_.refutes(state, now.position);
+    return pruning_.refutes(state, now.position);
   }
 
  private:
@@ -167,7 +167,7 @@ class set_model final : public model {
   }
 
   value initial_;
-  set_pruning outlook_;
+  set_pruning pruning_;
 };
 
 }  // namespace

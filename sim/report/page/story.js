@@ -24,10 +24,10 @@ function storyOf(record) {
 }
 
 function whoIsHit(record, f) {
-  return f.lanes.size > 0 ? [...f.lanes].map((l) => laneName(record, l)).join(', ') : 'everybody';
+  return f.lanes.size > 0 ? [...f.lanes].map((l) => laneName(record, l)).join(', ') : 'all hosts';
 }
 
-// Whom it hit and what that did to them: "n2 hears nobody".
+// Whom it hit and what that did to them: "n2 receives nothing".
 function faultEffect(record, f) {
   return f.label === '' ? whoIsHit(record, f) : f.lanes.size > 0 ? whoIsHit(record, f) + ' ' + f.label : f.label;
 }
@@ -54,9 +54,9 @@ function tellRole(record, s, before, tell) {
   const was = before ? before.role : '';
   if (s.role === 'leader') tell(s.from, 'leader', name + ' becomes leader of term ' + s.term + '.');
   else if (s.role === 'down') tell(s.from, 'down', name + ' goes down.');
-  else if (s.role === 'paused') tell(s.from, 'down', name + ' stands still.');
+  else if (s.role === 'paused') tell(s.from, 'down', name + ' is paused.');
   else if (was === 'down') tell(s.from, 'up', name + ' is up again.');
-  else if (was === 'paused') tell(s.from, 'up', name + ' moves again.');
+  else if (was === 'paused') tell(s.from, 'up', name + ' resumes.');
   else if (was === 'leader') tell(s.from, 'leader', name + ' is no longer leader: ' + s.role + ' in term ' + s.term + '.');
   else if (s.role === 'candidate' && was !== 'candidate')
     tell(s.from, 'vote', name + ' asks for votes in term ' + s.term + '.');
@@ -68,7 +68,7 @@ function tellConflict(record, e, tell) {
   const at = Math.min(...times);
   const others = record.lanesReplica.filter((l) => holding(e, l.i, at) === 'other').map((l) => l.name);
   if (others.length === 0) return;
-  tell(at, 'entry', 'Entry ' + e.term + '/' + e.index + ' (' + e.text + ') is committed; something else is there at ' + others.join(', ') + '.');
+  tell(at, 'entry', 'Entry ' + e.term + '/' + e.index + ' (' + e.text + ') is committed; another entry has that index on ' + others.join(', ') + '.');
 }
 
 // The last calls on the same resource that were complete before it: what it should have seen.

@@ -28,13 +28,13 @@ function headline() {
   if (!f) return 'Something is wrong.';
   if (f.check === 'linearizability' && record.impossible.length > 0 && record.impossible[0].proof) return OUT_OF_DATE;
   const [broken] = CHECK_WORDS[f.check] || [''];
-  return broken || 'What the program under test promises does not hold: “' + f.check + '”.';
+  return broken || 'A claim of the program under test is violated: “' + f.check + '”.';
 }
 
 function findingLine([f, ...others]) {
   const [, promise] = CHECK_WORDS[f.check] || [];
   return element('p', {class: 'finding'}, element('b', {}, f.check), ' broken' + (f.where ? ' at ' + f.where : '') + ', ', jump(f.at), ': ',
-    record.impossible.length > 0 && record.impossible[0].why === f.sentence ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' What is promised: ' + promise) : null);
+    record.impossible.length > 0 && record.impossible[0].why === f.sentence ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' The rule: ' + promise) : null);
 }
 
 // The same of other calls: their resources, if these are told.
@@ -58,12 +58,12 @@ function clues() {
   // Who waits for a lock or an office knows its place in the order long before it has it.
   if (c && c.proof) row('seen-before', 'What came before it', jumpToCall(c.proof), c.proof.ret <= c.call
     ? 'answered ' + showDuration(c.call - c.proof.ret) + ' before that call began'
-    : 'its client knew that it had taken effect, and waited on');
+    : 'its client knew that it had taken effect, and was still waiting');
   const at = c && c.ret < Infinity ? c.ret : violationTime();
   const before = faultsBefore(at);
   row('faults-before', before.length === 0 ? 'No fault came before it' : 'Last faults before it',
     ...before.map((f) => jump(f.from, faultText(record, f) + ', ' + showDuration(at - f.from) + ' before' +
-      (f.to < at ? '' : ', still on'))));
+      (f.to < at ? '' : ', still active'))));
   const losses = record.losses.filter((l) => l.at <= at && l.at > at - LOSSES_MATTER).slice(-2);
   if (losses.length > 0)
     row('lost-before', 'Did not arrive', ...losses.map((l) => jump(l.at, clipped(l.text, 90) + ', ' + showDuration(at - l.at) + ' before')));
@@ -72,8 +72,8 @@ function clues() {
     row('leaders-then', leaders.length === 1 ? 'Leader at that moment' : 'Leaders at that moment',
       ...leaders.map((r) => jump(r.from, laneName(record, r.lane) + ', term ' + r.term + ', since ' + showTime(r.from, 3))));
   if (record.reproReport)
-    row('small', 'Cut down', 'The same with ' + record.reproSize + ': ', element('a', {href: record.reproReport}, 'open the small run'), '.');
-  else if (record.repro) row('small', 'This is the run cut down', record.reproSize + '; repro.json beside this file replays it.');
+    row('small', 'Shrunk', 'The same violation with ' + record.reproSize + ': ', element('a', {href: record.reproReport}, 'open the small run'), '.');
+  else if (record.repro) row('small', 'This is the shrunk run', record.reproSize + '; repro.json beside this file replays it.');
   return list;
 }
 
@@ -87,16 +87,18 @@ function faultsBefore(at) {
     .sort((a, b) => a.from - b.from);
 }
 
+const statistics = () => record.statistics.map(([key, value]) => [STATISTIC_WORDS[key] || key, value]);
+
 function figures() {
   return [['virtual time', showDuration(record.duration)], ['messages', showCount(record.messages.length)],
     ['calls', showCount(record.calls.length)], ['faults', showCount(record.faults.length)],
-    ...record.statistics.map(([name, value]) => (name === 'history' ? ['if each is judged by itself', value] : [name, value]))].slice(0, 9);
+    ...statistics()].slice(0, 9);
 }
 
 function fillAbout() {
   const rows = [['build', record.build], ['trace hash', record.hash], ['seed', record.seed], ['messages', showCount(record.messages.length)],
     ['calls', showCount(record.calls.length)], ['trace lines', showCount(record.log.length)], ['log entries', showCount(record.entries.length)],
-    ...record.statistics];
+    ...statistics()];
   $('statistics').replaceChildren(element('tbody', {}, ...rows.map(([name, value]) =>
     element('tr', {}, element('th', {scope: 'row'}, name), element('td', {}, value)))));
   $('left-out').textContent = record.leftOut.length === 0 ? '' : 'Left out, to keep this page small: ' + record.leftOut.join('; ') + '.';
@@ -127,7 +129,7 @@ function fillLegends() {
   const item = (kind, words) => element('li', {}, element('span', {class: 'swatch ' + kind, 'aria-hidden': 'true'}), words);
   $('legend-roles').replaceChildren(item('role leader', 'leader'), item('role candidate', 'candidate: asks for votes'),
     item('role pre-candidate', 'pre-candidate: asks whether an election could be won'), item('role follower', 'follower'),
-    item('role down', 'down'), item('role paused', 'paused: stands still'));
+    item('role down', 'down'), item('role paused', 'paused'));
   $('legend-calls').replaceChildren(item('call ok', 'ok'), item('call fail', '× failed: had no effect'),
     item('call info', '? no answer: may have had an effect'), item('call open', '… still open when the run ended'), item('call impossible', 'impossible: no order explains it'));
   $('legend-entries').replaceChildren('term/index', ...Object.entries(HOLDING).map(([name, [mark, words]]) =>

@@ -95,7 +95,7 @@ class contended_election final : public calls_of<election> {
         candidate_ = !resigned.ok();
         entered_ = entered_ && candidate_;
         if (resigned.ok() && !*resigned && was_sure && grant_.is_sure())
-          by().report("election", "candidacy lost while the session lives");
+          by().report("election", "candidacy lost while the session is open");
       }
       by().call_ended(resigned.status());
     });
@@ -105,14 +105,15 @@ class contended_election final : public calls_of<election> {
     it().is_leader(*grant_.token())
         .then([this, g = generation_](const absl::StatusOr<bool>& leads) {
           if (leads.ok() && !*leads && grant_.token() && g == generation_ && grant_.is_sure())
-            by().report("election", "leadership lost while the session lives");
+            by().report("election", "leadership lost while the session is open");
           by().call_ended(leads.status());
         });
   }
   void ask_whether_former() {
     by().call_began();
     it().is_leader(*former_).then([this](const absl::StatusOr<bool>& leads) {
-      if (leads.ok() && *leads) by().report("election", "leads by an epoch that it has resigned");
+      if (leads.ok() && *leads)
+        by().report("election", "still leads in an epoch that it has resigned");
       by().call_ended(leads.status());
     });
   }

@@ -98,7 +98,7 @@ class contended_lock final : public calls_of<lock> {
     });
   }
   void report_loss() {
-    if (grant_.is_sure()) by().report("lock", "lost while the session lives");
+    if (grant_.is_sure()) by().report("lock", "lost while the session is open");
   }
   // As a client does that is late; the present grant stays.
   void release_older() {
@@ -106,7 +106,7 @@ class contended_lock final : public calls_of<lock> {
     it().release({grant_.token()->previous()})
         .then([this, g = generation_](const absl::StatusOr<bool>& released) {
           if (released.ok() && *released && g == generation_)
-            by().report("lock", "released by the token of an older grant");
+            by().report("lock", "released with the token of an older grant");
           by().call_ended(released.status());
         });
   }

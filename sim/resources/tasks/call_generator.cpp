@@ -71,7 +71,7 @@ class tasks_calls final : public calls_of<text_tasks> {
     by().call_began();
     it().run(task).then([this, task](const absl::Status& done) {
       if (done.ok() && !parts().notes.contains(task))
-        by().report("tasks", "the task \"" + task + "\" is said to be done, but no worker did it");
+        by().report("tasks", "the task \"" + task + "\" is reported as done, but no worker did it");
       by().call_ended(done);
     });
   }

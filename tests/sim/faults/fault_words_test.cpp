@@ -28,10 +28,10 @@ std::string told(fault_kind kind, std::uint64_t detail, const host_counts& hosts
 }
 
 TEST(fault_words, say_in_which_direction_a_replica_is_cut_off) {
-  EXPECT_EQ(told(fault_kind::isolated, 0), "n2 reaches nobody");
-  EXPECT_EQ(told(fault_kind::one_way, 0), "n2 hears nobody");
-  EXPECT_EQ(told(fault_kind::one_way, 1), "n2 is heard by nobody");
-  EXPECT_EQ(told(fault_kind::client_cut, 0), "c2 reaches nobody");
+  EXPECT_EQ(told(fault_kind::isolated, 0), "n2 is cut off from all hosts");
+  EXPECT_EQ(told(fault_kind::one_way, 0), "n2 receives nothing");
+  EXPECT_EQ(told(fault_kind::one_way, 1), "n2 cannot send");
+  EXPECT_EQ(told(fault_kind::client_cut, 0), "c2 is cut off from all hosts");
 }
 
 TEST(fault_words, name_whom_a_replica_still_reaches_or_does_not) {
@@ -46,7 +46,8 @@ TEST(fault_words, name_whom_a_replica_still_reaches_or_does_not) {
   };
   EXPECT_EQ(both_ways({1}), "n1 cut from n2");
   EXPECT_EQ(both_ways({1, 2, 3, 4}), "n1 reaches no other replica");
-  EXPECT_EQ(told({}, {{0, 1}, {2, 0}}, five_and_two), "n1 does not hear n3, is not heard by n2");
+  EXPECT_EQ(
+      told({}, {{0, 1}, {2, 0}}, five_and_two), "n1 does not receive from n3, cannot send to n2");
 }
 
 TEST(fault_words, name_the_links_of_shapes_and_the_sides_of_partitions) {

@@ -66,7 +66,7 @@ const row refused[] = {
      "\"seed\": 450, \"segment_bytes\": 1",
      "segment_bytes is 1; it must be a whole "
      "number from 4096 to 1073741824"},
-    {"\"seed\": 450", "\"seed\": 450, \"segment_byte\": 4096", "segment_byte is no field"},
+    {"\"seed\": 450", "\"seed\": 450, \"segment_byte\": 4096", "segment_byte is not a field"},
     {"\"time_ns\": 2000000000", "\"time_ns\": 1e300", "time_ns is 1e+300"},
     {"\"replicas\": 3", "\"replicas\": 0", "replicas is 0; it must be a whole number from 1 to 9"},
     {"\"clients\": 2", "\"clients\": 4294967297", "clients is 4294967297"},
