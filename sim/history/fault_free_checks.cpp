@@ -2,6 +2,7 @@
 #include "sim/history/fault_free_checks.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -33,12 +34,10 @@ void fault_free_checks::follow(
   if (!quiet_.is_too_long(since, next, punctuality)) return;
   found_.push_back(
       {"deadlines",
-       absl::StrCat(
-           "no entry followed index ",
+       absl::StrFormat(
+           "no entry followed index %d until %s, although a timeout was due at %s",
            last.entry.id.index.value(),
-           " until ",
            show_time(std::min(next, quiet_.end)),
-           ", although a timeout was due at ",
            show_time(std::max(since, quiet_.begin))),
        "replicas",
        {}});
@@ -55,14 +54,12 @@ void fault_free_checks::follow_time(const committed_entry& last, const committed
   if (passed_ms + least_ms / 100 >= least_ms) return;
   found_.push_back(
       {"log time",
-       absl::StrCat(
-           "term ",
+       absl::StrFormat(
+           "term %d begins %d ms after the entry before, which was committed %d ms before its "
+           "leader failed",
            e.entry.id.term.value(),
-           " begins ",
            passed_ms,
-           " ms after the entry before, which was committed ",
-           least_ms,
-           " ms before its leader failed"),
+           least_ms),
        "replicas",
        {}});
 }
@@ -92,12 +89,10 @@ void fault_free_checks::check_closings(const std::map<session_id, reference_sess
     if (closed || !quiet_.is_too_long(*s.left, late, time_for_closing)) continue;
     found_.push_back(
         {"closed sessions end",
-         absl::StrCat(
-             "session ",
+         absl::StrFormat(
+             "session %d, which its client closed at %s, was left to expire",
              s.id.value(),
-             ", which its client closed at ",
-             show_time(*s.left),
-             ", was left to expire"),
+             show_time(*s.left)),
          book_.client_of(s),
          {}});
     return;
@@ -120,12 +115,10 @@ void fault_free_checks::check_sessions(const std::map<session_id, reference_sess
       continue;
     found_.push_back(
         {"session",
-         absl::StrCat(
-             "session ",
+         absl::StrFormat(
+             "session %d expired at %s, although no fault delayed its keep-alives",
              s.id.value(),
-             " expired at ",
-             show_time(s.state_since),
-             ", although no fault delayed its keep-alives"),
+             show_time(s.state_since)),
          book_.client_of(s),
          {}});
     return;

@@ -8,6 +8,7 @@
 #include "sim/history/session_events.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <iterator>
@@ -141,12 +142,10 @@ class log_order_check {
       object(
           "linearizability",
           position,
-          absl::StrCat(
-              "is older than index ",
+          absl::StrFormat(
+              "is older than index %d, which %s had seen at %s",
               call.floor.value(),
-              ", which ",
               book_.client_of(other),
-              " had seen at ",
               show_time(other.returned_at)),
           call.floor_from);
     }
@@ -186,14 +185,12 @@ class log_order_check {
     if (next < log.commands.size()) {
       add(
           {"session",
-           absl::StrCat(
-               "command ",
+           absl::StrFormat(
+               "command %d of session %d took effect at index %d, but its client never sent it or "
+               "was told that it had no effect",
                next + 1,
-               " of session ",
                s.id.value(),
-               " took effect at index ",
-               log.commands[next].index.value(),
-               ", but its client never sent it or was told that it had no effect"),
+               log.commands[next].index.value()),
            book_.client_of(s),
            {}});
     }
@@ -221,14 +218,11 @@ class log_order_check {
     object(
         "linearizability",
         position,
-        absl::StrCat(
-            "took effect at index ",
+        absl::StrFormat(
+            "took effect at index %d, not after index %d, which %s had seen before the call",
             c->index.value(),
-            ", not after index ",
             call.floor.value(),
-            ", which ",
-            book_.client_of(other),
-            " had seen before the call"),
+            book_.client_of(other)),
         call.floor_from);
   }
 

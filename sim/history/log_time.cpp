@@ -2,6 +2,7 @@
 #include "sim/history/log_time.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <variant>
@@ -88,16 +89,13 @@ void leaders_time::check(const node_facts& leader, const raft::entry& e, std::ui
   if (apart <= two_ticks_ms()) return;
   findings_.add(
       "log time",
-      absl::StrCat(
-          "index ",
+      absl::StrFormat(
+          "index %d of term %d is %d ms after the first entry of its leader, on whose clock %d ms "
+          "have passed",
           e.id.index.value(),
-          " of term ",
           e.id.term.value(),
-          " is ",
           borne,
-          " ms after the first entry of its leader, on whose clock ",
-          passed,
-          " ms have passed"),
+          passed),
       leader.name);
 }
 
@@ -111,16 +109,13 @@ void leaders_time::check_start(const node_facts& leader, const raft::entry& firs
   if (least <= first.time && first.time <= most) return;
   findings_.add(
       "log time",
-      absl::StrCat(
-          "term ",
+      absl::StrFormat(
+          "term %d begins at %d ms, though its leader knew of %d ms, and the previous leader had "
+          "reached %d ms",
           first.id.term.value(),
-          " begins at ",
           first.time.value(),
-          " ms, though its leader knew of ",
           least.value(),
-          " ms, and the previous leader had reached ",
-          most.value(),
-          " ms"),
+          most.value()),
       leader.name);
 }
 

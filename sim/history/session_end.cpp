@@ -2,6 +2,7 @@
 #include "sim/history/session_end.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -54,12 +55,11 @@ class end_of_session {
     if (!went_on || around_.frames != frame_order::kept) return;
     object(
         "closed sessions end",
-        absl::StrCat(
-            "session ",
+        absl::StrFormat(
+            "session %d was attached again after its client had closed it at %s, and the client "
+            "did not repeat the close",
             s_.id.value(),
-            " was attached again after its client had closed it at ",
-            show_time(*s_.left),
-            ", and the client did not repeat the close"));
+            show_time(*s_.left)));
   }
 
   // Nobody else may close a session whose time is not over.
@@ -67,12 +67,10 @@ class end_of_session {
     if (log_.ended.is_none() || log_.expired || s_.left) return;
     object(
         "session",
-        absl::StrCat(
-            "session ",
+        absl::StrFormat(
+            "session %d was closed at index %d before its timeout, and not by its client",
             s_.id.value(),
-            " was closed at index ",
-            log_.ended.value(),
-            " before its timeout, and not by its client"));
+            log_.ended.value()));
   }
 
   // A client counts from when it sent the last word that the log holds, not from when it was told
@@ -88,12 +86,11 @@ class end_of_session {
     if (s_.state_since_ms <= late) return;
     object(
         "session",
-        absl::StrCat(
-            "session ",
+        absl::StrFormat(
+            "session %d: its client considered it open for %d ms after its last message in the "
+            "log; the limit is %d ms",
             s_.id.value(),
-            ": its client considered it open for ",
             s_.state_since_ms - log_.kept_ms,
-            " ms after its last message in the log; the limit is ",
             patience_ms));
   }
 
@@ -118,22 +115,19 @@ class end_of_session {
     if (slept_until(over)) return;
     object(
         "session",
-        absl::StrCat(
-            "session ",
+        absl::StrFormat(
+            "session %d expired at %s, but its client still considers it open",
             s_.id.value(),
-            " expired at ",
-            show_time(over),
-            ", but its client still considers it open"));
+            show_time(over)));
   }
 
   void check_events(sim_time over) {
     if (s_.events.empty() || s_.events.back().at <= over + milliseconds_rounded) return;
     object(
         "events",
-        absl::StrCat(
-            "an event came at ",
+        absl::StrFormat(
+            "an event came at %s to a session that had expired at %s",
             show_time(s_.events.back().at),
-            " to a session that had expired at ",
             show_time(over)));
   }
 

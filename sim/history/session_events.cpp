@@ -2,6 +2,7 @@
 #include "sim/history/session_events.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -60,10 +61,9 @@ class events_of_session {
           " at index ",
           seen.index.value(),
           due == nullptr ? std::string{", but the log has no such event"}
-                         : absl::StrCat(
-                             ", but the next in the log is that of ",
+                         : absl::StrFormat(
+                             ", but the next in the log is that of %s at index %d",
                              due->resource,
-                             " at index ",
                              due->index.value())));
       return false;
     }
@@ -76,14 +76,11 @@ class events_of_session {
     const reference_event& due = due_.events[heard_.events.size()];
     const sim_time at = log_[due.index.value() - 1].at;
     if (at + event_patience > around_.now) return;
-    object(absl::StrCat(
-        "the event of ",
+    object(absl::StrFormat(
+        "the event of %s at index %d, committed at %s, never arrived, although the session is open",
         due.resource,
-        " at index ",
         due.index.value(),
-        ", committed at ",
-        show_time(at),
-        ", never arrived, although the session is open"));
+        show_time(at)));
   }
 
   // A client that is told of a command or query at some index has heard all events of earlier ones,
@@ -116,8 +113,8 @@ class events_of_session {
           book_,
           "events",
           position,
-          absl::StrCat(
-              "its client had received ",
+          absl::StrFormat(
+              "its client had received %d%s%d%s",
               count_came,
               count_came <= count_due ? " of " : " events, not the ",
               count_due,
@@ -131,12 +128,10 @@ class events_of_session {
     const auto idle = std::find_if(
         heard_.events.begin(), heard_.events.end(), [](const auto& e) { return !e.wanted; });
     if (idle == heard_.events.end()) return;
-    object(absl::StrCat(
-        "an event of ",
+    object(absl::StrFormat(
+        "an event of %s came at index %d, although the log had ended the subscription",
         idle->resource,
-        " came at index ",
-        idle->index.value(),
-        ", although the log had ended the subscription"));
+        idle->index.value()));
   }
 
   void object(std::string sentence) {

@@ -4,6 +4,7 @@
 #include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 namespace atomix::sim {
 namespace {
@@ -91,16 +92,12 @@ void disk_audit::check_majority(
   if (members.voters.empty() || raft::has_quorum(members, holds_it)) return;
   findings_.add(
       "committed entries are durable",
-      absl::StrCat(
-          "term ",
+      absl::StrFormat(
+          "term %d index %d is committed, but only %d of %d disks have it",
           what.term.value(),
-          " index ",
           what.index.value(),
-          " is committed, but only ",
           holding.size(),
-          " of ",
-          members.voters.size(),
-          " disks have it"),
+          members.voters.size()),
       without);
 }
 

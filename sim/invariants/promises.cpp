@@ -2,6 +2,7 @@
 #include "sim/invariants/promises.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 namespace atomix::sim {
 namespace {
@@ -14,21 +15,18 @@ bool keeps_vote(const raft::hard_state& state, term_t term, node_id candidate) {
 
 std::string promised::forgotten_by(const raft::hard_state& state, holds held) const {
   if (!vote_term.is_none() && !keeps_vote(state, vote_term, vote)) {
-    return absl::StrCat(
-        "its vote in term ",
+    return absl::StrFormat(
+        "its vote in term %d (it has term %d%s",
         vote_term.value(),
-        " (it has term ",
         state.term.value(),
         state.vote.is_none() ? " and no vote)" : " and another vote)");
   }
   const bool bound = !ack_term.is_none() && state.term <= ack_term;
   if (!bound || (state.term == ack_term && held(acked))) return {};
-  return absl::StrCat(
-      "the entry of term ",
+  return absl::StrFormat(
+      "the entry of term %d index %d that it acknowledged in term %d",
       acked.term.value(),
-      " index ",
       acked.index.value(),
-      " that it acknowledged in term ",
       ack_term.value());
 }
 

@@ -6,6 +6,7 @@
 #include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -78,14 +79,11 @@ void quorum_properties::check_campaign(
       node.members, [&](node_id id) { return id == now.self || allowed.contains(id); });
   if (now.role != raft::role_name::candidate || could) return;
   add("pre-vote before elections",
-      absl::StrCat(
-          "asks for votes in term ",
+      absl::StrFormat(
+          "asks for votes in term %d, with pre-votes only from %s; it needs %d from others",
           now.state.term.value(),
-          ", with pre-votes only from ",
           names_of(allowed),
-          "; it needs ",
-          others_needed(node),
-          " from others"),
+          others_needed(node)),
       node);
 }
 
@@ -99,12 +97,10 @@ void quorum_properties::check_forgotten(
   const auto* lost = std::get_if<raft::peer_lost>(&in);
   if (lost != nullptr && lost->peer == node.follows) return;
   add("leader stickiness",
-      absl::StrCat(
-          "has just heard from ",
+      absl::StrFormat(
+          "has just heard from %s, the leader of term %d, but abandons that leader",
           nodes_[node.follows].name,
-          ", the leader of term ",
-          node.term.value(),
-          ", but abandons that leader"),
+          node.term.value()),
       node);
 }
 
@@ -187,12 +183,10 @@ void quorum_properties::check_ballot(
   }
   if (asked->last >= now.last) return;
   add("votes for up-to-date logs",
-      absl::StrCat(
-          "gives ",
+      absl::StrFormat(
+          "gives %s, whose log ends at %s; its own is more recent and ends at %s",
           vote_words(*asked, nodes_[in.from].name),
-          ", whose log ends at ",
           place_words(asked->last),
-          "; its own is more recent and ends at ",
           place_words(now.last)),
       node);
 }
@@ -205,12 +199,10 @@ void quorum_properties::check_term(const node_facts& node, const raft::status& n
   if (asks || node.fresh) campaigns_.insert(term);
   if (term <= node.term || campaigns_.contains(term)) return;
   add("terms begin with an election",
-      absl::StrCat(
-          "goes from term ",
+      absl::StrFormat(
+          "goes from term %d to %d, in which no node has asked for votes",
           node.term.value(),
-          " to ",
-          term.value(),
-          ", in which no node has asked for votes"),
+          term.value()),
       node);
 }
 
@@ -222,12 +214,10 @@ void quorum_properties::check_patience(
   const bool follows = now.role == raft::role_name::follower;
   if (passed != nullptr && !follows && node.voted && *node.voted < election_ticks_) {
     add("votes reset the election timeout",
-        absl::StrCat(
-            "has voted in term ",
+        absl::StrFormat(
+            "has voted in term %d, and asks for votes itself %d ticks later",
             node.term.value(),
-            ", and asks for votes itself ",
-            *node.voted,
-            " ticks later"),
+            *node.voted),
         node);
   }
   // Whose leader is lost need not wait.
@@ -258,12 +248,8 @@ void quorum_properties::check_pace(
   constexpr double impossible = 1e12;
   if (election_ticks_ == 0 || std::pow(choices, node.asks.repeated) < impossible) return;
   add("random election timeouts",
-      absl::StrCat(
-          "has asked for votes every ",
-          wait,
-          " ticks, ",
-          node.asks.repeated + 1,
-          " times in a row"),
+      absl::StrFormat(
+          "has asked for votes every %d ticks, %d times in a row", wait, node.asks.repeated + 1),
       node);
 }
 

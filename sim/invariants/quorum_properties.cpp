@@ -6,6 +6,7 @@
 #include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <numeric>
@@ -170,14 +171,11 @@ void quorum_properties::check_way_back(node_facts& leader, const raft::received&
   const std::size_t terms = count_terms(leader.log) + count_terms(nodes_[in.from].log);
   if (back.steps <= few + terms) return;
   add("catching up",
-      absl::StrCat(
-          "goes back to index ",
+      absl::StrFormat(
+          "goes back to index %d in %d steps, where the logs have %d terms between them",
           back.at.value(),
-          " in ",
           back.steps,
-          " steps, where the logs have ",
-          terms,
-          " terms between them"),
+          terms),
       leader);
 }
 
@@ -195,10 +193,9 @@ void quorum_properties::check_hint(
     const index_t agreed = agreement(node.log, leader.log);
     if (reply->hint.index >= std::min(agreed, append->previous.index.previous())) continue;
     add("catching up",
-        absl::StrCat(
-            "sends its leader back to index ",
+        absl::StrFormat(
+            "sends its leader back to index %d, where the logs agree up to %d",
             reply->hint.index.value(),
-            ", where the logs agree up to ",
             agreed.value()),
         node);
   }
@@ -210,16 +207,12 @@ void quorum_properties::check_elected(const node_facts& leader) {
   };
   if (raft::has_quorum(leader.members, voted)) return;
   add("elected by a majority",
-      absl::StrCat(
-          "leads term ",
+      absl::StrFormat(
+          "leads term %d with %d of %d votes (%s), but needs %d",
           leader.term.value(),
-          " with ",
           leader.ballots.size(),
-          " of ",
           leader.members.voters.size(),
-          " votes (",
           names_of(leader.ballots),
-          "), but needs ",
           others_needed(leader) + 1),
       leader);
 }
@@ -245,12 +238,10 @@ void quorum_properties::check_read(
     node_id self, const node_facts& node, const asked_read& asked, index_t granted) {
   if (granted < asked.committed) {
     add("read index",
-        absl::StrCat(
-            "a read may see index ",
+        absl::StrFormat(
+            "a read may see index %d, though index %d was committed when it arrived",
             granted.value(),
-            ", though index ",
-            asked.committed.value(),
-            " was committed when it arrived"),
+            asked.committed.value()),
         node);
   }
   const auto has_confirmed = [&](node_id id) {
@@ -263,15 +254,13 @@ void quorum_properties::check_read(
         return has_confirmed(each.first);
       });
   add("read index",
-      absl::StrCat(
-          "answers a read without knowing that it still leads term ",
+      absl::StrFormat(
+          "answers a read without knowing that it still leads term %d: since the read arrived %d%s "
+          "confirmed it, but %d must",
           node.term.value(),
-          ": since the read arrived ",
           others,
           others == 1 ? " other has" : " others have",
-          " confirmed it, but ",
-          others_needed(node),
-          " must"),
+          others_needed(node)),
       node);
 }
 
@@ -288,14 +277,11 @@ void quorum_properties::check_majority(node_id self, std::uint64_t ticks) {
   for (const auto& [id, since] : leader.silence)
     if (&nodes_[id] != &leader && since <= election_ticks_ + 1) heard.insert(id);
   add("check quorum",
-      absl::StrCat(
-          "leads term ",
+      absl::StrFormat(
+          "leads term %d, but for a long time no member%s has answered it; it needs %d others",
           leader.term.value(),
-          ", but for a long time no member",
           heard.empty() ? "" : " except " + names_of(heard),
-          " has answered it; it needs ",
-          others_needed(leader),
-          " others"),
+          others_needed(leader)),
       leader);
 }
 
@@ -322,12 +308,10 @@ void quorum_properties::check_prompt(
   const bool counts = !common.is_none() && leader.log[common.value() - 1] == leader.term;
   if (!counts || common <= now.commit) return;
   add("commits are prompt",
-      absl::StrCat(
-          "knows that a majority has index ",
+      absl::StrFormat(
+          "knows that a majority has index %d of its term, but has committed up to %d only",
           common.value(),
-          " of its term, but has committed up to ",
-          now.commit.value(),
-          " only"),
+          now.commit.value()),
       leader);
 }
 
@@ -348,14 +332,11 @@ void quorum_properties::committed(node_id leader, const raft::entry_id& last) {
     if (has_it || !could_win(candidate)) continue;
     return add(
         "committed entries survive elections",
-        absl::StrCat(
-            "committed ",
+        absl::StrFormat(
+            "committed %s, and %s, whose log ends at %s, could win an election without it",
             place_words(last),
-            ", and ",
             candidate.name,
-            ", whose log ends at ",
-            place_words(candidate.last()),
-            ", could win an election without it"),
+            place_words(candidate.last())),
         nodes_[leader]);
   }
 }

@@ -7,6 +7,7 @@
 #include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <string_view>
@@ -184,10 +185,9 @@ void raft_properties::saw_status(const raft::status& now, const raft::effects& o
     const auto& saved = out.save.entries;
     if (led_before && !saved.empty() && saved.front().id.index != node.last.index.next()) {
       add("leader append-only",
-          absl::StrCat(
-              "its log ended at ",
+          absl::StrFormat(
+              "its log ended at %s, but it overwrote it from %s",
               place_words(node.last),
-              ", but it overwrote it from ",
               place_words(saved.front().id)),
           node);
     }
@@ -209,12 +209,10 @@ void raft_properties::saw_vote(node_id voter, node_id candidate, term_t term) {
   const auto [vote, fresh] = node.votes.emplace(term, candidate);
   if (fresh || vote->second == candidate) return;
   add("one vote per term",
-      absl::StrCat(
-          "voted for ",
+      absl::StrFormat(
+          "voted for %s and for %s in term %d",
           nodes_[vote->second].name,
-          " and for ",
           nodes_[candidate].name,
-          " in term ",
           term.value()),
       node);
 }
@@ -246,12 +244,10 @@ void raft_properties::check_known_leader(const raft::status& now) {
   const auto led = leaders_.find(now.state.term);
   if (led != leaders_.end() && led->second == now.leader) return;
   add("reported leaders exist",
-      absl::StrCat(
-          "reports ",
+      absl::StrFormat(
+          "reports %s as the leader of term %d, which it never was",
           nodes_[now.leader].name,
-          " as the leader of term ",
-          now.state.term.value(),
-          ", which it never was"),
+          now.state.term.value()),
       nodes_[now.self]);
 }
 
@@ -265,10 +261,9 @@ void raft_properties::check_complete(const raft::core& leader, const raft::statu
   const golden_entry& last = golden_[count - 1];
   if (leader.holds({last.term, index_t{count}})) return;
   add("leader completeness",
-      absl::StrCat(
-          "leads term ",
+      absl::StrFormat(
+          "leads term %d without the committed entry of %s",
           now.state.term.value(),
-          " without the committed entry of ",
           place_words({last.term, index_t{count}})),
       nodes_[now.self]);
 }
@@ -329,12 +324,10 @@ void raft_properties::saw_committed(
     }
     if (slot >= golden_.size() || golden_[slot].fingerprint == fingerprint) continue;
     add("state machine safety",
-        absl::StrCat(
-            "committed ",
+        absl::StrFormat(
+            "committed %s, where %s had committed another entry, of term %d",
             place_words(e.id),
-            ", where ",
             nodes_[golden_[slot].committed_by].name,
-            " had committed another entry, of term ",
             golden_[slot].term.value()),
         node);
   }

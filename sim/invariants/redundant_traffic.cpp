@@ -2,6 +2,7 @@
 #include "sim/invariants/redundant_traffic.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <variant>
@@ -50,12 +51,10 @@ void redundant_traffic::check_sizes(const node_facts& leader, const raft::effect
     if (bytes <= append_bytes_max_) continue;
     findings_.add(
         "appends are bounded",
-        absl::StrCat(
-            "sends ",
+        absl::StrFormat(
+            "sends %d bytes and one more entry to %s in one append, which may carry %d",
             bytes,
-            " bytes and one more entry to ",
             nodes_[m.to].name,
-            " in one append, which may carry ",
             append_bytes_max_),
         leader.name);
   }

@@ -44,17 +44,8 @@ std::string show_bugs() {
 std::string show_violations(const std::vector<sim::violation>& found) {
   std::string text;
   for (const sim::violation& v : found) {
-    absl::StrAppend(
-        &text,
-        "  ",
-        sim::show_time(v.moment()),
-        " ",
-        v.where,
-        ": ",
-        v.property,
-        ": ",
-        v.sentence,
-        "\n");
+    const std::string at = sim::show_time(v.moment());
+    absl::StrAppendFormat(&text, "  %s %s: %s: %s\n", at, v.where, v.property, v.sentence);
   }
   return text;
 }

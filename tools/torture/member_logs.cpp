@@ -5,6 +5,7 @@
 #include "raft/storage/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <utility>
 
@@ -32,14 +33,11 @@ absl::StatusOr<std::vector<sim::committed_entry>> committed_part(
           "the log of n", i + 1, " begins at index ", logs[i].front().id.index.value()));
     }
     if (logs[i].size() < committed) {
-      return absl::DataLossError(absl::StrCat(
-          "the log of n",
+      return absl::DataLossError(absl::StrFormat(
+          "the log of n%d ends at %d, but %d entries were committed and this member had them",
           i + 1,
-          " ends at ",
           logs[i].size(),
-          ", but ",
-          committed,
-          " entries were committed and this member had them"));
+          committed));
     }
   }
   std::vector<sim::committed_entry> agreed;
@@ -47,14 +45,11 @@ absl::StatusOr<std::vector<sim::committed_entry>> committed_part(
     const raft::entry& first = logs.front()[place];
     for (std::size_t i = 1; i < logs.size(); ++i) {
       if (logs[i][place] == first) continue;
-      return absl::DataLossError(absl::StrCat(
-          "n1 and n",
+      return absl::DataLossError(absl::StrFormat(
+          "n1 and n%d committed different entries at index %d, of terms %d and %d",
           i + 1,
-          " committed different entries at index ",
           place + 1,
-          ", of terms ",
           first.id.term.value(),
-          " and ",
           logs[i][place].id.term.value()));
     }
     agreed.push_back({first, 0});
