@@ -4,6 +4,7 @@
 #include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 namespace atomix::sim {
 namespace {
@@ -23,10 +24,10 @@ bool is_same_entry(const raft::entry& one, const raft::entry& other) {
 }  // namespace
 
 absl::StatusOr<raft::scanned_log> disk_audit::recover(const node& n) {
-  auto log = recover_copy(*n.media, n.harm);
+  auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
   if (!log.ok()) {
     findings_.add(
-        "recovery", absl::StrCat("its media cannot be read: ", log.status().ToString()), n.name);
+        "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
   }
   return log;
 }
@@ -37,7 +38,7 @@ void disk_audit::check_promises(node_id id, const raft::recovered_state& kept) {
   if (forgotten.empty()) return;
   findings_.add(
       "votes and acknowledgements are durable",
-      absl::StrCat("its media do not hold ", forgotten),
+      absl::StrCat("its disk lacks ", forgotten),
       nodes_.at(id).name);
 }
 
@@ -91,16 +92,12 @@ void disk_audit::check_majority(
   if (members.voters.empty() || raft::has_quorum(members, holds_it)) return;
   findings_.add(
       "committed entries are durable",
-      absl::StrCat(
-          "term ",
+      absl::StrFormat(
+          "term %d index %d is committed, but only %d of %d disks have it",
           what.term.value(),
-          " index ",
           what.index.value(),
-          " is committed, and only ",
           holding.size(),
-          " media of ",
-          members.voters.size(),
-          " hold it"),
+          members.voters.size()),
       without);
 }
 

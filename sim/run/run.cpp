@@ -63,17 +63,16 @@ class simulation {
         book_([this] { return world_.now(); }, names_of_clients(what.cluster.clients)),
         network_(world_, findings_),
         cluster_(world_, network_, findings_, what.cluster, system_->machines()),
-        workload_(world_, cluster_, findings_, book_, what.calls),
-        player_(world_, network_, cluster_),
-        operator_(
-            {world_, network_, cluster_, std::bind_front(&fault_injector::announce, &player_)}) {
-    player_.work_with(operator_);
+        workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
+        faults_(world_, network_, cluster_),
+        operator_({world_, network_, cluster_, faults_, findings_}),
+        injector_(world_, cluster_, faults_, operator_) {
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
-    if (options.trace) world_.read_trace(options.trace);
-    if (options.checkpoints) world_.keep_checkpoints();
-    if (options.mark_after) world_.mark_after(*options.mark_after);
+    if (options.trace) world_.trace().read(options.trace);
+    if (options.checkpoints) world_.trace().keep_checkpoints();
+    if (options.mark_after) world_.trace().mark_after(*options.mark_after);
     if (options.until_event != 0) world_.halt_at(options.until_event);
   }
   ~simulation() { cluster_.kill_all(); }
@@ -86,7 +85,8 @@ class simulation {
     network_.paths().set_calm(scenario_.calm_noise);
     run_report report;
     report.played = scenario_;
-    player_.play(scenario_.faults, scenario_.core);
+    faults_.set_core(scenario_.core);
+    injector_.play(scenario_.faults);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
     if (options_.calm_end) {
@@ -205,7 +205,7 @@ class simulation {
     while (world_.now() < end && !world_.halted()) {
       world_.run_until(std::min(end, world_.now() + slice));
       if (world_.stuck())
-        findings_.add("progress", "Actors go on for ever without time passing.", "world");
+        findings_.add("progress", "Actors run endlessly while no time passes.", "world");
       check_links();
     }
   }
@@ -215,11 +215,11 @@ class simulation {
                             && quiet_.holds_at(world_.now() - time_to_miss_others)
                             && quiet_.holds_at(world_.now());
     if (!long_quiet) return;
-    const std::string apart = cluster_.who_is_apart();
+    const std::string apart = cluster_.disconnected_pair();
     if (apart.empty()) return;
     findings_.add(
         "peers reconnect",
-        absl::StrCat(apart, " are not connected, and nothing is between them"),
+        absl::StrCat(apart, " are not connected, although no fault separates them"),
         "replicas");
   }
 
@@ -232,21 +232,21 @@ class simulation {
         "liveness",
         absl::StrCat(
             what,
-            " not reached ",
+            " have not ended ",
             options_.calm_limit / second,
             " s after the last fault; waiting: ",
             workload_.not_at_rest(),
-            who_waits_longest(),
-            cluster_.leader() ? "" : "; nobody leads"),
+            oldest_pending_call(),
+            cluster_.leader() ? "" : "; there is no leader"),
         "clients");
   }
-  [[nodiscard]] std::string who_waits_longest() const {
+  [[nodiscard]] std::string oldest_pending_call() const {
     const auto& calls = book_.calls();
     const auto open = std::find_if(
         calls.begin(), calls.end(), [](const recorded_call& c) { return !c.returned; });
     if (open == calls.end()) return {};
     return absl::StrCat(
-        "; longest: ",
+        "; oldest call: ",
         book_.client_of(*open),
         " for ",
         open->resource.name.empty() ? "the list of resources" : open->resource.name,
@@ -256,16 +256,16 @@ class simulation {
 
   void calm() {
     if (world_.halted()) return;
-    player_.heal();
+    faults_.heal();
     workload_.stop();
     operator_.after_faults();
-    run_to_rest("rest");
+    run_to_rest("the pending calls");
     if (world_.halted()) return;
     workload_.check_outcome();
     run_to_rest("the last reads");
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
-    if (!world_.halted()) cluster_.check_media();
+    if (!world_.halted()) cluster_.check_disks();
   }
 
   // Every replica applies everything in the end; their states were compared on the way.
@@ -276,8 +276,8 @@ class simulation {
     const auto behind = [&] {
       std::string text;
       for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-        if (!player_.in_core(i)) continue;
-        const index_t applied = cluster_.applied_by(i);
+        if (!faults_.in_core(i)) continue;
+        const index_t applied = properties.applied_by(cluster_.number_of(i));
         if (applied < goal) absl::StrAppend(&text, " n", i + 1, " at ", applied.value());
       }
       return text;
@@ -294,15 +294,16 @@ class simulation {
   void fill(run_report& report) {
     report.violations = findings_.all();
     report.judged = !report.ok() || !world_.halted();
-    report.fired = player_.fired();
-    report.mattered = player_.mattered();
-    report.points = player_.points();
+    faults_.effects().close_all();
+    report.fired = faults_.effects().fired();
+    report.mattered = faults_.effects().mattered();
+    report.points = injector_.points();
     report.probed = take_probes();
     report.clients = workload_.counts();
     report.network = network_.counts();
-    report.trace_hash = world_.trace_hash();
-    report.checkpoints = world_.checkpoints();
-    report.marks = world_.marks();
+    report.trace_hash = world_.trace().hash();
+    report.checkpoints = world_.trace().checkpoints();
+    report.marks = world_.trace().marks();
     report.events = world_.events();
     report.actor_steps = world_.actor_steps();
     report.elections = cluster_.properties().elections();
@@ -327,8 +328,9 @@ class simulation {
   network network_;
   cluster cluster_;
   workload workload_;
-  fault_injector player_;
+  fault_actions faults_;
   cluster_operator operator_;
+  fault_injector injector_;
 };
 
 }  // namespace

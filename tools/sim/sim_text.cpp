@@ -44,17 +44,8 @@ std::string show_bugs() {
 std::string show_violations(const std::vector<sim::violation>& found) {
   std::string text;
   for (const sim::violation& v : found) {
-    absl::StrAppend(
-        &text,
-        "  ",
-        sim::show_time(v.moment()),
-        " ",
-        v.where,
-        ": ",
-        v.property,
-        ": ",
-        v.sentence,
-        "\n");
+    const std::string at = sim::show_time(v.moment());
+    absl::StrAppendFormat(&text, "  %s %s: %s: %s\n", at, v.where, v.property, v.sentence);
   }
   return text;
 }
@@ -94,7 +85,7 @@ namespace {
 
 std::string_view verdict_word(const sim::run_report& report) {
   if (!report.ok()) return "VIOLATION";
-  return report.judged ? "valid" : "unknown: --until ended it before it was judged";
+  return report.judged ? "valid" : "unknown: --until ended the run before it was checked";
 }
 
 }  // namespace
@@ -106,11 +97,12 @@ std::string show_run(
       "seed %d: %s\n%s"
       "  trace hash   %016x\n"
       "  simulated    %.1f s in %.2f s of real time (%.0f times as fast)\n"
-      "  steps        %d of actors, %d events\n"
-      "  cluster      %d replicas, %d elections, %d ends of replicas, %d lost for good, %d entries "
+      "  steps        %d actor steps, %d events\n"
+      "  cluster      %d replicas, %d elections, %d crashes and stops, %d replicas lost, %d "
+      "entries "
       "committed\n"
       "  clients      %d, %d calls: %d done, %d refused, %d unknown; %d sessions\n"
-      "  network      %d deliveries, %d writes swallowed; frames: %d lost, %d repeated, %d "
+      "  network      %d deliveries, %d writes dropped; frames: %d lost, %d repeated, %d "
       "reordered, %d corrupted\n"
       "  faults       %s\n"
       "  repeat with  %s\n",
