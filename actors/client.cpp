@@ -119,7 +119,7 @@ absl::StatusOr<client> client::connect(const client_options& options) {
   p->options = options;
   const auto credentials = net::tls_credentials::open(options.tls);
   if (!credentials.ok()) return credentials.status();
-  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::none, nullptr, *credentials);
+  p->runtime = std::make_shared<actors::runtime>(*credentials);
   return open(std::move(p));
 }
 

@@ -24,7 +24,7 @@ absl::StatusOr<wire::Response> ask_for(
   if (!address.ok()) return address.status();
   const auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();
-  actors::runtime runtime{actors::disk_use::none, nullptr, *credentials};
+  actors::runtime runtime{*credentials};
   const promise<wire::Response> answer;
   std::shared_ptr<void> question;
   runtime.call([&](caf::actor_system&, const actors::world& world) {

@@ -24,9 +24,7 @@ class snapshot_download {
       const net::address& server,
       std::shared_ptr<net::tls_credentials> tls,
       std::chrono::milliseconds timeout)
-      : server_(server.to_string()),
-        timeout_(timeout),
-        runtime_(actors::disk_use::none, nullptr, std::move(tls)) {
+      : server_(server.to_string()), timeout_(timeout), runtime_(std::move(tls)) {
     runtime_.call([&](caf::actor_system&, const actors::world& world) {
       connection_ = std::make_unique<actors::member_connection>(*world.network, server);
       request_.set_client(world.seed | 1U);

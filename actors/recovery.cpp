@@ -18,7 +18,7 @@ namespace atomix {
 namespace {
 
 std::string random_cluster_uuid() {
-  actors::runtime host{actors::disk_use::none, nullptr};
+  actors::runtime host;
   std::uint64_t seed = 0;
   host.call([&seed](caf::actor_system&, const actors::world& world) { seed = world.seed; });
   return actors::fresh_uuid(seed);

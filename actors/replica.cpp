@@ -10,6 +10,8 @@
 
 #include "net/tcp_lookup.hpp"
 
+#include "raft/storage/posix_file_system.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <cstdio>
@@ -145,7 +147,8 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
-  p->runtime = std::make_shared<actors::runtime>(actors::disk_use::posix, sink_of(options), p->tls);
+  p->runtime =
+      std::make_shared<actors::runtime>(p->tls, raft::posix_file_system(), sink_of(options));
   p->queues = p->runtime->queues();
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;

@@ -5,6 +5,7 @@
 
 #include "actors/assembly/log_replay.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "resources/session.pb.h"
@@ -109,8 +110,8 @@ absl::Status surviving_directory::check_types() const {
     if (e.kind != raft::entry_kind::command) continue;
     if (!decoded.ParseFromString(std::string(e.data.view())) || !decoded.has_command()) continue;
     const std::string& type = decoded.command().type();
-    const bool was_on = members_.cluster.empty()
-                            ? !type.ends_with(held_back(""))
+    const bool was_on = format_1::is_in_use(members_)
+                            ? !type.ends_with(format_1::held_back(""))
                             : members_.features.contains(feature_of_type(type));
     if (!was_on || machines_.knows(type)) continue;
     return absl::FailedPreconditionError(absl::StrCat(
@@ -131,7 +132,7 @@ raft::entry surviving_directory::founding_entry(const recovered_cluster& as) con
       {identity_.uuid, owner_.node, as.address.empty() ? summary().address : as.address},
       e.id.index);
   c.features.insert({feature_format_2, feature_snapshots});
-  if (members_.cluster.empty()) {  // format 1 names no types
+  if (format_1::is_in_use(members_)) {
     for (const std::string& type : machines_.type_names())
       c.features.insert(feature_of_type(type));
   }

@@ -146,15 +146,17 @@ endfunction()
 
 # atomix::NAME: of LIBRARY, and all that it needs, only what there is to link. CMake refuses a program with two worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
-foreach(public client:atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
+foreach(public client:atomix_client,atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)
+  string(REPLACE "," ";" library "${library}")
+  list(TRANSFORM library REPLACE "(.+)" "$<LINK_ONLY:\\1>")
   list(GET public 2 world)
   set(target atomix_public_${name})
   add_library(${target} INTERFACE)
   add_library(atomix::${name} ALIAS ${target})
-  target_link_libraries(${target} INTERFACE $<LINK_ONLY:${library}> absl::status absl::statusor absl::strings
+  target_link_libraries(${target} INTERFACE ${library} absl::status absl::statusor absl::strings
                                             protobuf::libprotobuf Threads::Threads)
   target_compile_features(${target} INTERFACE cxx_std_20)
   atomix_show_headers(${target} BUILD_INTERFACE "${ATOMIX_INCLUDE_DIR}")

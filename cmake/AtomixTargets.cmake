@@ -1,5 +1,4 @@
-# atomix_library(NAME SOURCES... [DEPENDS...]): one static library per layer, with the
-# generated Protobuf code in a library of its own (it does not follow our warnings).
+# Static libraries and tests. Generated Protobuf code has libraries of its own: it does not follow our warnings.
 
 function(atomix_protos name)
   # Generates FOLDER/NAME.pb.h below one include root, as `#include "FOLDER/NAME.pb.h"`.
@@ -26,12 +25,20 @@ function(atomix_protos name)
   set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES ${name})
 endfunction()
 
-# The library `NAME` of production, and `NAME_sim`: the same sources for the simulator, with fault points
-# and planted bugs compiled in. No program links both kinds. COMMON sources have neither: they are compiled once.
+# The library `NAME` of production, and `NAME_sim`: the same sources for the simulator, with fault points, probes
+# and planted bugs compiled in. No program links both kinds. Sources that have none of these are compiled once.
 function(atomix_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;COMMON;DEPENDS;PRIVATE_DEPENDS")
-  if(arg_COMMON)
-    add_library(${name}_common OBJECT ${arg_COMMON})
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS;PRIVATE_DEPENDS")
+  set(common "")
+  foreach(source IN LISTS arg_SOURCES)
+    file(STRINGS ${source} differs REGEX "raft/base/(fault_point|planted|probe).hpp|ATOMIX_SIMULATION" LIMIT_COUNT 1)
+    if(NOT differs)
+      list(APPEND common ${source})
+    endif()
+  endforeach()
+  if(common)
+    list(REMOVE_ITEM arg_SOURCES ${common})
+    add_library(${name}_common OBJECT ${common})
     target_include_directories(${name}_common PRIVATE "${PROJECT_SOURCE_DIR}")
     target_link_libraries(${name}_common PRIVATE ${arg_DEPENDS} atomix_options ${arg_PRIVATE_DEPENDS})
     target_compile_definitions(${name}_common PRIVATE ATOMIX_COMMON)
@@ -47,6 +54,11 @@ function(atomix_library name)
   set_property(GLOBAL APPEND PROPERTY ATOMIX_SIMULATION_LIBRARIES ${name}_sim)
   target_compile_definitions(${name}_sim PUBLIC ATOMIX_SIMULATION)
 endfunction()
+
+# The sources that match the patterns, below the current folder.
+macro(atomix_find_sources result)
+  file(GLOB_RECURSE ${result} CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" ${ARGN})
+endmacro()
 
 # A library of the simulator itself: there is no other kind of it.
 function(atomix_simulation_library name)

@@ -1,8 +1,10 @@
 atomix_protos(atomix_net_protos wire.proto)
+# Clients need only the transport, without the messages of Raft.
+atomix_find_sources(sources *.cpp)
+list(REMOVE_ITEM sources wire_codec.cpp)
 atomix_library(
-  atomix_net
-  COMMON accepted_stream.cpp address.cpp frame.cpp request_reader.cpp tcp.cpp tcp_connection.cpp tcp_connections.cpp
-         tcp_dial.cpp tcp_errors.cpp tcp_listener.cpp tcp_lookup.cpp tcp_silence.cpp tls_credentials.cpp tls_stream.cpp
-         unfinished_frames.cpp wire_codec.cpp
-  DEPENDS atomix_core atomix_net_protos absl::strings absl::statusor OpenSSL::SSL
+  atomix_transport
+  SOURCES ${sources}
+  DEPENDS atomix_base atomix_net_protos absl::strings absl::statusor OpenSSL::SSL
   PRIVATE_DEPENDS atomix::asio)
+atomix_library(atomix_net SOURCES wire_codec.cpp DEPENDS atomix_core atomix_transport)

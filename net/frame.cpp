@@ -5,6 +5,7 @@
 #include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <google/protobuf/message_lite.h>
 
 #include <algorithm>
 #include <array>
@@ -209,6 +210,13 @@ absl::Status frame_parser::push(std::string_view bytes, std::vector<frame>& out)
     first_ = false;
   }
   return status;
+}
+
+void append_message_frame(
+    std::string& out, frame_type type, const google::protobuf::MessageLite& message) {
+  const std::size_t start = begin_frame(out);
+  message.AppendToString(&out);
+  end_frame(out, start, type);
 }
 
 }  // namespace atomix::net

@@ -16,6 +16,10 @@
 #include <string_view>
 #include <vector>
 
+namespace google::protobuf {
+class MessageLite;  // NOLINT(readability-identifier-naming)
+}  // namespace google::protobuf
+
 namespace atomix::net {
 
 /// The numbers are on the wire: only add. A frame holds one Protobuf message of net/wire.proto.
@@ -55,6 +59,10 @@ void end_frame(std::string& out, std::size_t start, frame_type type);
 /// be longer than 64 KiB, which the first frame of a connection, a hello, never is.
 [[nodiscard]] bool looks_like_tls(std::string_view bytes);
 inline constexpr std::size_t tls_mark_bytes = 3;  ///< that it needs
+
+/// Appends any message of net/wire.proto as one frame. Requires: at most `frame_bytes_max` bytes.
+void append_message_frame(
+    std::string& out, frame_type type, const google::protobuf::MessageLite& message);
 
 /// Cuts a connection's bytes into frames. After an error the connection is of no more use.
 class frame_parser {

@@ -371,11 +371,4 @@ absl::StatusOr<raft::message> decode_raft_message(const shared_bytes& payload) {
       "A Raft message of a kind that this program does not know: update this node.");
 }
 
-void append_message_frame(
-    std::string& out, frame_type type, const google::protobuf::MessageLite& message) {
-  const std::size_t start = begin_frame(out);
-  message.AppendToString(&out);
-  end_frame(out, start, type);
-}
-
 }  // namespace atomix::net

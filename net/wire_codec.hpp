@@ -11,10 +11,6 @@
 
 #include <string>
 
-namespace google::protobuf {
-class MessageLite;  // NOLINT(readability-identifier-naming)
-}  // namespace google::protobuf
-
 namespace atomix::net {
 
 /// Appends `message` as one frame of type raft_message.
@@ -26,9 +22,5 @@ void append_raft_frame(std::string& out, const raft::message& message);
 /// Ensures: entry data shares `payload`'s buffer.
 /// Errors:  invalid_argument – the bytes are no RaftMessage, or one of a newer version.
 [[nodiscard]] absl::StatusOr<raft::message> decode_raft_message(const shared_bytes& payload);
-
-/// Appends any message of net/wire.proto as one frame. Requires: at most `frame_bytes_max` bytes.
-void append_message_frame(
-    std::string& out, frame_type type, const google::protobuf::MessageLite& message);
 
 }  // namespace atomix::net

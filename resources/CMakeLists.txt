@@ -4,13 +4,11 @@ foreach(type IN LISTS ATOMIX_RESOURCE_TYPES)
 endforeach()
 atomix_protos(atomix_resources_protos ${protos})
 
-# The simulator plants bugs in these, or counts what they come by.
-set(with_probes host/command_planner.cpp host/session_table.cpp
-                election/machine.cpp lock/machine.cpp map/machine.cpp value/machine.cpp)
-file(GLOB_RECURSE common CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
-list(REMOVE_ITEM common ${with_probes})
-atomix_library(
-  atomix_resources
-  SOURCES ${with_probes}
-  COMMON ${common}
-  DEPENDS atomix_base atomix_resources_protos absl::strings absl::status absl::statusor)
+# Clients need only the handles.
+atomix_find_sources(of_handles *.cpp)
+set(of_machines ${of_handles})
+list(FILTER of_machines INCLUDE REGEX "^(host|local|machine|state)/|/machine\\.cpp$|^catalog")
+list(REMOVE_ITEM of_handles ${of_machines})
+atomix_library(atomix_handles SOURCES ${of_handles} DEPENDS atomix_base atomix_resources_protos absl::strings absl::status
+                                                            absl::statusor)
+atomix_library(atomix_resources SOURCES ${of_machines} DEPENDS atomix_handles)

@@ -2,6 +2,7 @@
 #include "actors/applier/log_applier.hpp"
 
 #include "actors/base/parse.hpp"
+#include "actors/rules/format_1.hpp"
 
 #include "resources/session.pb.h"
 
@@ -177,7 +178,7 @@ void log_applier::plan_configuration(const raft::entry& entry) {
 
 // The log decides which types exist, so replicas of different versions agree.
 void log_applier::use_configuration(const raft::configuration& c) {
-  if (c.cluster.empty()) return;  // of format 1
+  if (format_1::is_in_use(c)) return;
   std::set<std::string, std::less<>> enabled;
   for (const std::string& type : planner_.registry().type_names())
     if (c.features.contains(feature_of_type(type))) enabled.insert(type);
@@ -285,7 +286,7 @@ applied_state log_applier::summary() const {
 bool log_applier::has_caught_up(const replica_role& role) const {
   if (is_replaying()) return false;
   // A new member has caught up with the entry that admits it. Logs of format 1 name no members.
-  if (reached_.members.cluster.empty()) return role.leads || !last_at_start_.index.is_none();
+  if (format_1::is_in_use(reached_.members)) return role.leads || !last_at_start_.index.is_none();
   return reached_.members.members.contains(role.self);
 }
 

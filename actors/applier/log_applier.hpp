@@ -10,6 +10,7 @@
 #include "actors/applier/resource_table.hpp"
 #include "actors/base/world.hpp"
 #include "actors/messages/messages.hpp"
+#include "actors/rules/core_observer.hpp"
 
 #include "resources/host/command_planner.hpp"
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/assembly/directory_watch.hpp"
 
+#include "raft/storage/file_system.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <chrono>

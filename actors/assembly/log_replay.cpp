@@ -6,6 +6,7 @@
 #include "actors/runtime/runtime.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/storage/posix_file_system.hpp"
 
 #include <future>
 #include <utility>
@@ -55,7 +56,7 @@ absl::StatusOr<encoded_snapshot> replay_log(
     std::vector<raft::entry> entries) {
   const auto result = std::make_shared<replay_outcome>();
   const auto install_check_listener = check_listener_installer();
-  runtime host{disk_use::posix, nullptr};  // for its helper threads: no file is used
+  runtime host{nullptr, raft::posix_file_system()};  // for its disk threads: no file is used
   host.call([&](caf::actor_system& system, const world& real) {
     install_check_listener();
     world world = real;

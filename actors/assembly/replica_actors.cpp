@@ -9,6 +9,7 @@
 #include "actors/node/log_writer.hpp"
 #include "actors/node/node.hpp"
 #include "actors/peers/peers.hpp"
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 #include "actors/snapshots/snapshot_keeper.hpp"
 
@@ -236,7 +237,7 @@ absl::Status running_replica::start(caf::actor_system& system) {
   auto snapshot = load_snapshot(found);
   if (!snapshot.ok()) return snapshot.status();
   const log_of_members known = configurations_in(found.recovered);
-  if (found.made_in == 1 && !known.first && setup_.members.empty()) {
+  if (format_1::has_created(found.made_in) && !known.first && setup_.members.empty()) {
     return absl::InvalidArgumentError(absl::StrCat(
         "the list of members is empty, and ", setup_.directory, " does not know them yet"));
   }

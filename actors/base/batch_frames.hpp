@@ -5,7 +5,6 @@
 
 #include "net/frame.hpp"
 #include "net/wire.pb.h"
-#include "net/wire_codec.hpp"
 
 #include <string>
 

@@ -5,10 +5,6 @@
 
 #include "net/transport.hpp"
 
-#include "raft/base/ids.hpp"
-#include "raft/core/core.hpp"
-#include "raft/storage/file_system.hpp"
-
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +13,13 @@
 #include <string>
 #include <utility>
 
+namespace atomix::raft {
+class file_system;
+}  // namespace atomix::raft
+
 namespace atomix::actors {
+
+class core_observer;
 
 enum class disk_lane : std::uint8_t {
   log,         ///< what promises wait for
@@ -54,29 +56,6 @@ class log_sink {
 
  private:
   std::function<void(severity, const std::string&)> write_;
-};
-
-/// The state machine of a node at one index.
-struct applied_state {
-  index_t index;
-  std::uint64_t hash = 0;       ///< of everything that replicas must agree on
-  std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
-  std::size_t sessions = 0;     ///< that live
-};
-
-/// Sees every step of a node's core. For the simulator's checks; must not change anything.
-class core_observer {
- public:
-  core_observer() = default;
-  core_observer(const core_observer&) = delete;
-  core_observer& operator=(const core_observer&) = delete;
-  virtual ~core_observer() = default;
-  /// Before its first step: what it was recovered from.
-  virtual void started(const raft::status& /*now*/) {}
-  virtual void stepped(
-      const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
-  /// Everything up to `now.index` was applied.
-  virtual void applied(node_id node, const applied_state& now) = 0;
 };
 
 /// Outlives the actors. All of it is used on the actors' thread (disk work apart).

@@ -6,6 +6,7 @@
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_limits.hpp"
 #include "actors/gateway/status_requests.hpp"
+#include "actors/rules/format_1.hpp"
 
 #include "net/request_reader.hpp"
 #include "resources/session.pb.h"
@@ -14,7 +15,6 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <set>
 #include <string>
 #include <utility>
 
@@ -74,21 +74,6 @@ absl::Status attach(gateway_self self, const client_connection& client, const wi
   return absl::OkStatus();
 }
 
-// Members with older programs may be there, and would differ from the others for good. The command
-// keeps its place in the session and fails on all of them alike.
-void hold_back_new_type(std::string& entry) {
-  static const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
-  log::Entry e;
-  if (!e.ParseFromString(entry) || !e.has_command()) return;
-  const std::string type = e.command().type();
-  const bool is_ours =
-      resources::builtin_machines().knows(type) || type == resources::access::system_name;
-  if (first.contains(type) || !is_ours) return;
-  sometimes(probe::type_held_back);
-  e.mutable_command()->set_type(held_back(type));
-  entry = e.SerializeAsString();
-}
-
 absl::Status command(gateway_self self, const client_connection& client, wire::Command& r) {
   auto& s = self->state;
   const session_id session{r.session()};
@@ -109,7 +94,7 @@ absl::Status command(gateway_self self, const client_connection& client, wire::C
   if (auto ok = s.access.authorize_command({client.principal, session}, entry); !ok.ok()) return ok;
   if (s.proposal.received == caf::actor_clock::time_point{})
     s.proposal.received = self->clock().now();
-  if (s.roster.mine.cluster.empty()) hold_back_new_type(entry);
+  if (format_1::is_in_use(s.roster.mine)) format_1::hold_back_new_type(entry);
   a->add_command(size);
   propose(self, std::move(entry));
   return absl::OkStatus();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/log_writer.hpp"
 
+#include "actors/base/on_disk.hpp"
+
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
@@ -29,39 +31,30 @@ void prepare_ahead(log_writer_self self) {
   if (s.preparing || s.bytes_since_prepare < s.prepare_distance) return;
   s.preparing = true;
   s.bytes_since_prepare = 0;
-  auto result = std::make_shared<absl::Status>();
-  s.disk->run(
-      disk_lane::background,
-      [log = s.log, result] { *result = log->prepare(); },
-      [me = log_writer_actor{self}, result] { caf::anon_send(me, prepare_done{*result}); });
+  on_disk(*s.disk, disk_lane::background, log_writer_actor{self}, [log = s.log] {
+    return prepare_done{log->prepare()};
+  });
 }
 
 void start_write(log_writer_self self) {
   auto& s = self->state;
   if (s.writing || s.failed || s.waiting.empty()) return;
   s.writing = true;
-  struct writing {
-    std::vector<raft::save_batch> batches;
-    write_done done;
-  };
-  auto now = std::make_shared<writing>();
-  now->batches = std::exchange(s.waiting, {});
-  now->done.orders = now->batches.size();
-  now->done.last = last_of(now->batches);
-  if (now->done.orders > 1) sometimes(probe::orders_written_together);
-  for (const auto& b : now->batches)
+  auto batches = std::exchange(s.waiting, {});
+  write_done done{batches.size(), last_of(batches), {}};
+  if (done.orders > 1) sometimes(probe::orders_written_together);
+  for (const auto& b : batches)
     s.bytes_since_prepare += bytes_of(b);
   // An order without content only waits for those before it: no write, but still its turn.
-  std::erase_if(now->batches, [](const auto& b) { return b.empty(); });
-  if (now->batches.empty()) {
+  std::erase_if(batches, [](const auto& b) { return b.empty(); });
+  if (batches.empty()) {
     sometimes(probe::promise_without_save);
-    self->send(log_writer_actor{self}, std::move(now->done));
-    return;
+    return self->send(log_writer_actor{self}, std::move(done));
   }
-  s.disk->run(
-      disk_lane::log,
-      [log = s.log, now] { now->done.result = log->append(now->batches); },
-      [me = log_writer_actor{self}, now] { caf::anon_send(me, std::move(now->done)); });
+  auto append = [log = s.log, batches = std::move(batches), done] {
+    return write_done{done.orders, done.last, log->append(batches)};
+  };
+  on_disk(*s.disk, disk_lane::log, log_writer_actor{self}, std::move(append));
   prepare_ahead(self);
 }
 

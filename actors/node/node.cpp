@@ -375,7 +375,7 @@ node_actor::behavior_type node(
       [=](log_loaded& in) { after_ticks(self, [&] { step(self, std::move(in.entries)); }); },
       [=](const log_failed& f) { fail(self, f.why); },
       [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
-      [=](peer_greeted& p) { after_ticks(self, [&] { note_greeting(self, std::move(p)); }); },
+      [=](peer_greeted& p) { after_ticks(self, [&] { on_peer_hello(self, std::move(p)); }); },
       [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },
       [=](const expelled& e) { fail(self, absl::FailedPreconditionError(e.why)); },
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },

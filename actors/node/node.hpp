@@ -14,6 +14,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/node/disk_comparison.hpp"
 #include "actors/node/request_timer.hpp"
+#include "actors/rules/core_observer.hpp"
 #include "actors/rules/member_notes.hpp"
 #include "actors/rules/replica_setup.hpp"
 
@@ -69,7 +70,7 @@ struct node_state {
   turn this_turn;
   request_timer timing;
   std::deque<pending_save> held;  // by save order
-  leadership told;                // what its colleagues know
+  leadership told;                // what the other actors know
   alarm::time_point counted;      // the core has counted the ticks until then
   alarm next_ticks;
   std::function<void(const absl::Status&)> handing_over;  // hears how it ended; null: it is not
@@ -81,7 +82,7 @@ struct node_state {
   bool has_log = false;                // on its disk, not only in memory
   std::optional<membership> members;
   std::vector<removal> removals;  // that were asked for
-  roster told_roster;             // what its colleagues know
+  roster told_roster;             // what the other actors know
   bool is_member = false;
   std::optional<configuration_state> configured;  // when members were looked at last
 };

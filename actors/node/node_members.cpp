@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_members.hpp"
 
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "raft/base/planted.hpp"
@@ -36,7 +37,7 @@ void tell(node_self self) {
   s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
   s.parts.view->heard = s.members->heard();
   if (now == s.told_roster) return;
-  const bool is_known = !s.core->members().cluster.empty();
+  const bool is_known = !format_1::is_in_use(s.core->members());
   if (is_known && now.members != s.told_roster.members && s.parts.on_members)
     s.parts.on_members(now.members);
   s.parts.view->members = now.members;
@@ -159,7 +160,7 @@ void finish_renewal(node_self self, const number_renewed& now) {
   step(self, raft::renumbered{now.self});
 }
 
-void note_greeting(node_self self, peer_greeted greeted) {
+void on_peer_hello(node_self self, peer_greeted greeted) {
   auto& s = self->state;
   peer_hello& said = greeted.said;
   const node_id peer = said.id;

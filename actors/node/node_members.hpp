@@ -14,7 +14,7 @@ void begin_renewal(node_self self);
 /// It goes on as a newcomer, which takes its own place as one with an emptied disk does.
 void finish_renewal(node_self self, const number_renewed& now);
 
-void note_greeting(node_self self, peer_greeted greeted);
+void on_peer_hello(node_self self, peer_greeted greeted);
 void remove_member(node_self self, const removal& order);
 
 }  // namespace atomix::actors

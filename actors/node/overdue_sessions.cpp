@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/overdue_sessions.hpp"
 
+#include "actors/base/parse.hpp"
+
 #include "resources/session.pb.h"
 
 #include "raft/base/probe.hpp"
@@ -12,11 +14,8 @@ namespace {
 
 /// Of which sessions the entry is a sign of life.
 std::vector<session_id> sessions_of(const raft::entry& entry) {
-  log::Entry e;
-  const auto bytes = entry.data.view();
-  if (entry.kind != raft::entry_kind::command
-      || !e.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return {};
+  if (entry.kind != raft::entry_kind::command) return {};
+  const log::Entry e = parse<log::Entry>(entry.data.view()).value_or(log::Entry{});
   using body = log::Entry::BodyCase;
   switch (e.body_case()) {
     case body::kCommand:

@@ -2,6 +2,7 @@
 #include "actors/peers/hello_check.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/rules/format_1.hpp"
 
 #include "net/wire.pb.h"
 
@@ -25,22 +26,6 @@ bool is_listed(const roster& roster, node_id id) {
   return std::ranges::find(roster.members, id, &known_member::id) != roster.members.end();
 }
 
-// A log of format 1, or an empty one, and a program that knows no other.
-absl::Status check_older(const roster& roster, const peer_hello& hello, node_id to) {
-  const peer_hello& mine = roster.mine;
-  const std::string& me = mine.name;
-  if (mine.is_new || !mine.cluster.empty()) {
-    return hello_error(
-        me, hello, " runs an older program, which cannot tell members apart: upgrade it. This is ");
-  }
-  if (to != mine.id) {
-    return hello_error(me, hello, " expects another member: the lists of members differ. This is ");
-  }
-  if (is_listed(roster, hello.id)) return absl::OkStatus();
-  return hello_error(
-      me, hello, " is not in the list of members: start both with the same list. This is ");
-}
-
 }  // namespace
 
 absl::Status check_hello(
@@ -61,7 +46,12 @@ absl::Status check_hello(
         cluster_name,
         "': check the addresses in its list of members"));
   }
-  if (hello.uuid.empty()) return check_older(roster, hello, node_id{raw.to()});
+  if (format_1::is_old_program(hello)) {
+    const char* const why = format_1::refusal_of_old_program(
+        roster.mine, node_id{raw.to()}, is_listed(roster, hello.id));
+    return why == nullptr ? absl::OkStatus()
+                          : hello_error(me, hello, absl::StrCat(why, " This is "));
+  }
   if (!raw.to_name().empty() && raw.to_name() != me) {
     return hello_error(
         me,
@@ -70,8 +60,7 @@ absl::Status check_hello(
             " looks for ", escaped(raw.to_name()), " here: correct that address. This is "));
   }
   const std::string& cluster = cluster_of(roster.mine);
-  // Its log is of format 1, and does not name the members.
-  if (!hello.is_new && hello.cluster.empty() && !roster.settled.is_none()
+  if (!hello.is_new && format_1::is_in_use(hello) && !roster.settled.is_none()
       && !is_listed(roster, hello.id))
     return hello_error(me, hello, " is no member any more of the cluster of ");
   const bool is_same = cluster_of(hello).empty() || cluster.empty() || cluster_of(hello) == cluster;

@@ -5,10 +5,11 @@
 #include "actors/base/parse.hpp"
 #include "actors/peers/hello_check.hpp"
 #include "actors/peers/peer_identity.hpp"
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
+#include "net/frame.hpp"
 #include "net/wire.pb.h"
-#include "net/wire_codec.hpp"
 
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
@@ -62,7 +63,7 @@ void answer_caller(
 // A newcomer knows only one member, and must find the leader. A member that was away may not know
 // the leader, and the leader may not know its new address.
 void report_members(const peers_state& s, net::connection_id caller) {
-  if (!s.roster.mine.cluster.empty()) answer_caller(s, caller, s.roster.members);
+  if (!format_1::is_in_use(s.roster.mine)) answer_caller(s, caller, s.roster.members);
 }
 
 // A newcomer may replace a member that is gone. A dead connection is noticed only when it is used,

@@ -3,8 +3,8 @@
 
 #include "actors/peers/peer_identity.hpp"
 
+#include "net/frame.hpp"
 #include "net/wire.pb.h"
-#include "net/wire_codec.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/base/planted.hpp"

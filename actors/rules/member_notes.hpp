@@ -5,6 +5,8 @@
 
 #include "actors/base/world.hpp"
 
+#include "raft/storage/file_system.hpp"
+
 #include <absl/status/statusor.h>
 
 #include <cstdint>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/membership.hpp"
 
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
 
 #include "raft/base/planted.hpp"
@@ -25,6 +26,13 @@ std::set<std::string> common(const std::set<std::string>& a, const std::set<std:
 std::set<std::string> used(std::set<std::string> features) {
   features.erase(feature_takes_over);
   return features;
+}
+
+raft::configuration as_new_cluster(raft::configuration c, const membership_setup& own) {
+  c.cluster = own.new_cluster;
+  c.limits = own.limits;
+  c.features = used(own.features);
+  return c;
 }
 
 }  // namespace
@@ -88,10 +96,7 @@ std::optional<raft::input> membership::form_cluster() const {
 }
 
 raft::configuration membership::first_configuration() const {
-  raft::configuration c;
-  c.cluster = own_.new_cluster;
-  c.limits = own_.limits;
-  c.features = used(own_.features);
+  raft::configuration c = as_new_cluster({}, own_);
   c.voters.insert(own_.self);
   c.members[own_.self] = {own_.uuid, own_.name, own_.address};
   for (const auto& [id, g] : greeted_) {
@@ -108,8 +113,12 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   if (core.members().voters.empty()) return form_cluster();
   if (!core.may_reconfigure()) return std::nullopt;
   raft::configuration next = core.members();
-  if (next.cluster.empty()) {
-    auto complete = begin_format_2(std::move(next));
+  if (format_1::is_in_use(next)) {
+    const auto is_leaving = [this](const std::string& name) {
+      return is_wanted_without(name);
+    };
+    auto complete =
+        format_1::begin_format_2(as_new_cluster(next, own_), own_, greeted_, is_leaving);
     if (!complete) return std::nullopt;
     return raft::reconfigure{*std::move(complete)};
   }
@@ -144,39 +153,13 @@ std::optional<raft::configuration> membership::next_removal(
   return std::nullopt;
 }
 
-/// Somebody asked for it, or another has come for its place.
+/// Its removal was requested, or a newcomer asks for its place.
 bool membership::is_wanted_without(const std::string& name) const {
   return to_remove_.contains(name)
          || std::any_of(greeted_.begin(), greeted_.end(), [&](const auto& other) {
               const peer_hello& g = other.second;
               return g.is_new && (g.name == name || g.is_new->replaces == name);
             });
-}
-
-/// A log of format 1 names no members: all of them are asked who they are. One that never comes may
-/// be left out only if it is to be removed.
-std::optional<raft::configuration> membership::begin_format_2(raft::configuration c) const {
-  if (!own_.features.contains(feature_format_2)) return std::nullopt;
-  c.cluster = own_.new_cluster;
-  c.limits = own_.limits;
-  c.features = used(own_.features);
-  for (const known_member& m : own_.listed) {
-    if (m.id == own_.self) {
-      c.members[m.id] = {own_.uuid, own_.name, own_.address};
-      continue;
-    }
-    const auto there = greeted_.find(m.id);
-    if (there == greeted_.end()) {
-      if (!is_wanted_without(m.name)) return std::nullopt;
-      c.members[m.id] = {{}, m.name, m.address};
-      continue;
-    }
-    const peer_hello& g = there->second;
-    if (!g.features.contains(feature_format_2)) return std::nullopt;
-    c.members[m.id] = {g.uuid, g.name, g.address};
-    c.features = common(c.features, g.features);
-  }
-  return c;
 }
 
 /// New addresses, and what all members can do by now.
@@ -199,7 +182,7 @@ void membership::refresh(raft::configuration& c) const {
 
 absl::Status membership::check_removal(const raft::core& core, const std::string& name) const {
   raft::configuration next = core.members();
-  if (next.cluster.empty()) {
+  if (format_1::is_in_use(next)) {
     const std::string old = who_lacks(feature_format_2);
     if (!old.empty()) {
       return absl::FailedPreconditionError(absl::StrCat(

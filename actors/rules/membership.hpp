@@ -4,6 +4,7 @@
 /// follows the next step. Only a leader changes a cluster that exists.
 #pragma once
 
+#include "actors/rules/membership_setup.hpp"
 #include "actors/rules/peer_hello.hpp"
 
 #include "raft/core/core.hpp"
@@ -18,33 +19,6 @@
 #include <vector>
 
 namespace atomix::actors {
-
-/// A member as its names tell it; its number is known once it has greeted, or from the log.
-struct known_member {
-  node_id id;
-  std::string name;
-  std::string address;  ///< empty: not known
-  bool votes = true;
-  friend bool operator==(const known_member&, const known_member&) = default;
-};
-
-/// What a member starts with.
-struct membership_setup {
-  node_id self;
-  std::string name;
-  std::string uuid;
-  std::string address;
-  std::set<std::string> features;               ///< of this program
-  std::map<std::string, std::uint64_t> limits;  ///< for a new cluster
-  std::string new_cluster;                      ///< UUID for it
-  std::vector<known_member> listed;  ///< as the operator said; with numbers in a log of format 1
-  bool joins = false;
-  bool may_found = true;  ///< a new cluster
-  std::string replaces;
-  /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
-  std::set<std::string> former_addresses;
-  std::uint64_t election_timeout_ms = 0;
-};
 
 class membership {
  public:
@@ -96,7 +70,6 @@ class membership {
   [[nodiscard]] std::set<std::string> expected() const;
   [[nodiscard]] std::optional<raft::input> form_cluster() const;
   [[nodiscard]] raft::configuration first_configuration() const;
-  [[nodiscard]] std::optional<raft::configuration> begin_format_2(raft::configuration c) const;
   [[nodiscard]] bool is_wanted_without(const std::string& name) const;
   [[nodiscard]] absl::Status take_in(const peer_hello& g, raft::configuration& c) const;
   [[nodiscard]] bool can_reach(const peer_hello& g) const;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which newcomers a leader takes in, and in whose place.
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/membership.hpp"
 
@@ -116,7 +117,7 @@ absl::Status membership::check_name(const raft::core& core, const peer_hello& g)
 }
 
 absl::Status membership::check_newcomer(const raft::core& core, const peer_hello& g) {
-  if (!g.is_new || !core.may_reconfigure() || core.members().cluster.empty()
+  if (!g.is_new || !core.may_reconfigure() || format_1::is_in_use(core.members())
       || core.members().members.contains(g.id))
     return absl::OkStatus();
   const log_time now = core.view().now;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What other members, clients and the operator are told about the members.
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/membership.hpp"
 
@@ -46,7 +47,7 @@ std::string membership::usable_address(const raft::member_facts& facts) const {
 
 std::vector<known_member> membership::members(const raft::core& core) const {
   const raft::configuration& c = core.members();
-  if (c.cluster.empty()) return own_.listed;
+  if (format_1::is_in_use(c)) return own_.listed;
   std::vector<known_member> all;
   all.reserve(c.members.size());
   for (const auto& [id, facts] : c.members)

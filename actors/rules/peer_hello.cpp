@@ -42,10 +42,6 @@ std::string feature_of_type(const std::string& type) {
   return "type " + type;
 }
 
-std::string held_back(const std::string& type) {
-  return type + ", which can be used once all members run the present version";
-}
-
 void write(const peer_hello& g, wire::PeerHello& hello) {
   hello.set_from(g.id.value());
   hello.set_name(g.name);

@@ -24,9 +24,6 @@ inline constexpr const char* feature_snapshots = "snapshots";
 inline constexpr const char* feature_successors = "learners replace voters";
 /// Types of resources are features, too.
 [[nodiscard]] std::string feature_of_type(const std::string& type);
-/// What the log says instead of `type` while members with older programs may be there: no program
-/// has such a type.
-[[nodiscard]] std::string held_back(const std::string& type);
 
 /// Of one that does not know itself to be a member.
 struct newcomer {

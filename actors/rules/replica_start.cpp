@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/replica_start.hpp"
 
+#include "actors/rules/format_1.hpp"
+
 #include "raft/base/prng.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/identity.hpp"
@@ -163,7 +165,7 @@ absl::StatusOr<member_identity> identity_of(
   if (!renewed.ok()) return renewed.status();
   if (!renewed->empty()) return member_identity{id_of(*renewed->begin()), *renewed->begin()};
   // In format 1 numbers are made of names, and an empty directory looks like the one before it.
-  return member_identity{id_of(made_in == 1 ? name : uuid), uuid};
+  return member_identity{id_of(format_1::has_created(made_in) ? name : uuid), uuid};
 }
 
 bool is_wildcard(const std::string& address) {
@@ -205,8 +207,9 @@ raft::options core_options(
   auto options = setup.timing;
   options.self = self;
   options.initial = {};
-  if (found.made_in == 1 && known.first) options.initial.voters = known.first->voters;
-  if (found.made_in == 1 && !known.first) {
+  if (format_1::has_created(found.made_in) && known.first)
+    options.initial.voters = known.first->voters;
+  if (format_1::has_created(found.made_in) && !known.first) {
     for (const auto& m : setup.members)
       options.initial.voters.insert(id_of(m.name));
   }
@@ -242,7 +245,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   // The same at each attempt: a power cut may undo the first one.
   m.new_cluster = fresh_uuid(id_of(found.uuid).value());
   for (const auto& listed : setup.members) {
-    const node_id number = found.made_in == 1 ? id_of(listed.name) : node_id{};
+    const node_id number = format_1::has_created(found.made_in) ? id_of(listed.name) : node_id{};
     m.listed.push_back({number, listed.name, listed.address.to_string()});
   }
   m.joins = !setup.join.empty();

@@ -7,8 +7,6 @@
 
 #include "net/tcp.hpp"
 
-#include "raft/storage/posix_file_system.hpp"
-
 #include <caf/all.hpp>
 
 #include <asio/post.hpp>
@@ -24,7 +22,7 @@ namespace atomix::actors {
 struct runtime::parts {
   asio::io_context loop{1};
   std::unique_ptr<net::transport> network;
-  std::unique_ptr<raft::file_system> files;
+  std::shared_ptr<raft::file_system> files;
   std::unique_ptr<disk_threads> disk;
   caf::actor_system_config config;
   std::unique_ptr<caf::actor_system> system;
@@ -65,7 +63,10 @@ void report_reload(const log_sink& log, const absl::Status& outcome) {
 
 }  // namespace
 
-runtime::runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentials> tls)
+runtime::runtime(
+    std::shared_ptr<net::tls_credentials> tls,
+    std::shared_ptr<raft::file_system> files,
+    log_sink log)
     : parts_(std::make_unique<parts>()) {
   auto& p = *parts_;
   net::tcp_options tcp;
@@ -74,10 +75,8 @@ runtime::runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentia
     report_reload(log, outcome);
   };
   p.network = net::make_tcp_transport(p.loop, tcp);
-  if (disk == disk_use::posix) {
-    p.files = raft::posix_file_system();
-    p.disk = std::make_unique<disk_threads>(p.loop);
-  }
+  p.files = std::move(files);
+  if (p.files) p.disk = std::make_unique<disk_threads>(p.loop);
   p.world.network = p.network.get();
   p.world.files = p.files.get();
   p.world.disk = p.disk.get();

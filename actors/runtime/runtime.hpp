@@ -16,8 +16,6 @@
 
 namespace atomix::actors {
 
-enum class disk_use : std::uint8_t { none, posix };
-
 /// Where callbacks of one client or replica run: on two threads of the runtime, which start when
 /// they are needed.
 struct user_queues {
@@ -34,8 +32,11 @@ struct user_queues {
 
 class runtime {
  public:
-  /// Starts the thread. `log` gets sentences from that thread.
-  runtime(disk_use disk, log_sink log, std::shared_ptr<net::tls_credentials> tls = nullptr);
+  /// Starts the thread. `log` gets sentences from that thread. A client has no `files`.
+  explicit runtime(
+      std::shared_ptr<net::tls_credentials> tls = nullptr,
+      std::shared_ptr<raft::file_system> files = nullptr,
+      log_sink log = {});
   runtime(const runtime&) = delete;
   runtime& operator=(const runtime&) = delete;
   /// Stops the thread; actors that are left are ended without running. Then callbacks that wait are

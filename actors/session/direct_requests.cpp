@@ -3,7 +3,7 @@
 
 #include "actors/base/refusal.hpp"
 
-#include "net/wire_codec.hpp"
+#include "net/frame.hpp"
 #include "resources/handle/consistency.hpp"
 
 #include "raft/base/check.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/direct_services.hpp"
 
-#include "net/wire_codec.hpp"
+#include "net/frame.hpp"
 
 #include <utility>
 

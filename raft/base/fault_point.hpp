@@ -4,8 +4,7 @@
 #pragma once
 
 #ifdef ATOMIX_COMMON
-#error \
-    "This differs in the simulator: move the source from COMMON to SOURCES in its CMakeLists.txt."
+#error "This differs in the simulator: include it in the source itself, and run cmake again."
 #endif
 
 #include <string_view>

@@ -5,7 +5,7 @@
 #pragma once
 
 #ifdef ATOMIX_COMMON
-#error "This differs in the simulator: list the source under SOURCES in its CMakeLists.txt."
+#error "This differs in the simulator: include it in the source itself, and run cmake again."
 #endif
 
 #include <cstdint>

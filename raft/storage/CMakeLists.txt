@@ -1,6 +1,5 @@
-atomix_library(
-  atomix_storage
-  SOURCES recovery.cpp segmented_log.cpp segmented_log_read.cpp
-  COMMON batch_encoder.cpp directory_scan.cpp identity.cpp mapped_bytes.cpp members.cpp origin.cpp posix_file_system.cpp
-         record.cpp restored_directory.cpp segment.cpp settle.cpp setup.cpp snapshot_file.cpp snapshot_stream.cpp text_file.cpp
-  DEPENDS atomix_core absl::span absl::strings absl::str_format)
+# Clients check the backups that they save.
+atomix_library(atomix_backup_check SOURCES snapshot_stream.cpp DEPENDS atomix_base absl::strings)
+atomix_find_sources(sources *.cpp)
+list(REMOVE_ITEM sources snapshot_stream.cpp)
+atomix_library(atomix_storage SOURCES ${sources} DEPENDS atomix_backup_check atomix_core absl::span absl::str_format)

@@ -1,5 +1,5 @@
 # The checker of histories: needs neither the simulator nor actors.
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
+atomix_find_sources(sources *.cpp)
 atomix_simulation_library(
   atomix_checker
   SOURCES ${sources}

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/base/world.hpp"
+#include "actors/rules/core_observer.hpp"
 
 #include <functional>
 #include <utility>

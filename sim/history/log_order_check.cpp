@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/log_order_check.hpp"
 
+#include "actors/rules/format_1.hpp"
 #include "actors/rules/peer_hello.hpp"
 #include "sim/history/fault_free_checks.hpp"
 #include "sim/history/log_time.hpp"
@@ -169,7 +170,7 @@ class log_order_check {
       const std::string& type = call.resource.type;
       const bool same = c != nullptr && c->operation == call.operation
                         && c->resource == call.resource.name
-                        && (c->type == type || c->type == actors::held_back(type));
+                        && (c->type == type || c->type == actors::format_1::held_back(type));
       const bool refused = call.returned && call.outcome == certainty::not_done;
       if (refused && (!same || c->code != call.code)) continue;
       ++next;

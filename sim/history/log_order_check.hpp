@@ -11,6 +11,7 @@
 #pragma once
 
 #include "actors/base/world.hpp"
+#include "actors/rules/core_observer.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/history/fault_free_window.hpp"
 #include "sim/history/history.hpp"

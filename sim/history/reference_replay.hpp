@@ -5,6 +5,7 @@
 /// and each machine of the catalog is held to its specification (`specification/`).
 #pragma once
 
+#include "actors/rules/core_observer.hpp"
 #include "sim/resources/specified_machine.hpp"
 
 #include "resources/host/machine_host.hpp"

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/base/world.hpp"
+#include "actors/rules/core_observer.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/log_time.hpp"

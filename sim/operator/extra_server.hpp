@@ -3,6 +3,7 @@
 /// checks of Raft do not see it.
 #pragma once
 
+#include "actors/rules/core_observer.hpp"
 #include "sim/operator/operator_context.hpp"
 
 #include <memory>

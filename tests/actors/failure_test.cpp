@@ -62,7 +62,7 @@ struct mortal_client {
       session = actors::start_session(system, outside, options);
     });
   }
-  std::optional<actors::runtime> runtime{std::in_place, actors::disk_use::none, nullptr};
+  std::optional<actors::runtime> runtime{std::in_place};
   std::shared_ptr<actors::session> session;
 };
 

@@ -4,7 +4,7 @@
 
 #include "actors/base/connection.hpp"
 
-#include "net/wire_codec.hpp"
+#include "net/frame.hpp"
 
 #include <gtest/gtest.h>
 

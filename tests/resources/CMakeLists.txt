@@ -1,5 +1,5 @@
 # Tests of resources/: what is common to all types in one program, the types in another.
-file(GLOB_RECURSE common CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *_test.cpp)
+atomix_find_sources(common *_test.cpp)
 list(JOIN ATOMIX_RESOURCE_TYPES "|" types)
 set(of_types ${common})
 list(FILTER of_types INCLUDE REGEX "^(${types})/")

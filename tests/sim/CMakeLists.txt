@@ -1,36 +1,7 @@
 # Tests of sim/.
-atomix_test(
-  sim_test
-  SOURCES cluster/cluster_age_test.cpp
-          disk/log_damage_test.cpp
-          engine/event_queue_test.cpp
-          engine/process_test.cpp
-          engine/trace_test.cpp
-          faults/fault_effects_test.cpp
-          faults/fault_plan_test.cpp
-          faults/fault_words_test.cpp
-          faults/leader_hunt_test.cpp
-          history/log_order_check_test.cpp
-          history/log_time_test.cpp
-          history/session_events_test.cpp
-          invariants/disk_audit_test.cpp
-          invariants/quorum_leaders_test.cpp
-          invariants/quorum_properties_test.cpp
-          invariants/raft_properties_test.cpp
-          invariants/redundant_traffic_test.cpp
-          network/network_test.cpp
-          operator/operator_test.cpp
-          resources/exclusive_holders_test.cpp
-          resources/operation_words_test.cpp
-          resources/specification_test.cpp
-          run/record_test.cpp
-          run/regressions_test.cpp
-          run/shrink_test.cpp
-          scenario/knobs_test.cpp
-          scenario/scenario_file_test.cpp
-          workload/workload_test.cpp
-  DEPENDS atomix_sim
-  LABELS sim)
+atomix_find_sources(sources *_test.cpp)
+list(FILTER sources EXCLUDE REGEX "^(checker/|disk/disk_test|report/|run/run_test|testing/)")
+atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_sim LABELS sim)
 add_executable(sim_one_seed run/one_seed.cpp)
 target_link_libraries(sim_one_seed PRIVATE atomix_sim atomix_options)
 atomix_compile_as(sim_one_seed library)

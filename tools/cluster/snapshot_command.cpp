@@ -79,7 +79,7 @@ struct restore_arguments {
 };
 
 prng random_numbers() {
-  actors::runtime runtime{actors::disk_use::none, nullptr};
+  actors::runtime runtime;
   std::uint64_t seed = 0;
   runtime.call([&seed](caf::actor_system&, const actors::world& outside) { seed = outside.seed; });
   return prng{seed};

@@ -35,7 +35,7 @@ real_clients::real_clients(
       names_(client_names(clients)),
       world_(0),
       book_([this] { return now(); }, names_),
-      runtime_(std::make_unique<actors::runtime>(actors::disk_use::none, nullptr)) {
+      runtime_(std::make_unique<actors::runtime>()) {
   for (std::size_t i = 0; i < servers_.size(); ++i)
     recorder_.add_lane(absl::StrCat("n", i + 1), true);
   for (const std::string& name : names_) {

@@ -2,6 +2,7 @@
 // A node alone in time: when it wakes, and what it holds against whom it has not heard.
 #include "actors/node/node.hpp"
 
+#include "actors/rules/core_observer.hpp"
 #include "sim/engine/process.hpp"
 
 #include <gtest/gtest.h>

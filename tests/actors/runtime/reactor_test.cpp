@@ -56,7 +56,7 @@ constexpr bool slow_build = false;
 TEST(reactor, hears_messages_of_many_threads) {
   constexpr int threads = 4;
   constexpr int each = slow_build ? 500 : 20'000;
-  runtime r{disk_use::none, nullptr};
+  runtime r;
   auto done = std::make_shared<std::promise<int>>();
   auto result = done->get_future();
   caf::actor counter;
@@ -80,7 +80,7 @@ TEST(reactor, stops_without_sleeping) {
   constexpr int times = 5;
   const atomix::stopwatch watch;
   for (int i = 0; i < times; ++i) {
-    runtime r{disk_use::none, nullptr};
+    runtime r;
     r.call([](caf::actor_system& system, const world&) {
       dynamic_cast<reactor&>(system.scheduler()).request_stop();
     });
@@ -89,7 +89,7 @@ TEST(reactor, stops_without_sleeping) {
 }
 
 TEST(reactor, wakes_for_each_single_message) {
-  runtime r{disk_use::none, nullptr};
+  runtime r;
   const atomix::stopwatch watch;
   for (int i = 0; i < 500; ++i) {
     auto done = std::make_shared<std::promise<int>>();
@@ -107,7 +107,7 @@ TEST(reactor, wakes_for_each_single_message) {
 // time, and is about to sleep.
 TEST(reactor, wakes_for_a_message_that_comes_as_it_falls_asleep) {
   constexpr int rounds = 5'000;
-  runtime r{disk_use::none, nullptr};
+  runtime r;
   std::atomic<int> seen{0};
   caf::actor one;
   r.call([&](caf::actor_system& system, const world&) {
@@ -129,7 +129,7 @@ TEST(reactor, wakes_for_a_message_that_comes_as_it_falls_asleep) {
 }
 
 TEST(reactor, fires_timers_in_order) {
-  runtime r{disk_use::none, nullptr};
+  runtime r;
   std::promise<std::vector<int>> order;
   auto result = order.get_future();
   r.call([&](caf::actor_system& system, const world&) {
@@ -155,7 +155,7 @@ TEST(reactor, fires_timers_in_order) {
 TEST(reactor, ends_actors_that_only_a_timer_keeps) {
   const auto alive = std::make_shared<int>(1);
   {
-    runtime r{disk_use::none, nullptr};
+    runtime r;
     r.call([&](caf::actor_system& system, const world&) {
       const auto keep = [held = alive](caf::event_based_actor* self, int) -> caf::behavior {
         self->delayed_send(self, 1h, 1);
@@ -172,7 +172,7 @@ TEST(reactor, ends_actors_that_only_a_timer_keeps) {
 }
 
 TEST(runtime, runs_calls_from_its_own_thread_at_once) {
-  runtime r{disk_use::none, nullptr};
+  runtime r;
   int depth = 0;
   EXPECT_FALSE(r.is_here());
   r.call([&](caf::actor_system&, const world&) {

@@ -219,7 +219,7 @@ class scripted : public testing::Test {
   log_of<std::string> told;
   log_of<int> closed;
   std::shared_ptr<actors::session> session;
-  std::optional<runtime> life{std::in_place, disk_use::none, nullptr};
+  std::optional<runtime> life{std::in_place};
 };
 
 }  // namespace atomix::actors

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How the simulator watches a replica.
+#pragma once
+
+#include "raft/core/core.hpp"
+
+#include <cstddef>
+#include <cstdint>
+
+namespace atomix::actors {
+
+/// The state machine of a node at one index.
+struct applied_state {
+  index_t index;
+  std::uint64_t hash = 0;       ///< of everything that replicas must agree on
+  std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
+  std::size_t sessions = 0;     ///< that live
+};
+
+/// Sees every step of a node's core. For the simulator's checks; must not change anything.
+class core_observer {
+ public:
+  core_observer() = default;
+  core_observer(const core_observer&) = delete;
+  core_observer& operator=(const core_observer&) = delete;
+  virtual ~core_observer() = default;
+  /// Before its first step: what it was recovered from.
+  virtual void started(const raft::status& /*now*/) {}
+  virtual void stepped(
+      const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
+  /// Everything up to `now.index` was applied.
+  virtual void applied(node_id node, const applied_state& now) = 0;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file All that is different with a log of format 1 (docs/log_format.md). Such a log names no
+/// cluster, members or features, and the number of a member is derived from its name.
+#pragma once
+
+#include "actors/rules/membership_setup.hpp"
+#include "actors/rules/peer_hello.hpp"
+
+#include "raft/core/entry.hpp"
+
+#include <absl/functional/function_ref.h>
+
+namespace atomix::actors::format_1 {
+
+/// Also true of an empty log, which has no format yet.
+[[nodiscard]] inline bool is_in_use(const raft::configuration& c) {
+  return c.cluster.empty();
+}
+/// Also true of a node that is no member.
+[[nodiscard]] inline bool is_in_use(const peer_hello& hello) {
+  return hello.cluster.empty();
+}
+/// Whether a data directory was created in this format.
+[[nodiscard]] constexpr bool has_created(unsigned made_in) {
+  return made_in == 1;
+}
+/// Whether the sender's program knows no other format.
+[[nodiscard]] inline bool is_old_program(const peer_hello& hello) {
+  return hello.uuid.empty();
+}
+
+/// Why a caller with an old program, which means the member `to`, is refused; null if it is not.
+[[nodiscard]] const char* refusal_of_old_program(
+    const peer_hello& mine, node_id to, bool is_listed);
+
+/// Adds the members to `c`, the first configuration of format 2, as they describe themselves. Keeps
+/// the features that all of them have. None if one has an old program, or is absent and needed.
+[[nodiscard]] std::optional<raft::configuration> begin_format_2(
+    raft::configuration c,
+    const membership_setup& own,
+    const std::map<node_id, peer_hello>& connected,
+    absl::FunctionRef<bool(const std::string& name)> may_be_absent);
+
+/// Old programs may be among the members, and lack the newer resource types. So a command for such
+/// a type gets a type that no program has: it keeps its place in the session, and fails everywhere.
+void hold_back_new_type(std::string& entry);
+/// The type that `hold_back_new_type` writes instead of `type`.
+[[nodiscard]] std::string held_back(const std::string& type);
+
+}  // namespace atomix::actors::format_1

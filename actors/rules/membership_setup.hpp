@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a member knows of itself and of the others at its start.
+#pragma once
+
+#include "raft/base/ids.hpp"
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+/// A member as its names tell it; its number is known once it has greeted, or from the log.
+struct known_member {
+  node_id id;
+  std::string name;
+  std::string address;  ///< empty: not known
+  bool votes = true;
+  friend bool operator==(const known_member&, const known_member&) = default;
+};
+
+/// What a member starts with.
+struct membership_setup {
+  node_id self;
+  std::string name;
+  std::string uuid;
+  std::string address;
+  std::set<std::string> features;               ///< of this program
+  std::map<std::string, std::uint64_t> limits;  ///< for a new cluster
+  std::string new_cluster;                      ///< UUID for it
+  std::vector<known_member> listed;  ///< as the operator said; with numbers in a log of format 1
+  bool joins = false;
+  bool may_found = true;  ///< a new cluster
+  std::string replaces;
+  /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
+  std::set<std::string> former_addresses;
+  std::uint64_t election_timeout_ms = 0;
+};
+
+}  // namespace atomix::actors
