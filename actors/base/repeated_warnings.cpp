@@ -17,7 +17,7 @@
 namespace atomix::actors {
 namespace {
 
-// Strangers choose a part of what is said about them: that must not fill the memory.
+// Remote processes choose a part of these texts, which must not fill the memory.
 constexpr std::size_t kinds_max = 1000;
 constexpr std::size_t line_bytes_max = 4096;
 

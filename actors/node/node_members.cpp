@@ -132,8 +132,7 @@ void begin_renewal(node_self self) {
       absl::StrCat(
           s.parts.members.name,
           " lacks entries that it has acknowledged: its disk was put back to an earlier state, "
-          "or "
-          "has lost writes. It may have forgotten votes too, so it does not vote until it has "
+          "or has lost writes. It may have forgotten votes too, so it does not vote until it has "
           "caught up as a new member of the same name."));
   const std::string uuid = fresh_uuid(s.parts.options.seed + s.parts.options.self.value());
   s.parts.notes.write_later(
@@ -173,7 +172,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
   const bool is_confirmed = s.members->former_addresses().contains(said.address);
   s.members->greeted(std::move(said));
   if (greeted.knows_us) s.members->reached_by(peer);
-  // If this fails, the address is avoided again after a restart, until the next greeting.
+  // If this fails, the address is avoided again after a restart, until the next hello.
   if (is_confirmed) {
     s.parts.notes.write_later(
         *s.parts.disk, note::former_addresses, s.members->former_addresses(), [](const auto&) {});

@@ -129,7 +129,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
     raft::configuration with_it = next;
     if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
     if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
-    if (!take_in(g, with_it).ok()) continue;
+    if (!admit(g, with_it).ok()) continue;
     if (core.can_carry(with_it)) return raft::reconfigure{std::move(with_it)};
   }
   if (next == core.members()) return std::nullopt;

@@ -126,7 +126,7 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
     if (absl::Status is_free = check_name(core, g); !is_free.ok()) return is_free;
   }
   raft::configuration next = core.members();
-  if (absl::Status taken = take_in(g, next); !taken.ok()) return taken;
+  if (absl::Status taken = admit(g, next); !taken.ok()) return taken;
   if (!can_reach(g) && now >= later(since, time_to_reach_ms)) {
     return absl::UnavailableError(absl::StrCat(
         g.name,
@@ -141,7 +141,7 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
       "too few members of ", names_of(core.members()), " are running to take in ", g.name));
 }
 
-absl::Status membership::take_in(const peer_hello& g, raft::configuration& c) const {
+absl::Status membership::admit(const peer_hello& g, raft::configuration& c) const {
   const std::string& place = place_wanted_by(g, c);
   if (auto s = check_features(g, c); !s.ok()) return s;
   if (auto s = check_place(g, c, place); !s.ok()) return s;

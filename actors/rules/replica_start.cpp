@@ -178,10 +178,8 @@ std::string copy_text(const std::string& name, const member_notes& notes) {
       "this data directory is a copy: ",
       name,
       " runs elsewhere with the original, and this server has reached its cluster. To make the "
-      "copy "
-      "a cluster of its own, use: atomix recover --copy. To run it among other copies, let "
-      "--cluster "
-      "name only their addresses, and delete ",
+      "copy a cluster of its own, use: atomix recover --copy. To run it among other copies, let "
+      "--cluster name only their addresses, and delete ",
       notes.path_of(note::copy));
 }
 

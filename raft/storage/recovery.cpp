@@ -365,8 +365,7 @@ absl::Status damaged(const std::string& what) {
       what,
       " Restore this member from the others: move the directory away, and start the member with an "
       "empty one and --no-new-cluster. Do not delete single files by hand: the member could then "
-      "forget what it "
-      "has promised."));
+      "forget what it has promised."));
 }
 
 absl::StatusOr<std::uint64_t> last_segment(

@@ -39,6 +39,8 @@ class Headers(unittest.TestCase):
             os.path.relpath(os.path.join(folder, name), include)
             for folder, _, names in os.walk(os.path.join(include, "atomix")) for name in names)
         self.assertIn("atomix/lock.hpp", headers)
+        for earlier in ("actors/version.hpp", "resources/future.hpp", "resources/machine.hpp", "sim/checker/model.hpp"):
+            self.assertIn(f"atomix/{earlier}", headers)
         # <atomix/lock.hpp> is one line: with it, what it includes is compiled alone.
         # So is each path of an earlier release. Of several ways to one header, the first is compiled.
         ways = {}

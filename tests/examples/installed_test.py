@@ -110,6 +110,16 @@ class Examples(unittest.TestCase):
                 candidates.start(leader)
                 leader = successor
 
+    def test_a_client_contains_no_server(self):
+        of_servers = (r"atomix::raft::\w+", r"atomix::actors::(?:gateway|log_applier|membership|peer_links)\b",
+                      r"atomix::resources::(?:session_table::|\w+::machine::apply)")
+        server = run("nm", "-C", os.path.join(EXAMPLES, "leader_election"))
+        client = run("nm", "-C", os.path.join(EXAMPLES, "distributed_lock"))
+        for pattern in of_servers:
+            self.assertTrue(re.search(pattern, server), pattern)
+            found = set(re.findall(pattern, client)) - {"atomix::raft::file_system"}  # a null pointer has this type
+            self.assertEqual(found, set())
+
     def test_the_clients(self):
         with Candidates() as candidates:
             candidates.elected()

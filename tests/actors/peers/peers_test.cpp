@@ -5,6 +5,7 @@
 #include "sim/engine/process.hpp"
 
 #include "net/wire.pb.h"
+#include "net/wire_codec.hpp"
 
 #include <functional>
 #include <string>
