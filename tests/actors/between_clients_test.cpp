@@ -9,19 +9,7 @@
 namespace atomix::between_clients_test {
 namespace {
 
-class clients : public testing::Test {
- protected:
-  static void SetUpTestSuite() {
-    shared = new running_cluster{3};
-    shared->start_all();
-  }
-  static void TearDownTestSuite() {
-    delete shared;
-    shared = nullptr;
-  }
-  static running_cluster* shared;
-};
-running_cluster* clients::shared = nullptr;
+struct clients : shared_cluster_fixture {};
 
 TEST_F(clients, wait_until_others_have_handled_their_events) {
   const auto writer = shared->connect();

@@ -56,8 +56,7 @@ TEST(callback_strand, does_not_wait_for_the_callbacks_of_others) {
 }
 
 TEST(callbacks, may_wait_for_futures) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   const auto c = servers.connect();
   const auto n = c.get<counter>("n");
   const promise<std::int64_t> seen;
@@ -74,8 +73,7 @@ TEST(callbacks, may_wait_for_futures) {
 
 // It used to run on the thread that keeps the session alive.
 TEST(callbacks, that_work_for_longer_than_the_timeout_lose_no_session) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   auto options = servers.how_to_connect();
   options.session_timeout = milliseconds{500};
   log_of<session_state> states;
@@ -94,8 +92,7 @@ TEST(callbacks, that_work_for_longer_than_the_timeout_lose_no_session) {
 }
 
 TEST(callbacks, that_work_do_not_hold_up_losses_and_states) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   auto options = servers.how_to_connect();
   options.session_timeout = milliseconds{500};
   log_of<session_state> states;

@@ -19,8 +19,7 @@ TEST(client_connect, tells_each_servers_reason) {
 }
 
 TEST(client_connect, is_refused_by_another_cluster_at_once) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   auto options = servers.how_to_connect();
   options.cluster = "moon";
   options.connect_timeout = milliseconds{60'000};

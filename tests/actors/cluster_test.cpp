@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replicas and clients that are well: every handle, events, sessions.
-#include <atomic>
 
 #include "tests/actors/running_cluster.hpp"
 #include "tests/actors/stopwatch.hpp"
@@ -8,19 +7,7 @@
 namespace atomix {
 namespace {
 
-class cluster : public testing::Test {
- protected:
-  static void SetUpTestSuite() {
-    shared = new running_cluster{3};
-    shared->start_all();
-  }
-  static void TearDownTestSuite() {
-    delete shared;
-    shared = nullptr;
-  }
-  static running_cluster* shared;
-};
-running_cluster* cluster::shared = nullptr;
+struct cluster : shared_cluster_fixture {};
 
 TEST_F(cluster, serves_every_handle) {
   const auto c = shared->connect();
@@ -221,8 +208,7 @@ TEST_F(cluster, names_are_bytes) {
 }
 
 TEST(catalog, that_is_too_large_is_refused_and_does_no_harm) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   const auto c = servers.connect();
   for (const char letter : {'a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'})
     ASSERT_TRUE(await(c.get<counter>(std::string(4'000'000U, letter)).increment_and_get()).ok());

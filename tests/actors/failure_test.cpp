@@ -9,8 +9,7 @@ namespace atomix {
 namespace {
 
 TEST(failover, a_client_goes_on_and_each_call_counts_once) {
-  running_cluster servers{3};
-  servers.start_all();
+  started_cluster servers{3};
   log_of<session_state> states;  // outlives the client, which tells it of its own end
   const auto c = servers.connect();
   c.on_state_change([&](session_state s) { states.add(s); });
@@ -31,8 +30,7 @@ TEST(failover, a_client_goes_on_and_each_call_counts_once) {
 }
 
 TEST(restart, a_cluster_remembers_what_it_was_told) {
-  running_cluster servers{3};
-  servers.start_all();
+  started_cluster servers{3};
   auto options = servers.how_to_connect();
   options.session_timeout = milliseconds{20'000};
   const auto c = servers.connect(options);
@@ -67,8 +65,7 @@ struct mortal_client {
 };
 
 TEST(expiry, what_a_vanished_client_held_goes_to_the_next_in_line) {
-  running_cluster servers{3};
-  servers.start_all();
+  started_cluster servers{3};
   mortal_client holder{servers.how_to_connect()};
   const auto first = await(lock{holder.session, "l"}.acquire());
   ASSERT_TRUE(first.ok());
@@ -82,8 +79,7 @@ TEST(expiry, what_a_vanished_client_held_goes_to_the_next_in_line) {
 }
 
 TEST(expiry, who_uses_a_session_whose_thread_is_gone_is_told) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   log_of<session_state> states;
   mortal_client mortal{servers.how_to_connect()};
   const counter n{mortal.session, "n"};
@@ -98,8 +94,7 @@ TEST(expiry, who_uses_a_session_whose_thread_is_gone_is_told) {
 }
 
 TEST(expiry, a_client_cut_off_hears_of_it_before_the_cluster_gives_its_lock_away) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   auto options = servers.how_to_connect();
   options.session_timeout = milliseconds{500};
   const auto c = servers.connect(options);
@@ -131,23 +126,20 @@ TEST(expiry, the_handles_of_a_replica_go_on_in_its_next_session) {
 }
 
 TEST(stopped_replica, has_a_session_that_fails) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   EXPECT_TRUE(await(servers.at(0).get<counter>("n").increment_and_get()).ok());
   servers.at(0).stop();
   EXPECT_TRUE(absl::IsFailedPrecondition(await(servers.at(0).get<counter>("n").get()).status()));
   EXPECT_FALSE(servers.at(0).is_leader());
   EXPECT_TRUE(servers.at(0).wait().ok());
 
-  running_cluster unused{1};
-  unused.start_all();
+  started_cluster unused{1};
   unused.at(0).stop();
   EXPECT_TRUE(absl::IsFailedPrecondition(await(unused.at(0).get<counter>("n").get()).status()));
 }
 
 TEST(stopped_replica, may_be_stopped_by_its_own_completion) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   const promise<void> stopped;
   on_thread_of(servers.at(0), [&] {
     servers.at(0).get<counter>("n").increment_and_get().then(

@@ -21,6 +21,7 @@
 #include <condition_variable>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -200,6 +201,18 @@ class running_cluster {
   std::vector<std::string> servers_;
   std::vector<std::string> members_;
   std::vector<std::optional<replica>> replicas_;
+};
+
+struct started_cluster : running_cluster {
+  explicit started_cluster(std::size_t size) : running_cluster(size) { start_all(); }
+};
+
+/// Three replicas that serve all tests of a suite.
+struct shared_cluster_fixture : testing::Test {
+  static void SetUpTestSuite() { shared = std::make_unique<started_cluster>(3U); }
+  static void TearDownTestSuite() { shared.reset(); }
+
+  static inline std::unique_ptr<started_cluster> shared;
 };
 
 }  // namespace atomix

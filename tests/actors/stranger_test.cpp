@@ -31,11 +31,14 @@ class stranger {
     std::error_code ignored;  // it may have been hung up on already
     asio::write(socket_, asio::buffer(bytes), ignored);
   }
+  void say_frame(net::frame_type type, const std::string& payload) {
+    std::string bytes;
+    net::append_frame(bytes, type, payload);
+    say(bytes);
+  }
   template <class Message>
   void say(net::frame_type type, const Message& message) {
-    std::string bytes;
-    net::append_frame(bytes, type, message.SerializeAsString());
-    say(bytes);
+    say_frame(type, message.SerializeAsString());
   }
   void say_hello() { say(net::frame_type::client_hello, wire::ClientHello{}); }
   /// The next frame; nothing at the end of the connection, or when patience has run out.
@@ -135,26 +138,20 @@ TEST_F(strangers, all_who_come_at_once_are_answered) {
 
 TEST_F(strangers, a_hello_is_small) {
   stranger s{server.port(0)};
-  std::string bytes;
-  net::append_frame(bytes, net::frame_type::client_hello, std::string(100'000, 'x'));
-  s.say(bytes);
+  s.say_frame(net::frame_type::client_hello, std::string(100'000, 'x'));
   EXPECT_TRUE(s.is_hung_up_on());
   EXPECT_TRUE(server.said("more than the limit of 16384"));
 }
 
 TEST_F(strangers, garbage_in_good_frames_is_refused) {
   for (const auto type : {net::frame_type::client_hello, net::frame_type::peer_hello}) {
-    std::string bytes;
-    net::append_frame(bytes, type, "\xff\xff\xff garbage");
     stranger s{server.port(0)};
-    s.say(bytes);
+    s.say_frame(type, "\xff\xff\xff garbage");
     EXPECT_EQ(has(s.refusal(), "malformed hello"), "");
   }
   stranger s{server.port(0)};
   s.say_hello();
-  std::string bytes;
-  net::append_frame(bytes, net::frame_type::requests, "\xff\xff\xff garbage");
-  s.say(bytes);
+  s.say_frame(net::frame_type::requests, "\xff\xff\xff garbage");
   EXPECT_EQ(has(s.refusal(), "malformed requests"), "");
 }
 

@@ -138,8 +138,7 @@ TEST(users_machine, is_not_dropped_by_a_recovery_that_does_not_have_it) {
 }
 
 TEST(users_machine, is_refused_by_servers_that_do_not_have_it) {
-  running_cluster servers{1};
-  servers.start_all();
+  started_cluster servers{1};
   const auto c = servers.connect();
   const auto refused = await(c.get<maximum>("m").offer(3));
   EXPECT_TRUE(absl::IsInvalidArgument(refused.status())) << refused.status();

@@ -52,9 +52,13 @@ TEST(Frame, IsTheSameWherePayloadIsWrittenInPlace) {
   EXPECT_EQ(in_place, bytes);
 }
 
-TEST(FrameParser, TakesAllInOnePush) {
+class OneFrameParser : public testing::Test {
+ protected:
   frame_parser parser;
   std::vector<frame> frames;
+};
+
+TEST_F(OneFrameParser, TakesAllInOnePush) {
   ASSERT_TRUE(parser.push(three_frames(), frames).ok());
   expect_three(frames);
 }
@@ -70,9 +74,7 @@ TEST(FrameParser, TakesASplitAtEveryByte) {
   }
 }
 
-TEST(FrameParser, TakesOneByteAtATime) {
-  frame_parser parser;
-  std::vector<frame> frames;
+TEST_F(OneFrameParser, TakesOneByteAtATime) {
   for (const char c : three_frames())
     ASSERT_TRUE(parser.push({&c, 1}, frames).ok());
   expect_three(frames);
@@ -124,52 +126,42 @@ TEST(FrameParser, NoticesEveryFlippedBitAtOnce) {
   }
 }
 
-TEST(FrameParser, DeliversWhatCameBeforeTheFault) {
+TEST_F(OneFrameParser, DeliversWhatCameBeforeTheFault) {
   std::string bytes = three_frames();
   append_frame(bytes, frame_type::responses, "damaged");
   bytes.back() = 'D';
-  frame_parser parser;
-  std::vector<frame> frames;
   EXPECT_EQ(parser.push(bytes, frames).code(), absl::StatusCode::kDataLoss);
   expect_three(frames);
 }
 
-TEST(FrameParser, NamesBothVersions) {
+TEST_F(OneFrameParser, NamesBothVersions) {
   std::string bytes = three_frames();
   bytes[5] = 9;
   const std::uint32_t check = crc32c({bytes.data(), 6});
   bytes[6] = static_cast<char>(check & 0xffU);
   bytes[7] = static_cast<char>((check >> 8U) & 0xffU);
-  frame_parser parser;
-  std::vector<frame> frames;
   const auto status = parser.push(bytes, frames);
   EXPECT_EQ(status.code(), absl::StatusCode::kUnimplemented);
   EXPECT_NE(status.message().find("version 9"), absl::string_view::npos) << status;
   EXPECT_NE(status.message().find("version 1"), absl::string_view::npos) << status;
 }
 
-TEST(FrameParser, TakesADamagedVersionForNoOtherRelease) {
+TEST_F(OneFrameParser, TakesADamagedVersionForNoOtherRelease) {
   std::string bytes = three_frames();
   bytes[5] = static_cast<char>(bytes[5] ^ 0x10);
-  frame_parser parser;
-  std::vector<frame> frames;
   EXPECT_EQ(parser.push(bytes, frames).code(), absl::StatusCode::kDataLoss);
 }
 
-TEST(FrameParser, RefusesATypeThatItDoesNotKnow) {
+TEST_F(OneFrameParser, RefusesATypeThatItDoesNotKnow) {
   std::string bytes;
   append_frame(bytes, static_cast<frame_type>(99), "news");
-  frame_parser parser;
-  std::vector<frame> frames;
   const auto status = parser.push(bytes, frames);
   EXPECT_EQ(status.code(), absl::StatusCode::kUnimplemented);
   EXPECT_NE(status.message().find("type 99"), absl::string_view::npos) << status;
 }
 
-TEST(FrameParser, RefusesAFrameThatIsTooLongAtItsFirstBytes) {
+TEST_F(OneFrameParser, RefusesAFrameThatIsTooLongAtItsFirstBytes) {
   const std::string one_too_many("\x01\x00\x00\x04", 4);  // 64 MiB + 1
-  frame_parser parser;
-  std::vector<frame> frames;
   EXPECT_EQ(parser.push(one_too_many, frames).code(), absl::StatusCode::kDataLoss);
   frame_parser fine;
   EXPECT_TRUE(fine.push(std::string("\x00\x00\x00\x04", 4), frames).ok());
@@ -208,12 +200,10 @@ TEST(FrameParser, SeesNoForeignProtocolBehindTheFirstFrame) {
   }
 }
 
-TEST(FrameParser, CarriesABigFrameOverManyReads) {
+TEST_F(OneFrameParser, CarriesABigFrameOverManyReads) {
   std::string bytes;
   append_frame(bytes, frame_type::raft_message, std::string(frame_bytes_max, 'x'));
   append_frame(bytes, frame_type::responses, "behind");
-  frame_parser parser;
-  std::vector<frame> frames;
   // In pieces of an Ethernet packet: copying everything on each of the 46000 reads never ends.
   for (std::string_view rest = bytes; !rest.empty();) {
     const auto size = std::min<std::size_t>(rest.size(), 1448);

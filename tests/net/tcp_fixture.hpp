@@ -81,6 +81,13 @@ class Tcp : public testing::Test {
     }
     return holds;
   }
+  /// Runs the loop for so long, to show that something does not happen.
+  void pass(std::chrono::milliseconds time) {
+    asio::steady_timer timer{loop, time};
+    bool over = false;
+    timer.async_wait([&](const std::error_code&) { over = true; });
+    ASSERT_TRUE(run_until([&] { return over; }));
+  }
 
   address listen(const std::string& host = "127.0.0.1") {
     auto bound = net->listen({host, 0}, server);
@@ -92,6 +99,23 @@ class Tcp : public testing::Test {
     const auto id = net->dial(remote, client);
     client.inside_call = false;
     return id;
+  }
+  /// Connects to `reader`, which takes few bytes until the test accepts and reads.
+  void dial_slow_reader(asio::ip::tcp::acceptor& reader, connection_id& id) {
+    reader.open(asio::ip::tcp::v4());
+    reader.set_option(asio::ip::tcp::socket::receive_buffer_size{4096});
+    reader.bind({asio::ip::address_v4::loopback(), 0});
+    reader.listen();
+    id = dial({"127.0.0.1", reader.local_endpoint().port()});
+    ASSERT_TRUE(run_until([&] { return client.opened_at.size() == 1; }));
+  }
+  /// Reads whenever the loop runs, until `reader` is closed. Counts in `bytes_read`.
+  void keep_reading(asio::ip::tcp::socket& reader) {
+    const auto on_read = [this, &reader](const std::error_code& error, std::size_t n) {
+      bytes_read += n;
+      if (!error) keep_reading(reader);
+    };
+    reader.async_read_some(asio::buffer(read_buffer), on_read);
   }
   bool run_until_closed(connection_id id) {
     return run_until([&] { return client.closed_with.count(id) > 0; });
@@ -114,6 +138,8 @@ class Tcp : public testing::Test {
     EXPECT_EQ(client.remotes[id], remote.to_string());
   }
 
+  std::vector<char> read_buffer = std::vector<char>(1U << 16U);
+  std::size_t bytes_read = 0;
   asio::io_context loop{1};
   recorder server;
   recorder client;

@@ -40,16 +40,7 @@ std::vector<tcp::socket> visitors(asio::io_context& loop, const address& to, std
   return all;
 }
 
-class TcpListener : public Tcp {
- protected:
-  /// So long that whoever could be accepted has been.
-  void pass(std::chrono::milliseconds time) {
-    asio::steady_timer timer{loop, time};
-    bool over = false;
-    timer.async_wait([&](const std::error_code&) { over = true; });
-    ASSERT_TRUE(run_until([&] { return over; }));
-  }
-};
+class TcpListener : public Tcp {};
 
 TEST_F(TcpListener, KeepsThoseInItsQueueWhoComeDuringAPause) {
   const address bound = listen();

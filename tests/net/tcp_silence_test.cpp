@@ -49,18 +49,7 @@ class TcpSilence : public Tcp {
  protected:
   void connect_to(tcp::acceptor& acceptor) {
     net = make_tcp_transport(loop, {.keep_alive = std::chrono::seconds{1}});
-    acceptor.open(tcp::v4());
-    acceptor.set_option(tcp::socket::receive_buffer_size{4096});
-    acceptor.bind({asio::ip::address_v4::loopback(), 0});
-    acceptor.listen();
-    id = dial({"127.0.0.1", acceptor.local_endpoint().port()});
-    ASSERT_TRUE(run_until([&] { return client.opened_at.size() == 1; }));
-  }
-  void pass(std::chrono::milliseconds time) {
-    asio::steady_timer timer{loop, time};
-    bool over = false;
-    timer.async_wait([&](const std::error_code&) { over = true; });
-    ASSERT_TRUE(run_until([&] { return over; }));
+    dial_slow_reader(acceptor, id);
   }
   connection_id id;
 };
@@ -74,16 +63,8 @@ TEST_F(TcpSilence, AProcessThatDoesNotReadForAWhileIsNotCutOff) {
   ASSERT_TRUE(client.closed_with.empty()) << client.closed_with[id];
   tcp::socket reader = sleeper.accept();
   reader.non_blocking(true);
-  std::size_t read = 0;
-  std::vector<char> buffer(1U << 16U);
-  std::function<void()> read_on = [&] {
-    reader.async_read_some(asio::buffer(buffer), [&](const std::error_code& error, std::size_t n) {
-      read += n;
-      if (!error) read_on();
-    });
-  };
-  read_on();
-  EXPECT_TRUE(run_until([&] { return read == size; }));
+  keep_reading(reader);
+  EXPECT_TRUE(run_until([&] { return bytes_read == size; }));
   reader.close();
   EXPECT_TRUE(run_until_closed(id));
 }

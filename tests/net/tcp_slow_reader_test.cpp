@@ -11,12 +11,7 @@ class SlowReader : public Tcp {
  protected:
   void SetUp() override {
     net = make_tcp_transport(loop, {.send_limit_bytes = 1U << 20U});
-    sleeper.open(tcp::v4());
-    sleeper.set_option(tcp::socket::receive_buffer_size{4096});
-    sleeper.bind({asio::ip::address_v4::loopback(), 0});
-    sleeper.listen();
-    id = dial({"127.0.0.1", sleeper.local_endpoint().port()});
-    ASSERT_TRUE(run_until([&] { return client.opened_at.size() == 1; }));
+    dial_slow_reader(sleeper, id);
   }
   void send(std::string frames) {
     client.inside_call = true;
@@ -40,16 +35,8 @@ TEST_F(SlowReader, MayCatchUpBelowTheLimit) {
   send(std::string(size, 'x'));
   tcp::socket reader = sleeper.accept();
   reader.non_blocking(true);
-  std::size_t read = 0;
-  std::vector<char> buffer(1U << 16U);
-  std::function<void()> read_on = [&] {
-    reader.async_read_some(asio::buffer(buffer), [&](const std::error_code& error, std::size_t n) {
-      read += n;
-      if (!error) read_on();
-    });
-  };
-  read_on();
-  EXPECT_TRUE(run_until([&] { return read == size; }));
+  keep_reading(reader);
+  EXPECT_TRUE(run_until([&] { return bytes_read == size; }));
   EXPECT_TRUE(client.closed_with.empty());
   reader.close();
   EXPECT_TRUE(run_until_closed(id));
@@ -60,10 +47,7 @@ TEST_F(SlowReader, DelaysACloseOnlyForAWhile) {
   id = dial({"127.0.0.1", sleeper.local_endpoint().port()});
   send(std::string(32U << 20U, 'x'));
   net->close(id);
-  asio::steady_timer long_after{loop, std::chrono::milliseconds{300}};
-  bool over = false;
-  long_after.async_wait([&](const std::error_code&) { over = true; });
-  ASSERT_TRUE(run_until([&] { return over; }));
+  pass(std::chrono::milliseconds{300});
   // The socket is closed by now: the reader comes to an end, and not to that of the data.
   sleeper.accept().close();
   tcp::socket reader = sleeper.accept();

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/unfinished_frames.hpp"
 
-#include <string_view>
-
 #include "tests/net/tcp_fixture.hpp"
 
 namespace atomix::net {

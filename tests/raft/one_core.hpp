@@ -4,7 +4,6 @@
 
 #include "raft/core/core.hpp"
 
-#include <string>
 #include <utility>
 #include <variant>
 #include <vector>

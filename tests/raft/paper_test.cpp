@@ -5,9 +5,6 @@
 
 #include <gtest/gtest.h>
 
-#include <set>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "tests/raft/lab.hpp"

@@ -3,7 +3,6 @@
 /// tests/scripts/raft/README.md.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>

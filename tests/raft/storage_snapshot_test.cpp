@@ -7,7 +7,6 @@
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>

@@ -55,9 +55,7 @@ class WithCluster(unittest.TestCase):
         return process
 
     def serve(self, *arguments):
-        server = Process(PROGRAM, "server", *arguments)
-        self.addCleanup(server.end)
-        return server
+        return self.enterContext(Process(PROGRAM, "server", *arguments))
 
     def assert_intact(self, data):
         with open(self.path("received"), "wb") as out:

@@ -52,7 +52,7 @@ def until(condition, what, patience=PATIENCE):
         threading.Event().wait(0.02)
 
 
-class Process:
+class Process(contextlib.AbstractContextManager):
     """A started program whose output is read line by line."""
 
     def __init__(self, *command, env=None):
@@ -100,6 +100,9 @@ class Process:
     def close_input(self):
         with contextlib.suppress(BrokenPipeError):
             self.process.stdin.close()
+
+    def __exit__(self, *_):
+        self.end()
 
 
 class Cluster(contextlib.AbstractContextManager):

@@ -9,8 +9,7 @@ from cluster import Cluster, until
 
 class Groups(unittest.TestCase):
     def setUp(self):
-        self.cluster = Cluster()
-        self.addCleanup(self.cluster.close)
+        self.cluster = self.enterContext(Cluster())
 
     def members(self):
         done = self.cluster.call("group", "members", "web", "-o", "json")
@@ -23,8 +22,7 @@ class Groups(unittest.TestCase):
         return one
 
     def test_members_are_listed_and_watched(self):
-        watch = self.cluster.process("group", "watch", "web", "--count", "4", "-o", "json")
-        self.addCleanup(watch.end)
+        watch = self.enterContext(self.cluster.process("group", "watch", "web", "--count", "4", "-o", "json"))
         watch.line_with("watching")
         one = self.join("a", "host-1:80")
         self.join("b", "host-2:80")
@@ -45,8 +43,7 @@ class Groups(unittest.TestCase):
         # So long that the client gives its session up.
         for name in self.cluster.names:
             self.cluster.kill(name)
-        watch = self.cluster.process("group", "watch", "web", "--count", "1")
-        self.addCleanup(watch.end)
+        watch = self.enterContext(self.cluster.process("group", "watch", "web", "--count", "1"))
         watch.wait()  # it ends with an error once nobody has answered for its timeout
         for name in self.cluster.names:
             self.cluster.start(name)

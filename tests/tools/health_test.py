@@ -83,9 +83,7 @@ class Health(unittest.TestCase):
         return sorted((row["name"], row["health"]) for row in rows if row["health"] != "ok"), rows[0]["survives"]
 
     def start(self, *arguments):
-        started = Process(*arguments)
-        self.addCleanup(started.end)
-        return started
+        return self.enterContext(Process(*arguments))
 
     def delay_syncs(self, cluster, name, delay):
         if not shutil.which("strace"):

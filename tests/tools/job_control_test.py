@@ -66,8 +66,7 @@ class Terminal:
 class JobControl(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster()
-        cls.addClassCleanup(cls.cluster.close)
+        cls.cluster = cls.enterClassContext(Cluster())
 
     def setUp(self):
         self.lock = self.id().rpartition(".")[2]
@@ -110,8 +109,7 @@ class JobControl(unittest.TestCase):
         self.assertFalse(self.is_held())
 
     def test_a_stopped_job_does_not_outlive_the_lock(self):
-        cluster = Cluster()
-        self.addCleanup(cluster.close)
+        cluster = self.enterContext(Cluster())
         shell = Terminal(cluster)
         self.addCleanup(shell.close)
         shell.wait_for(PROMPT)

@@ -12,8 +12,7 @@ from cluster import Cluster, until
 class Leadership(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster()
-        cls.addClassCleanup(cls.cluster.close)
+        cls.cluster = cls.enterClassContext(Cluster())
 
     def term(self):
         return max(m["term"] for m in self.cluster.status() if m["term"])

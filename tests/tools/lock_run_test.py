@@ -33,8 +33,7 @@ def process_in_shell(cluster, preparation, *arguments):
 
 class LockRun(unittest.TestCase):
     def setUp(self):
-        self.cluster = Cluster()
-        self.addCleanup(self.cluster.close)
+        self.cluster = self.enterContext(Cluster())
 
     def run_under(self, name, *command, flags=()):
         return self.cluster.call("lock", "run", name, *flags, "--", *command)
@@ -209,18 +208,14 @@ class LockRun(unittest.TestCase):
 class LockAcquire(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster()
-        cls.addClassCleanup(cls.cluster.close)
+        cls.cluster = cls.enterClassContext(Cluster())
 
     def acquire(self):
-        holder = self.cluster.process("lock", "acquire", "l")
-        self.addCleanup(holder.end)
-        return holder
+        return self.enterContext(self.cluster.process("lock", "acquire", "l"))
 
     def test_an_input_that_has_ended_holds_nothing(self):
         for closed in ("</dev/null", "<&-", "</etc/passwd"):
-            done = process_in_shell(self.cluster, f"exec {closed}", "lock", "acquire", "l")
-            self.addCleanup(done.end)
+            done = self.enterContext(process_in_shell(self.cluster, f"exec {closed}", "lock", "acquire", "l"))
             self.assertEqual(done.wait(), 3, closed)
             done.line_with("input had ended")
             self.assertEqual(self.cluster.call("lock", "state", "l").returncode, 1, "the lock is free")

@@ -9,12 +9,10 @@ from cluster import Cluster, until
 
 class Messaging(unittest.TestCase):
     def setUp(self):
-        self.cluster = Cluster()
-        self.addCleanup(self.cluster.close)
+        self.cluster = self.enterContext(Cluster())
 
     def start(self, *command, ready):
-        one = self.cluster.process(*command)
-        self.addCleanup(one.end)
+        one = self.enterContext(self.cluster.process(*command))
         one.line_with(ready)
         return one
 
@@ -52,8 +50,7 @@ class Messaging(unittest.TestCase):
         self.assertIn("1        0", self.cluster.call("tasks", "status", "jobs").stdout)
 
     def test_who_waits_for_an_element_outlives_the_leader(self):
-        waits = self.cluster.process("queue", "take", "orders", "--wait", "30s")
-        self.addCleanup(waits.end)
+        waits = self.enterContext(self.cluster.process("queue", "take", "orders", "--wait", "30s"))
         self.expect("queue size orders", "0")
         self.change_leader()
         self.expect("queue offer orders pears", "ok")
@@ -61,8 +58,7 @@ class Messaging(unittest.TestCase):
         self.assertEqual(waits.wait(), 0)
 
     def test_an_element_is_not_lost_to_a_client_that_was_interrupted(self):
-        waits = self.cluster.process("queue", "take", "orders")
-        self.addCleanup(waits.end)
+        waits = self.enterContext(self.cluster.process("queue", "take", "orders"))
         until(lambda: "queue" in self.cluster.call("resource", "list").stdout, "it waits")
         waits.signal(2)
         self.assertEqual(waits.wait(), 128 + 2)

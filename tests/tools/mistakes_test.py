@@ -76,9 +76,7 @@ class Mistakes(unittest.TestCase):
         self.assertEqual(self.succeed("value", "get", "x"), "kept\n")
 
     def process(self, *arguments):
-        started = Process(*arguments, env={"ATOMIX_CONNECT": self.at(1, 2, 3)})
-        self.addCleanup(started.end)
-        return started
+        return self.enterContext(Process(*arguments, env={"ATOMIX_CONNECT": self.at(1, 2, 3)}))
 
     def grow_and_empty_the_founder(self):
         self.serve("n1", "--cluster", f"n1={self.at(1)}")

@@ -16,18 +16,15 @@ class Start(unittest.TestCase):
     """One server alone, that starts or says why it does not."""
 
     def setUp(self):
-        self.directory = tempfile.TemporaryDirectory(prefix="atomix-test-")
-        self.addCleanup(self.directory.cleanup)
+        self.directory = self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-"))
         self.port = free_ports(1)[0]
         self.arguments = ["server", "--id", "a", "--cluster", f"a=127.0.0.1:{self.port}", "--data", self.path("a")]
 
     def path(self, name):
-        return os.path.join(self.directory.name, name)
+        return os.path.join(self.directory, name)
 
     def start(self, *more, env=None):
-        server = Process(PROGRAM, *self.arguments, *more, env=env)
-        self.addCleanup(server.end)
-        return server
+        return self.enterContext(Process(PROGRAM, *self.arguments, *more, env=env))
 
     def refuse(self, *arguments, code, saying, env=None):
         done = call(*arguments, env=env)
@@ -152,11 +149,7 @@ class Visitors(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster()
-
-    @classmethod
-    def tearDownClass(cls):
-        cls.cluster.close()
+        cls.cluster = cls.enterClassContext(Cluster())
 
     def talk(self, what):
         """Sends bytes to n1; returns once it has hung up."""

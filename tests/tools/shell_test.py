@@ -24,11 +24,7 @@ def read(path):
 class WithCluster(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(members=1)
-
-    @classmethod
-    def tearDownClass(cls):
-        cls.cluster.close()
+        cls.cluster = cls.enterClassContext(Cluster(members=1))
 
     def run_bytes(self, *command, **options):
         return subprocess.run([PROGRAM, *command], env=environment({"ATOMIX_CONNECT": self.cluster.servers}),

@@ -16,9 +16,7 @@ BUG = ("--bug", "retry-applied-twice", "--time", "20s")
 
 class Reports(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="atomix-sim-")
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-sim-")))
         self.reports = self.folder / "reports"
 
     def atomix(self, *arguments, code):

@@ -15,11 +15,10 @@ NOBODY = 65534
 
 class Surroundings(unittest.TestCase):
     def setUp(self):
-        self.directory = tempfile.TemporaryDirectory(prefix="atomix-test-")
-        self.addCleanup(self.directory.cleanup)
+        self.directory = self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-"))
 
     def path(self, name):
-        return os.path.join(self.directory.name, name)
+        return os.path.join(self.directory, name)
 
     def start(self, name, members, *more):
         server = Process(PROGRAM, "server", "--id", name, "--cluster", members, "--data", self.path(name), *more)
@@ -40,7 +39,7 @@ class Surroundings(unittest.TestCase):
         server = self.start("a", f"a=127.0.0.1:{free_ports(1)[0]}")
         server.line_with("leader is a")
         self.stop(server)
-        os.chmod(self.directory.name, 0o755)
+        os.chmod(self.directory, 0o755)
         self.make_read_only(self.path("a"))
         self.addCleanup(os.chmod, self.path("a"), 0o755)
         # Root may write in spite of the modes.

@@ -20,9 +20,7 @@ def torture(*arguments, directory=None):
 
 class Torture(unittest.TestCase):
     def setUp(self):
-        place = tempfile.TemporaryDirectory(prefix="atomix-test-")
-        self.addCleanup(place.cleanup)
-        self.place = place.name
+        self.place = self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-"))
 
     def check_valid(self, *arguments):
         code, said = torture(*arguments, directory=self.place)

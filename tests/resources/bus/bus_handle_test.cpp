@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Buses as users have them, over a replica in this process.
 #include "resources/bus/bus.hpp"
-#include "resources/local/local_invoker.hpp"
-
-#include <gtest/gtest.h>
 
 #include <memory>
 #include <string>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix {
 namespace {
 
-struct bus_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct bus_handle : handle_fixture {
   std::shared_ptr<local_invoker> theirs = replica.connect();
   bus here{mine, "b"};
   bus there{yours, "b"};

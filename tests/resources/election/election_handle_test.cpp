@@ -1,42 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Elections as users have them, over a replica in this process.
 #include "resources/election/election.hpp"
-#include "resources/local/local_invoker.hpp"
-
-#include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix::election_handle_test {
 namespace {
 
 using epochs = std::vector<index_t>;
 
-template <class T>
-T ok(const future<T>& f) {
-  EXPECT_TRUE(f.is_ready());
-  const absl::StatusOr<T> result = f.get();
-  EXPECT_TRUE(result.ok()) << result.status();
-  return result.value_or(T{});
-}
-
-void ok(const future<void>& f) {
-  EXPECT_TRUE(f.is_ready());
-  EXPECT_TRUE(f.get().ok()) << f.get();
-}
-
-class election_handle : public testing::Test {
- protected:
+struct election_handle : handle_fixture {
   static std::function<void(index_t)> noting(epochs& in) {
     return [&in](index_t epoch) {
       in.push_back(epoch);
     };
   }
 
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
   election here{mine, "leader"};
   election there{yours, "leader"};
   epochs my_epochs;

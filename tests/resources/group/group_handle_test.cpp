@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups as users have them, over a replica in this process.
 #include "resources/group/group.hpp"
-#include "resources/local/local_invoker.hpp"
-
-#include <gtest/gtest.h>
 
 #include <functional>
 #include <memory>
@@ -12,22 +9,15 @@
 #include <utility>
 #include <vector>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix {
 namespace {
 
-struct group_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct group_handle : handle_fixture {
   group here{mine, "g"};
   group there{yours, "g"};
 
-  template <class T>
-  static T ok(const future<T>& f) {
-    const absl::StatusOr<T> result = f.get();
-    EXPECT_TRUE(result.ok()) << result.status();
-    return result.value_or(T{});
-  }
   static group_membership as(const std::string& id, const std::string& data = "") {
     group_membership m;
     m.id = id;

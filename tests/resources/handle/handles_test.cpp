@@ -2,42 +2,23 @@
 // Handles over a replica in this process, as users' unit tests have them.
 #include "resources/counter/counter.hpp"
 #include "resources/election/election.hpp"
-#include "resources/local/local_invoker.hpp"
 #include "resources/lock/lock.hpp"
 #include "resources/map/map.hpp"
 #include "resources/value/value.hpp"
-
-#include <gtest/gtest.h>
 
 #include <functional>
 #include <limits>
 #include <string>
 #include <vector>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix {
 namespace {
 
 using namespace std::chrono_literals;
 
-class handles : public testing::Test {
- protected:
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
-};
-
-template <class T>
-T ok(const future<T>& f) {
-  EXPECT_TRUE(f.is_ready());
-  const absl::StatusOr<T> result = f.get();
-  EXPECT_TRUE(result.ok()) << result.status();
-  return result.value_or(T{});
-}
-
-void ok(const future<void>& f) {
-  EXPECT_TRUE(f.is_ready());
-  EXPECT_TRUE(f.get().ok()) << f.get();
-}
+struct handles : handle_fixture {};
 
 TEST_F(handles, a_value_is_shared_by_all_sessions) {
   const value<> here{mine, "v"};

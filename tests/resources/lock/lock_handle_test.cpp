@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Locks as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/lock/lock.hpp"
 
-#include <gtest/gtest.h>
-
 #include <string>
-#include <utility>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix::lock_handle_test {
 namespace {
@@ -15,19 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 using granted = std::optional<lock_grant>;
 
-template <class T>
-T ok(const future<T>& f) {
-  EXPECT_TRUE(f.is_ready());
-  const absl::StatusOr<T> result = f.get();
-  EXPECT_TRUE(result.ok()) << result.status();
-  return result.value_or(T{});
-}
-
-class lock_handle : public testing::Test {
- protected:
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct lock_handle : handle_fixture {
   std::shared_ptr<local_invoker> theirs = replica.connect();
   lock here{mine, "deploy"};
   lock there{yours, "deploy"};

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A copy of a map in the memory of a client: filled, updated and emptied.
-#include "resources/local/local_invoker.hpp"
 #include "resources/map/map.hpp"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix::map_cache_test {
 namespace {
@@ -19,10 +17,7 @@ using namespace std::chrono_literals;
 using table = map<std::string, int>;
 using entries = std::vector<std::pair<std::string, int>>;
 
-struct map_cache_of_a_client : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct map_cache_of_a_client : handle_fixture {
   table here{mine, "m"};
   table there{yours, "m"};
 

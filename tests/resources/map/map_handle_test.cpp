@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Maps as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/map/map.hpp"
-
-#include <gtest/gtest.h>
 
 #include <functional>
 #include <optional>
@@ -11,29 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix::map_handle_test {
 namespace {
 
 using namespace std::chrono_literals;
 
-template <class T>
-T ok(const future<T>& f) {
-  EXPECT_TRUE(f.is_ready());
-  const absl::StatusOr<T> result = f.get();
-  EXPECT_TRUE(result.ok()) << result.status();
-  return result.value_or(T{});
-}
-
-void ok(const future<void>& f) {
-  EXPECT_TRUE(f.is_ready());
-  EXPECT_TRUE(f.get().ok()) << f.get();
-}
-
-class map_handle : public testing::Test {
- protected:
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct map_handle : handle_fixture {
   map<std::string, int> here{mine, "m"};
   map<std::string, int> there{yours, "m"};
 };

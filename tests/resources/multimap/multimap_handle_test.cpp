@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Multimaps as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/multimap/multimap.hpp"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
-#include <memory>
 #include <string>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix::multimap_handle_test {
 namespace {
@@ -17,19 +15,9 @@ using namespace std::chrono_literals;
 using numbers = std::vector<int>;
 using table = multimap<std::string, int>;
 
-struct multimap_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct multimap_handle : handle_fixture {
   table here{mine, "m"};
   table there{yours, "m"};
-
-  template <class T>
-  static T ok(const future<T>& f) {
-    const absl::StatusOr<T> result = f.get();
-    EXPECT_TRUE(result.ok()) << result.status();
-    return result.value_or(T{});
-  }
 };
 
 TEST_F(multimap_handle, has_several_values_to_a_key) {

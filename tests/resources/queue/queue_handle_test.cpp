@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Queues as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/queue/queue.hpp"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix {
 namespace {
@@ -17,19 +15,10 @@ namespace {
 using namespace std::chrono_literals;
 using maybe = std::optional<int>;
 
-struct queue_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct queue_handle : handle_fixture {
   queue<int> here{mine, "q"};
   queue<int> there{yours, "q"};
 
-  template <class T>
-  static T ok(const future<T>& f) {
-    const absl::StatusOr<T> result = f.get();
-    EXPECT_TRUE(result.ok()) << result.status();
-    return result.value_or(T{});
-  }
   void fill(const std::vector<int>& with) const {
     for (const int each : with)
       EXPECT_TRUE(here.offer(each).get().ok());

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sets as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/set/set.hpp"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
-#include <memory>
 #include <string>
 #include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
 
 namespace atomix::set_handle_test {
 namespace {
@@ -16,19 +14,9 @@ namespace {
 using namespace std::chrono_literals;
 using numbers = std::vector<int>;
 
-struct set_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct set_handle : handle_fixture {
   set<int> here{mine, "s"};
   set<int> there{yours, "s"};
-
-  template <class T>
-  static T ok(const future<T>& f) {
-    const absl::StatusOr<T> result = f.get();
-    EXPECT_TRUE(result.ok()) << result.status();
-    return result.value_or(T{});
-  }
 };
 
 TEST_F(set_handle, is_shared_by_all_sessions) {

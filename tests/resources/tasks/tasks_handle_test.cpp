@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tasks as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/tasks/tasks.hpp"
-
-#include <gtest/gtest.h>
 
 #include <memory>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix::tasks_handle_test {
 namespace {
 
 using task = assigned_task<int>;
 
-struct tasks_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct tasks_handle : handle_fixture {
   tasks<int> here{mine, "t"};
   tasks<int> there{yours, "t"};
   std::vector<int> done;

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Topics as users have them, over a replica in this process.
-#include "resources/local/local_invoker.hpp"
 #include "resources/topic/topic.hpp"
-
-#include <gtest/gtest.h>
 
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "tests/resources/handle_fixture.hpp"
+
 namespace atomix {
 namespace {
 
-struct topic_handle : testing::Test {
-  local_replica replica;
-  std::shared_ptr<local_invoker> mine = replica.connect();
-  std::shared_ptr<local_invoker> yours = replica.connect();
+struct topic_handle : handle_fixture {
   topic<int> here{mine, "t"};
   topic<int> there{yours, "t"};
   std::vector<int> heard;

@@ -2,15 +2,12 @@
 // Clusters that are old when a run begins.
 #include "sim/cluster/cluster_age.hpp"
 
-#include "sim/run/run.hpp"
-
-#include <gtest/gtest.h>
-
 #include <bit>
 #include <cstdint>
 #include <set>
 
 #include "tests/sim/disk/small_log.hpp"
+#include "tests/sim/run/clean_run.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -48,9 +45,7 @@ TEST(cluster_age, a_run_goes_on_from_there) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     scenario s = draw_scenario({seed, 6 * second, 3, 2, {all.begin(), all.end()}, false});
     s.cluster.before = {1ULL << 47U, 1ULL << 41U};
-    const run_report report = run(s, {});
-    for (const violation& v : report.violations)
-      ADD_FAILURE() << "seed " << seed << ": " << v.property << ": " << v.sentence;
+    const run_report report = clean_run(s);
     EXPECT_GT(report.clients.acknowledged, 10U) << "seed " << seed;
   }
 }

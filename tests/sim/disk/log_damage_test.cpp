@@ -3,13 +3,11 @@
 #include "sim/disk/log_damage.hpp"
 
 #include "sim/disk/disk_damage.hpp"
-#include "sim/run/run.hpp"
-
-#include <gtest/gtest.h>
 
 #include <string>
 
 #include "tests/sim/disk/small_log.hpp"
+#include "tests/sim/run/clean_run.hpp"
 
 namespace atomix::sim::log_damage_test {
 namespace {
@@ -110,9 +108,7 @@ TEST(damage, costs_no_more_than_a_minority_for_good) {
     options.seed = seed;
     options.time = 10 * second;
     options.faults = {fault_kind::bit_rot, fault_kind::stray_write, fault_kind::bad_sector};
-    const run_report report = run(options);
-    for (const violation& v : report.violations)
-      ADD_FAILURE() << "seed " << seed << ": " << v.property << ": " << v.sentence;
+    const run_report report = clean_run(options);
     EXPECT_LE(report.lost, 2U);
     lost += report.lost;
   }
@@ -126,9 +122,7 @@ TEST(damage, a_lost_disk_is_gone_for_good_and_the_others_go_on) {
     options.time = 10 * second;
     options.nodes = 5;
     options.faults = {fault_kind::lost_disk, fault_kind::killed};
-    const run_report report = run(options);
-    for (const violation& v : report.violations)
-      ADD_FAILURE() << "seed " << seed << ": " << v.property << ": " << v.sentence;
+    const run_report report = clean_run(options);
     const auto fired = report.fired.find(fault_kind::lost_disk);
     EXPECT_EQ(report.lost, fired == report.fired.end() ? 0 : fired->second);
     EXPECT_LE(report.lost, 2U);

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Faults that wait for their target find it, and find the same one in a replay.
-#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
-#include <gtest/gtest.h>
-
-#include <string>
+#include "tests/sim/run/clean_run.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -17,18 +14,11 @@ scenario hunt_of(fault_kind kind, std::uint64_t seed, std::uint64_t detail) {
   return s;
 }
 
-run_report play(const scenario& s) {
-  const run_report report = run(s, {});
-  for (const violation& v : report.violations)
-    ADD_FAILURE() << "seed " << s.seed << ": " << v.property << ": " << v.sentence;
-  return report;
-}
-
 TEST(hunt, leaders_are_struck_one_after_the_other) {
   std::uint64_t elections = 0;
   std::uint64_t struck = 0;
   for (std::uint64_t detail = 0; detail < 10; ++detail) {
-    const run_report report = play(hunt_of(fault_kind::hunted_leader, 1 + detail, detail));
+    const run_report report = clean_run(hunt_of(fault_kind::hunted_leader, 1 + detail, detail));
     elections += report.elections;
     struck += report.fired.at(fault_kind::hunted_leader);
   }
@@ -43,7 +33,7 @@ TEST(hunt, candidates_are_found_when_an_election_is_needed) {
     for (std::uint64_t i = 0; i < 4; ++i)
       s.faults.faults.push_back(
           {fault_kind::isolated_leader, (2 + 2 * i) * second, 1 * second, 0, 0, 0});
-    struck += play(s).fired[fault_kind::hunted_candidate];
+    struck += clean_run(s).fired[fault_kind::hunted_candidate];
   }
   EXPECT_GT(struck, 20U);
 }
@@ -52,7 +42,7 @@ TEST(hunt, newcomers_are_struck_once_each) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     scenario s = hunt_of(fault_kind::hunted_newcomer, seed, 0);
     s.faults.faults.front().start = 0;
-    const run_report report = play(s);
+    const run_report report = clean_run(s);
     // Each is paused, and then is cut off.
     EXPECT_EQ(report.fired.at(fault_kind::hunted_newcomer), 2 * s.cluster.clients);
   }
@@ -62,13 +52,13 @@ TEST(hunt, strikes_the_same_in_a_play_of_what_was_written) {
   const scenario drawn = hunt_of(fault_kind::hunted_leader, 7, 5);
   const auto read = parse_repro(to_json({drawn, "", "", ""}));
   ASSERT_TRUE(read.ok()) << read.status();
-  EXPECT_EQ(play(read->what).trace_hash, play(drawn).trace_hash);
+  EXPECT_EQ(clean_run(read->what).trace_hash, clean_run(drawn).trace_hash);
 }
 
 TEST(hunt, a_lone_leader_is_struck_too) {
   scenario s = hunt_of(fault_kind::hunted_leader, 3, 1);
   s.cluster.replicas = 1;
-  EXPECT_GT(play(s).fired.at(fault_kind::hunted_leader), 0U);
+  EXPECT_GT(clean_run(s).fired.at(fault_kind::hunted_leader), 0U);
 }
 
 }  // namespace

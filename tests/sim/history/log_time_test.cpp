@@ -2,18 +2,13 @@
 // The time that entries bear goes with the clock of whoever leads, and with nothing else.
 #include "sim/history/log_time.hpp"
 
-#include <gtest/gtest.h>
+#include "tests/sim/findings_fixture.hpp"
 
 namespace atomix::sim::log_time_test {
 namespace {
 
-constexpr node_id ada{1};
-constexpr node_id bob{2};
-
 /// The log ends at 100 ms with an entry of term 2. All clocks show the same.
-struct leaders_time_test : testing::Test {
-  world at{1};
-  findings found{at};
+struct leaders_time_test : findings_fixture {
   leaders_time watch{found};
   std::uint64_t shown_ms = 0;
 

@@ -4,30 +4,15 @@
 
 #include "raft/storage/log.hpp"
 
-#include <gtest/gtest.h>
-
-#include <memory>
 #include <string>
 
 #include "tests/sim/disk/small_log.hpp"
+#include "tests/sim/findings_fixture.hpp"
 
 namespace atomix::sim::disk_audit_test {
 namespace {
 
-constexpr node_id ada{1};
-constexpr node_id bob{2};
-constexpr node_id eve{3};
-
-raft::entry entry(std::uint64_t term, std::uint64_t index, std::string data) {
-  raft::entry made;
-  made.id = {term_t{term}, index_t{index}};
-  made.data = shared_bytes{std::move(data)};
-  return made;
-}
-
-struct disk_audit_test : testing::Test {
-  world at{1};
-  findings found{at};
+struct disk_audit_test : findings_fixture {
   promises given{found};
   disk_audit audit{found, given};
   disk one{prng{1}};
@@ -63,7 +48,6 @@ struct disk_audit_test : testing::Test {
     batch.entries.push_back(std::move(e));
     return batch;
   }
-  std::string first() const { return found.empty() ? "" : found.all().front().property; }
 };
 
 TEST_F(disk_audit_test, who_never_started_has_promised_nothing) {

@@ -4,28 +4,16 @@
 
 #include "sim/invariants/quorum_properties.hpp"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "tests/sim/findings_fixture.hpp"
+
 namespace atomix::sim {
 
-inline constexpr node_id ada{1};
-inline constexpr node_id bob{2};
-inline constexpr node_id eve{3};
-
-inline raft::entry entry(std::uint64_t term, std::uint64_t index) {
-  raft::entry made;
-  made.id = {term_t{term}, index_t{index}};
-  return made;
-}
-
-struct quorum_properties_test : testing::Test {
-  world at{1};
-  findings found{at};
+struct quorum_properties_test : findings_fixture {
   quorum_properties quorums{found};
   std::map<node_id, std::unique_ptr<raft::core>> cores;
 
@@ -63,7 +51,6 @@ struct quorum_properties_test : testing::Test {
     step(ada, raft::received{bob, raft::vote_reply{next, raft::ballot::vote, true}});
     ASSERT_EQ(cores.at(ada)->view().role, raft::role_name::leader);
   }
-  std::string first() const { return found.empty() ? "" : found.all().front().property; }
 };
 
 }  // namespace atomix::sim

@@ -2,24 +2,13 @@
 // Contradictory facts are found, and named; agreeing ones are not.
 #include "sim/invariants/raft_properties.hpp"
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <vector>
 
+#include "tests/sim/findings_fixture.hpp"
+
 namespace atomix::sim::raft_properties_test {
 namespace {
-
-constexpr node_id ada{1};
-constexpr node_id bob{2};
-constexpr node_id eve{3};
-
-raft::entry entry(std::uint64_t term, std::uint64_t index, std::string data) {
-  raft::entry made;
-  made.id = {term_t{term}, index_t{index}};
-  made.data = shared_bytes{std::move(data)};
-  return made;
-}
 
 raft::status leader(node_id self, std::uint64_t term, raft::entry_id last) {
   raft::status now;
@@ -30,9 +19,7 @@ raft::status leader(node_id self, std::uint64_t term, raft::entry_id last) {
   return now;
 }
 
-struct raft_properties_test : testing::Test {
-  world at{1};
-  findings found{at};
+struct raft_properties_test : findings_fixture {
   raft_properties facts{found};
 
   void SetUp() override {
@@ -40,7 +27,6 @@ struct raft_properties_test : testing::Test {
     facts.add_node(bob, "bob");
     facts.add_node(eve, "eve");
   }
-  std::string first() const { return found.empty() ? "" : found.all().front().property; }
 };
 
 TEST_F(raft_properties_test, agreeing_nodes_are_left_alone) {

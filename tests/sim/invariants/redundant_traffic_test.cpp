@@ -2,17 +2,12 @@
 // What a leader does step by step: what serves something is left alone, what is in vain is named.
 #include "sim/invariants/redundant_traffic.hpp"
 
-#include <gtest/gtest.h>
+#include "tests/sim/findings_fixture.hpp"
 
 namespace atomix::sim::redundant_traffic_test {
 namespace {
 
-constexpr node_id ada{1};
-constexpr node_id bob{2};
-
-struct redundant_traffic_test : testing::Test {
-  world at{1};
-  findings found{at};
+struct redundant_traffic_test : findings_fixture {
   redundant_traffic watch{found};
 
   redundant_traffic_test() {

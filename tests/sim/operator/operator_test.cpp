@@ -1,28 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M46.
-#include "sim/run/run.hpp"
-
-#include <gtest/gtest.h>
 
 #include <cstdint>
 
+#include "tests/sim/run/clean_run.hpp"
+
 namespace atomix::sim::operator_test {
 namespace {
-
-run_report expect_clean(const run_options& options) {
-  run_report report = run(options);
-  for (const violation& v : report.violations)
-    ADD_FAILURE() << "seed " << options.seed << " " << v.where << ": " << v.property << ": "
-                  << v.sentence;
-  return report;
-}
 
 void expect_clean_seed(std::uint64_t seed) {
   run_options options;
   options.seed = seed;
   options.time = 20 * second;
   options.nodes = options.clients = 0;
-  expect_clean(options);
+  clean_run(options);
 }
 
 TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
@@ -35,7 +26,7 @@ TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
       options.time = 10 * second;
       options.nodes = 3;
       options.faults = {kind};
-      mattered = expect_clean(options).mattered[kind];
+      mattered = clean_run(options).mattered[kind];
     }
     EXPECT_GT(mattered, 0U) << to_string(kind);
   }
@@ -48,9 +39,9 @@ TEST(cluster_operator, a_report_changes_nothing) {
   options.faults = {fault_kind::cloned_disks, fault_kind::twin, fault_kind::restored_backup};
   for (options.seed = 1; options.seed <= 3; ++options.seed) {
     options.record = false;
-    const std::uint64_t hash = expect_clean(options).trace_hash;
+    const std::uint64_t hash = clean_run(options).trace_hash;
     options.record = true;
-    EXPECT_EQ(expect_clean(options).trace_hash, hash);
+    EXPECT_EQ(clean_run(options).trace_hash, hash);
   }
 }
 

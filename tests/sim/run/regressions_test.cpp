@@ -1,23 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small scenarios that were red once, each with what was wrong then.
-#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
-#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include <string>
+
+#include "tests/sim/run/clean_run.hpp"
 
 namespace atomix::sim {
 namespace {
 
-void expect_clean(const char* scenario) {
-  const auto found = parse_repro(scenario);
+void expect_clean(const std::string& file) {
+  const auto found = parse_repro(file);
   ASSERT_TRUE(found.ok()) << found.status();
-  const run_report report = run(found->what, run_options{});
-  for (const violation& v : report.violations)
-    ADD_FAILURE() << show_time(v.at) << " " << v.where << ": " << v.property << ": " << v.sentence;
+  clean_run(found->what);
+}
+
+/// A scenario file with these fields. Required fields that they leave out get the values below.
+std::string with_usual_fields(const char* fields) {
+  auto file = nlohmann::json::parse(R"json({
+  "format": 1,
+  "bug": "",
+  "heartbeat_ticks": 8,
+  "append_bytes_max": 1048576,
+  "inflight_bytes_max": 8388608,
+  "cache_bytes_max": 67108864,
+  "drift_ppm": 0,
+  "disks_lie": false,
+  "delay_ns": 1000000,
+  "delay_tail_ns": 0,
+  "lost_ppm": 0,
+  "repeated_ppm": 0,
+  "reordered_ppm": 0,
+  "corrupt_ppm": 0,
+  "calm_noise": true
+})json");
+  file.update(nlohmann::json::parse(fields));
+  return file.dump();
 }
 
 // An event was swallowed, its connection went on, and the next answer came without it. That is no
 // fault of the cluster: connections that outlive a partition are not whole (`network::has_gaps`).
+// This one is a complete file, as an earlier version wrote it.
 constexpr const char* scenario_a_connection_that_outlives_a_cut_has_a_gap = R"json({
   "format": 1,
   "check": "events",
@@ -63,91 +88,42 @@ TEST(regression, a_connection_that_outlives_a_cut_has_a_gap) {
 
 // Two heartbeats are counted of a stop, and one before: more than a timeout of two and a half. That
 // it then gave up its office was called a mistake.
-constexpr const char* scenario_a_node_that_was_stopped_may_count_a_short_timeout = R"json({
-  "format": 1,
+TEST(regression, a_node_that_was_stopped_may_count_a_short_timeout) {
+  expect_clean(with_usual_fields(R"json({
   "check": "leaders are stuck to",
   "sentence": "has just heard 4 others, and does not lead term 2 on",
-  "bug": "",
   "seed": 7398599600699296436,
   "time_ns": 1066818095,
   "replicas": 5,
   "clients": 2,
   "election_ticks": 20,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
   "session_timeout_ms": 5000,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
-  "calls_bytes_max": 33554432,
-  "earlier_term": 0,
-  "earlier_ms": 0,
-  "untold": 0,
-  "starts_until_cut": 0,
-  "grain_ns": 1,
-  "step_ns": 0,
-  "drift_ppm": 0,
-  "disks_lie": false,
   "delay_ns": 100000,
   "delay_tail_ns": 150000,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
   "reordered_ppm": 20000,
-  "corrupt_ppm": 0,
   "calm_noise": false,
-  "core": 18446744073709551615,
   "faults": [
     {"kind":"hunted-leader","start_ns":0,"duration_ns":1442960146,"target":3,"group":8,"detail":33}
   ],
   "calls": []
-}
-)json";
-
-TEST(regression, a_node_that_was_stopped_may_count_a_short_timeout) {
-  expect_clean(scenario_a_node_that_was_stopped_may_count_a_short_timeout);
+})json"));
 }
 
 // Leaders were struck one after the other. The next one had applied nothing yet when a client that
 // had found it asked on for its own writes: an unknown session counted as one that is gone, with
 // nothing to wait for, and the answer was that of an empty state.
-constexpr const char* scenario_a_query_waits_until_its_session_is_known = R"json({
-  "format": 1,
+TEST(regression, a_query_waits_until_its_session_is_known) {
+  expect_clean(with_usual_fields(R"json({
   "check": "session",
   "sentence": "a query of odd value, called at 0.367500s, told index 1 at 2.312800s: does not see a command that its session sent before",
-  "bug": "",
   "seed": 196,
   "time_ns": 2512207026,
   "replicas": 5,
   "clients": 1,
   "election_ticks": 100,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
   "session_timeout_ms": 5000,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
-  "calls_bytes_max": 33554432,
-  "frame_bytes_max": 1048576,
-  "earlier_term": 0,
-  "earlier_ms": 0,
-  "untold": 0,
-  "starts_until_cut": 0,
   "grain_ns": 4900000,
   "step_ns": 125000,
-  "drift_ppm": 0,
-  "disks_lie": false,
-  "delay_ns": 1000000,
-  "delay_tail_ns": 0,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
-  "reordered_ppm": 0,
-  "corrupt_ppm": 0,
-  "calm_noise": true,
-  "core": 18446744073709551615,
   "faults": [
     {"kind":"hunted-leader","start_ns":271844000,"duration_ns":2575000000,"target":5,"group":16,"detail":43}
   ],
@@ -155,91 +131,45 @@ constexpr const char* scenario_a_query_waits_until_its_session_is_known = R"json
     {"at_ns":82571058,"client":0,"program":"map","word":6368248133177167415},
     {"at_ns":363366367,"client":0,"program":"various","word":3277537738736887591}
   ]
-}
-)json";
-
-TEST(regression, a_query_waits_until_its_session_is_known) {
-  expect_clean(scenario_a_query_waits_until_its_session_is_known);
+})json"));
 }
 
 // A client's opening was committed while it could not be reached, and answered 10 s later: by a
 // leader that came back and applied its log anew, in which that session had ended long before. The
 // client counted the session's time from when it had last asked; it counts from the first time.
-constexpr const char* scenario_an_opening_is_as_old_as_its_first_request = R"json({
-  "format": 1,
+TEST(regression, an_opening_is_as_old_as_its_first_request) {
+  expect_clean(with_usual_fields(R"json({
   "check": "session",
   "sentence": "a query of register 2, called at 10.103800s, told index 22 at 10.275300s: its session had expired at 6.835500s",
-  "bug": "",
   "seed": 8534,
   "time_ns": 10000000000,
   "replicas": 5,
   "clients": 2,
   "election_ticks": 100,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
   "session_timeout_ms": 2500,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
   "grain_ns": 4900000,
-  "step_ns": 0,
-  "drift_ppm": 0,
-  "disks_lie": false,
-  "delay_ns": 1000000,
-  "delay_tail_ns": 0,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
-  "reordered_ppm": 0,
-  "corrupt_ppm": 0,
-  "calm_noise": true,
-  "core": 18446744073709551615,
   "faults": [
     {"kind":"client-cut","start_ns":1052000000,"duration_ns":6719000000,"target":1,"group":8,"detail":42},
     {"kind":"blackout","start_ns":3133000000,"duration_ns":1593750,"target":23,"group":16,"detail":23},
     {"kind":"blackout","start_ns":8717808000,"duration_ns":128000000,"target":3,"group":6,"detail":57}
   ],
   "calls": []
-}
-)json";
-
-TEST(regression, an_opening_is_as_old_as_its_first_request) {
-  expect_clean(scenario_an_opening_is_as_old_as_its_first_request);
+})json"));
 }
 
 // A client was paused, came back, closed its session, and only then learned that it had expired:
 // the handle told of the loss of the lock, which its program had given up by leaving.
-constexpr const char* scenario_who_leaves_loses_nothing = R"json({
-  "format": 1,
+TEST(regression, who_leaves_loses_nothing) {
+  expect_clean(with_usual_fields(R"json({
   "check": "lock",
   "sentence": "told of the loss of what it did not hold",
-  "bug": "",
   "seed": 2669,
   "time_ns": 2807566736,
   "replicas": 1,
   "clients": 1,
   "election_ticks": 40,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
   "session_timeout_ms": 2500,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
-  "grain_ns": 1,
   "step_ns": 5000,
-  "drift_ppm": 0,
-  "disks_lie": false,
-  "delay_ns": 1000000,
-  "delay_tail_ns": 0,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
-  "reordered_ppm": 0,
-  "corrupt_ppm": 0,
-  "calm_noise": true,
-  "core": 18446744073709551615,
   "faults": [
     {"kind":"client-paused","start_ns":745979719,"duration_ns":2050586622,"target":0,"group":0,"detail":55}
   ],
@@ -247,52 +177,22 @@ constexpr const char* scenario_who_leaves_loses_nothing = R"json({
     {"at_ns":0,"client":0,"program":"lock","word":2356064425258417221},
     {"at_ns":1122921368,"client":0,"program":"various","word":6240935407225601877}
   ]
-}
-)json";
-
-TEST(regression, who_leaves_loses_nothing) {
-  expect_clean(scenario_who_leaves_loses_nothing);
+})json"));
 }
 
 // The port of a bus is opened by the client itself: a paused one has its answer only after the
 // session.
-constexpr const char* scenario_a_bus_opens_late = R"json({
-  "format": 1,
+TEST(regression, a_bus_of_a_paused_client_opens_after_its_session) {
+  expect_clean(with_usual_fields(R"json({
   "check": "liveness",
   "sentence": "a call of various goes on after its session",
-  "bug": "",
   "seed": 16,
   "time_ns": 2646955070,
   "replicas": 1,
   "clients": 1,
   "election_ticks": 40,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
   "session_timeout_ms": 2500,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
-  "calls_bytes_max": 33554432,
-  "frame_bytes_max": 1048576,
-  "earlier_term": 0,
-  "earlier_ms": 0,
-  "untold": 0,
-  "starts_until_cut": 0,
-  "grain_ns": 1,
-  "step_ns": 0,
   "clients_reopen": 1,
-  "drift_ppm": 0,
-  "disks_lie": false,
-  "delay_ns": 1000000,
-  "delay_tail_ns": 0,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
-  "reordered_ppm": 0,
-  "corrupt_ppm": 0,
-  "calm_noise": true,
-  "core": 18446744073709551615,
   "faults": [
     {"kind":"client-paused","start_ns":582349320,"duration_ns":2074250000,"target":0,"group":0,"detail":14},
     {"kind":"client-paused","start_ns":1906955070,"duration_ns":739000000,"target":0,"group":1,"detail":9}
@@ -301,20 +201,14 @@ constexpr const char* scenario_a_bus_opens_late = R"json({
     {"at_ns":651634942,"client":0,"program":"queue","word":15338882136936224239},
     {"at_ns":915538066,"client":0,"program":"various","word":3253778500357036903}
   ]
-}
-)json";
-
-TEST(regression, a_bus_of_a_paused_client_opens_after_its_session) {
-  expect_clean(scenario_a_bus_opens_late);
+})json"));
 }
 
 void expect_clean_seed(
     std::uint64_t seed, std::uint64_t sessions_max, sim_duration time = 30 * second) {
   std::set<fault_kind> kinds{all_fault_kinds().begin(), all_fault_kinds().end()};
   std::erase_if(kinds, needs_operator);
-  const run_report report = run(draw_scenario({seed, time, 0, 0, kinds, false}), {});
-  for (const violation& v : report.violations)
-    ADD_FAILURE() << show_time(v.at) << " " << v.where << ": " << v.property << ": " << v.sentence;
+  const run_report report = clean_run(draw_scenario({seed, time, 0, 0, kinds, false}));
   EXPECT_LT(report.clients.sessions, sessions_max);
 }
 

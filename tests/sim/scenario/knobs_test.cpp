@@ -2,16 +2,15 @@
 // Sizes, limits and timeouts: drawn for some runs, written to files, set back by shrinkers.
 #include "sim/scenario/knobs.hpp"
 
-#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/scenario_reductions.hpp"
-
-#include <gtest/gtest.h>
 
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
+
+#include "tests/sim/run/clean_run.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -83,9 +82,7 @@ TEST(knobs, limits_of_sessions_are_not_drawn_for_programs_of_users) {
 TEST(knobs, with_the_least_of_everything_the_promises_hold) {
   run_report all;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const run_report report = run(tiny(seed), {});
-    for (const violation& v : report.violations)
-      ADD_FAILURE() << "seed " << seed << ": " << v.property << ": " << v.sentence;
+    const run_report report = clean_run(tiny(seed));
     all.clients.acknowledged += report.clients.acknowledged;
     for (const auto& [point, count] : report.points)
       all.points[point] += count;
@@ -99,9 +96,7 @@ TEST(knobs, with_each_start_cut_by_a_power_loss_the_promises_hold) {
     const std::set<fault_kind> kinds{fault_kind::power_loss, fault_kind::killed};
     scenario s = draw_scenario({seed, 6 * second, 3, 2, kinds, false});
     s.cluster.starts_until_cut = 1;
-    const run_report report = run(s, {});
-    for (const violation& v : report.violations)
-      ADD_FAILURE() << "seed " << seed << ": " << v.property << ": " << v.sentence;
+    const run_report report = clean_run(s);
     EXPECT_GT(report.clients.acknowledged, 10U) << "seed " << seed;
   }
 }

@@ -23,6 +23,8 @@ struct clients {
   sim::sim_time time = 0;
   sim::history book{[this] { return time; }, {"c1", "c2"}};
   torture_report report;
+  const std::size_t one = session(0);
+  const std::size_t other = session(1);
 
   std::size_t session(std::size_t client) {
     const std::size_t number = book.add_session(client);
@@ -38,6 +40,10 @@ struct clients {
     c.operation = std::move(operation);
     c.is_query = is_query;
     return book.add_call(std::move(c));
+  }
+  template <class Machine, class Operation>
+  std::size_t command(std::size_t session, const resource_name& resource, const Operation& op) {
+    return call(session, resource, encode_op<typename Machine::commands>(op), false);
   }
   void answer(std::size_t call, const std::string& result) {
     time += sim::millisecond;
@@ -59,31 +65,23 @@ struct counter_story : clients {
     add.set_delta(1);
     proto::Moved moved;
     moved.set_after(after);
-    const auto c = call(
-        session,
-        {"counter", "counter"},
-        encode_op<resources::counter::machine::commands>(add),
-        false);
+    const auto c = command<resources::counter::machine>(session, {"counter", "counter"}, add);
     answer(c, moved.SerializeAsString());
   }
 };
 
 TEST(judgement, believes_a_counter_that_counts) {
   counter_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.add(one, 1);
-  s.add(other, 2);
-  s.add(one, 3);
+  s.add(s.one, 1);
+  s.add(s.other, 2);
+  s.add(s.one, 3);
   EXPECT_EQ(s.judged(), checker::verdict::valid);
 }
 
 TEST(judgement, does_not_believe_that_two_increments_gave_the_same) {
   counter_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.add(one, 1);
-  s.add(other, 1);
+  s.add(s.one, 1);
+  s.add(s.other, 1);
   ASSERT_EQ(s.judged(), checker::verdict::invalid);
   EXPECT_EQ(s.report.violations.front().property, "linearizability");
 }
@@ -93,7 +91,7 @@ struct register_story : clients {
   void write(std::size_t session, const std::string& number) {
     resources::value::proto::Set set;
     set.set_value(number);
-    answer(call(session, name, encode_op<resources::value::machine::commands>(set), false), "");
+    answer(command<resources::value::machine>(session, name, set), "");
   }
   void read(std::size_t session, const std::string& number) {
     resources::value::proto::Current now;
@@ -106,23 +104,17 @@ struct register_story : clients {
 
 TEST(judgement, does_not_believe_a_stale_read) {
   register_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.write(one, "1");
-  s.write(one, "2");
-  s.read(other, "2");
-  s.read(other, "1");
+  s.write(s.one, "1");
+  s.write(s.one, "2");
+  s.read(s.other, "2");
+  s.read(s.other, "1");
   EXPECT_EQ(s.judged(), checker::verdict::invalid);
 }
 
 struct lock_story : clients {
   const resource_name name{"lock", "lock"};
   std::size_t ask(std::size_t session) {
-    return call(
-        session,
-        name,
-        encode_op<resources::lock::machine::commands>(resources::lock::proto::Acquire{}),
-        false);
+    return command<resources::lock::machine>(session, name, resources::lock::proto::Acquire{});
   }
   void acquire(std::size_t session, std::uint64_t token) {
     resources::lock::proto::Asked asked;
@@ -144,66 +136,53 @@ struct lock_story : clients {
   void release(std::size_t session) {
     resources::lock::proto::Answer yes;
     yes.set_yes(true);
-    const auto c = call(
-        session,
-        name,
-        encode_op<resources::lock::machine::commands>(resources::lock::proto::Release{}),
-        false);
+    const auto c =
+        command<resources::lock::machine>(session, name, resources::lock::proto::Release{});
     answer(c, yes.SerializeAsString());
   }
 };
 
 TEST(judgement, believes_a_lock_that_is_passed_on) {
   lock_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.acquire(one, 10);
-  s.wait(other, 11);
-  s.release(one);
-  s.hear_granted(other, 11, 12);
-  s.release(other);
+  s.acquire(s.one, 10);
+  s.wait(s.other, 11);
+  s.release(s.one);
+  s.hear_granted(s.other, 11, 12);
+  s.release(s.other);
   EXPECT_EQ(s.judged(), checker::verdict::valid);
 }
 
 TEST(judgement, believes_that_a_session_lets_go_when_it_ends) {
   lock_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.acquire(one, 10);
+  s.acquire(s.one, 10);
   s.time += sim::second;
-  s.book.session_changed(one, session_id{1}, session_state::expired);
-  s.acquire(other, 12);
+  s.book.session_changed(s.one, session_id{1}, session_state::expired);
+  s.acquire(s.other, 12);
   EXPECT_EQ(s.judged(), checker::verdict::valid);
 }
 
 TEST(judgement, believes_that_calls_fail_right_after_their_session) {
   lock_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  const std::size_t lost = s.ask(one);
+  const std::size_t lost = s.ask(s.one);
   s.time += sim::second;
-  s.book.session_changed(one, session_id{1}, session_state::expired);
+  s.book.session_changed(s.one, session_id{1}, session_state::expired);
   s.book.add_return(lost, unknown_outcome(absl::AbortedError("the session expired")));
-  s.acquire(other, 12);
+  s.acquire(s.other, 12);
   EXPECT_EQ(s.judged(), checker::verdict::valid);
 }
 
 TEST(judgement, does_not_believe_two_holders) {
   lock_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.acquire(one, 10);
-  s.acquire(other, 12);
+  s.acquire(s.one, 10);
+  s.acquire(s.other, 12);
   EXPECT_EQ(s.judged(), checker::verdict::invalid);
 }
 
 TEST(judgement, does_not_believe_a_token_that_shrinks) {
   lock_story s;
-  const std::size_t one = s.session(0);
-  const std::size_t other = s.session(1);
-  s.acquire(one, 10);
-  s.release(one);
-  s.acquire(other, 9);
+  s.acquire(s.one, 10);
+  s.release(s.one);
+  s.acquire(s.other, 9);
   EXPECT_EQ(s.judged(), checker::verdict::invalid);
 }
 
