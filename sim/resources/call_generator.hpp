@@ -111,8 +111,24 @@ class call_generator {
 
   template <class T>
   void wait_for(const future<T>& call) {
+    wait_for(call, [](const auto&) {});
+  }
+  /// `inspect` gets the result before the call counts as ended.
+  template <class T, class Inspect>
+  void wait_for(const future<T>& call, Inspect inspect) {
     by().call_began();
-    call.then([this](const auto& result) { by().call_ended(status_of(result)); });
+    call.then([this, inspect](const auto& result) {
+      inspect(result);
+      by().call_ended(status_of(result));
+    });
+  }
+  /// For `look`: the call ends with the error `why_not` unless its answer `is_final`.
+  template <class T, class IsFinal>
+  void look_at(const future<T>& call, const char* why_not, IsFinal is_final) {
+    by().call_began();
+    call.then([this, why_not, is_final](const absl::StatusOr<T>& now) {
+      by().call_ended(now.ok() && !is_final(*now) ? absl::UnavailableError(why_not) : now.status());
+    });
   }
   static const absl::Status& status_of(const absl::Status& s) { return s; }
   template <class T>
@@ -140,6 +156,7 @@ class calls_of : public call_generator {
   using call_generator::call_generator;
   void bind(const std::shared_ptr<invoker>& session) override {
     handle_.emplace(session, parts().resource);
+    session_ = session;
   }
   void unbind() override { handle_.reset(); }
   [[nodiscard]] future<void> remove() const override {
@@ -149,9 +166,19 @@ class calls_of : public call_generator {
  protected:
   [[nodiscard]] const Handle& it() const { return *handle_; }
   [[nodiscard]] bool is_bound() const { return handle_.has_value(); }
+  /// One more handle of the same session. Requires: `is_bound`.
+  [[nodiscard]] Handle another() const { return {session_.lock(), parts().resource}; }
+  /// Subscribes to additions, to removals or to all changes.
+  template <class Listener>
+  [[nodiscard]] subscription listen_to_some(prng& chance, const Listener& listener) const {
+    const std::uint64_t kind = chance.below(3);
+    if (kind == 0) return it().on_add(listener);
+    return kind == 1 ? it().on_remove(listener) : it().on_change(listener);
+  }
 
  private:
   std::optional<Handle> handle_;
+  std::weak_ptr<invoker> session_;  // the handle keeps it alive
 };
 
 }  // namespace atomix::sim

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a specification need not say itself, because the messages of its machine tell it: the
-/// words of operations, answers and events.
+/// \file What a specification need not say itself, because the messages of its machine tell it: how
+/// operations, answers and events are encoded, and their words.
 #pragma once
 
 #include "sim/checker/models/machine_words.hpp"
@@ -8,10 +8,13 @@
 
 #include <google/protobuf/message.h>
 
+#include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -36,28 +39,50 @@ class answer_finder final : public resources::commit_context, public resources::
   std::unique_ptr<google::protobuf::Message> found_;
 };
 
-/// A specification of `Machine`. `CompareAndSet` is told as "compare-and-set", its fields as
-/// `sim/checker/models/machine_words.hpp` has them, and the model of the checker that understands
-/// all this is the machine itself; unless `has_model` is false, as answers depend on what a history
-/// does not tell.
-template <class Machine, bool has_model = true>
+/// Which model of the checker understands the calls of a type.
+enum class checker_model : std::uint8_t {
+  /// The machine itself. `CompareAndSet` is "compare-and-set", and its fields are as
+  /// `sim/checker/models/machine_words.hpp` has them.
+  machine,
+  /// A well-known one, such as `queue`: `Self::describe(said, message)` gives its words.
+  well_known,
+  /// Answers depend on what a history does not record.
+  none,
+};
+
+template <class Self, class Machine, class Listen, class Unlisten, checker_model model>
+class specification_with_listeners;
+
+/// The base of `Self`, a specification of `Machine`. `Self` makes it a friend, and has
+/// `apply(session, command)` for each command, `ask(query)` for each query, and `undo`, its own
+/// list of the commands that only take back what an earlier one did.
+template <class Self, class Machine, checker_model model = checker_model::machine>
 class specification_of : public specification {
  public:
+  specified_answer command(session_id from, std::string_view operation) override {
+    return carry_out<typename Machine::commands>(
+        operation, [&](const auto& m) { return static_cast<Self&>(*this).apply(from, m); });
+  }
+  [[nodiscard]] specified_answer query(std::string_view operation) const override {
+    return carry_out<typename Machine::queries>(
+        operation, [&](const auto& m) { return static_cast<const Self&>(*this).ask(m); });
+  }
+  [[nodiscard]] bool is_undo(std::string_view operation) const override {
+    return is_one_of(typename Self::undo{}, operation);
+  }
+
   [[nodiscard]] described_call describe_call(
       bool is_query, std::string_view operation) const override {
     described_call said;
-    const auto tell = [&said](const auto& message) {
-      const checker::value argument = checker::value_of(message);
+    const auto describe = [&said](const auto& message) {
       said.f = checker::word_of(message);
-      if (!argument.is_nil()) said.argument = checker::to_text(argument);
-      // Listeners change nothing that a history shows; what ends by itself it does not show.
-      constexpr bool listens = requires {
-        message.listener();
-      };
-      if (has_model && !listens && !checker::has_time_limit(message))
-        said.model = "machine:" + std::string(Machine::type_name);
+      if constexpr (model == checker_model::well_known) {
+        Self::describe(said, message);
+      } else {
+        describe_fields(said, message);
+      }
     };
-    if (!decode(is_query, operation, tell)) said.f = "unknown";
+    if (!decode(is_query, operation, describe)) said.f = "unknown";
     return said;
   }
 
@@ -90,6 +115,50 @@ class specification_of : public specification {
   }
 
  protected:
+  template <class Event>
+  void tell(session_id to, const Event& event) {
+    publish(to, resources::encode_op<typename Machine::events>(event));
+  }
+  template <class... Queries>
+  [[nodiscard]] static std::vector<std::string> encoded(const Queries&... queries) {
+    return {resources::encode_op<typename Machine::queries>(queries)...};
+  }
+
+ private:
+  friend Self;
+  template <class, class, class, class, checker_model>
+  friend class specification_with_listeners;
+  specification_of() = default;
+
+  template <class Message>
+  static void describe_fields(described_call& said, const Message& message) {
+    const checker::value argument = checker::value_of(message);
+    if (!argument.is_nil()) said.argument = checker::to_text(argument);
+    // Listeners change nothing that a history shows; what ends by itself it does not show.
+    constexpr bool listens = requires {
+      message.listener();
+    };
+    if (model == checker_model::machine && !listens && !checker::has_time_limit(message))
+      said.model = "machine:" + std::string(Machine::type_name);
+  }
+
+  /// Passes the message in `operation`, one of `List`, to `act`.
+  template <class List, class Act>
+  [[nodiscard]] static specified_answer carry_out(std::string_view operation, const Act& act) {
+    specified_answer answer = refused(absl::StatusCode::kInvalidArgument);
+    static_cast<void>(resources::decode_op(
+        List{}, operation, [&](const auto& message) { answer = act(message); }));
+    return answer;
+  }
+
+  /// Whether `operation` has the tag of one of `Commands`, readable or not.
+  template <class... Commands>
+  [[nodiscard]] static bool is_one_of(resources::op_list<Commands...>, std::string_view operation) {
+    if (operation.empty()) return false;
+    const auto tag = static_cast<unsigned char>(operation.front());
+    return ((resources::op_position<typename Machine::commands, Commands>::value == tag) || ...);
+  }
+
   /// Passes the command or query to `use`; false if it is malformed.
   template <class Use>
   static bool decode(bool is_query, std::string_view operation, Use use) {
@@ -98,21 +167,48 @@ class specification_of : public specification {
   }
 };
 
-/// The words of operations that a well-known model understands are its own: `describe(said,
-/// message)` is called for the operation, and of all others only the name is told.
-template <class Machine, class Describe>
-[[nodiscard]] described_call speak_as_model(
-    bool is_query, std::string_view operation, const Describe& describe) {
-  described_call said;
-  const auto name_and_describe = [&](const auto& message) {
-    said.f = checker::word_of(message);
-    describe(said, message);
-  };
-  const bool known =
-      is_query ? resources::decode_op(typename Machine::queries{}, operation, name_and_describe)
-               : resources::decode_op(typename Machine::commands{}, operation, name_and_describe);
-  if (!known) said.f = "unknown";
-  return said;
-}
+/// For a type whose listeners all get the same events.
+template <
+    class Self,
+    class Machine,
+    class Listen,
+    class Unlisten,
+    checker_model model = checker_model::machine>
+class specification_with_listeners : public specification_of<Self, Machine, model> {
+ public:
+  void end_sessions(const std::set<session_id>& sessions) override {
+    std::erase_if(listeners_, [&](const auto& each) { return sessions.contains(each.first); });
+  }
+
+ protected:
+  specified_answer apply(session_id from, const Listen& m) {
+    listeners_.emplace(from, m.listener());
+    return {};
+  }
+  specified_answer apply(session_id from, const Unlisten& m) {
+    listeners_.erase({from, m.listener()});
+    return {};
+  }
+
+  /// Once to each session, however many listeners it has.
+  template <class Event>
+  void tell_listeners(const Event& event) {
+    for (const session_id session : listening_sessions())
+      this->tell(session, event);
+  }
+  [[nodiscard]] std::set<session_id> listening_sessions() const {
+    std::set<session_id> found;
+    for (const auto& [session, listener] : listeners_)
+      found.insert(session);
+    return found;
+  }
+  [[nodiscard]] const auto& listeners() const { return listeners_; }
+
+ private:
+  friend Self;
+  specification_with_listeners() = default;
+
+  std::set<std::pair<session_id, std::uint64_t>> listeners_;
+};
 
 }  // namespace atomix::sim

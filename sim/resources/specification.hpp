@@ -13,7 +13,9 @@
 
 #include <absl/status/status.h>
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -34,35 +36,6 @@ struct specified_event {
   session_id to;
   std::string event;
   bool operator==(const specified_event&) const = default;
-};
-
-/// Sessions that listen, each as often as it asked to.
-class listener_set {
- public:
-  specified_answer join(session_id session, std::uint64_t listener) {
-    members_.emplace(session, listener);
-    return {};
-  }
-  specified_answer leave(session_id session, std::uint64_t listener) {
-    members_.erase({session, listener});
-    return {};
-  }
-  void end(const std::set<session_id>& ended) {
-    std::erase_if(members_, [&](const auto& member) { return ended.contains(member.first); });
-  }
-  [[nodiscard]] const std::set<std::pair<session_id, std::uint64_t>>& listeners() const {
-    return members_;
-  }
-  /// Each once.
-  [[nodiscard]] std::set<session_id> sessions() const {
-    std::set<session_id> found;
-    for (const auto& [session, listener] : members_)
-      found.insert(session);
-    return found;
-  }
-
- private:
-  std::set<std::pair<session_id, std::uint64_t>> members_;
 };
 
 class specification {
@@ -108,32 +81,41 @@ class specification {
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] log_time now() const { return now_; }
 
-  void tell(session_id to, std::string event) { events_.push_back({to, std::move(event)}); }
-  void tell_all(const listener_set& listening, const std::string& event) {
-    for (const session_id session : listening.sessions())
-      tell(session, event);
-  }
+  void publish(session_id to, std::string event) { events_.push_back({to, std::move(event)}); }
 
   [[nodiscard]] static specified_answer with(const google::protobuf::MessageLite& reply) {
     return {absl::StatusCode::kOk, reply.SerializeAsString()};
   }
   [[nodiscard]] static specified_answer refused(absl::StatusCode code) { return {code, {}}; }
 
-  /// Passes the message in `operation`, one of `List`, to `act`.
-  template <class List, class Act>
-  [[nodiscard]] static specified_answer carry_out(std::string_view operation, const Act& act) {
-    specified_answer answer = refused(absl::StatusCode::kInvalidArgument);
-    static_cast<void>(resources::decode_op(
-        List{}, operation, [&](const auto& message) { answer = act(message); }));
-    return answer;
+  template <class Answer>
+  [[nodiscard]] static specified_answer yes_or_no(bool so) {
+    Answer reply;
+    reply.set_yes(so);
+    return with(reply);
   }
 
-  /// Whether `operation` says of itself that it is one of `Messages`, readable or not.
-  template <class List, class... Messages>
-  [[nodiscard]] static bool is_one_of(std::string_view operation) {
-    if (operation.empty()) return false;
-    const auto tag = static_cast<unsigned char>(operation.front());
-    return ((resources::op_position<List, Messages>::value == tag) || ...);
+  /// The earliest `deadline` of `items`. It is a field or a function, and gives an optional time.
+  template <class Items, class Deadline>
+  [[nodiscard]] static std::optional<log_time> earliest(const Items& items, Deadline deadline) {
+    std::optional<log_time> first;
+    for (const auto& item : items) {
+      const std::optional<log_time> ends = std::invoke(deadline, item);
+      if (ends && (!first || *ends < *first)) first = ends;
+    }
+    return first;
+  }
+  /// The items whose `deadline` has come: by deadline, then in their own order.
+  template <class Item>
+  [[nodiscard]] std::vector<Item> due(
+      const std::vector<Item>& items, std::optional<log_time> Item::*deadline) const {
+    std::vector<Item> found;
+    for (const Item& item : items)
+      if (item.*deadline && *(item.*deadline) <= now()) found.push_back(item);
+    std::stable_sort(found.begin(), found.end(), [deadline](const Item& a, const Item& b) {
+      return *(a.*deadline) < *(b.*deadline);
+    });
+    return found;
   }
 
  private:

@@ -15,40 +15,33 @@ namespace bus_proto = resources::bus::proto;
 using bus_machine = resources::bus::machine;
 
 // Has no checker model: consumers end with their sessions, which a history does not record.
-class bus_specification final : public specification_of<bus_machine, false> {
+class bus_specification final : public specification_with_listeners<
+                                    bus_specification,
+                                    bus_machine,
+                                    bus_proto::Listen,
+                                    bus_proto::Unlisten,
+                                    checker_model::none> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<bus_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   void end_sessions(const std::set<session_id>& sessions) override {
-    listening_.end(sessions);
+    specification_with_listeners::end_sessions(sessions);
     erase([&](const consumer& each) { return sessions.contains(each.session); });
   }
   void remove() override {
     if (!consumers_.empty()) say_change();
     for (const consumer& each : consumers_)
       dismiss(each.session, each.listener);
-    for (const auto& [session, listener] : listening_.listeners())
+    for (const auto& [session, listener] : listeners())
       dismiss(session, listener);
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<bus_machine::commands, bus_proto::StopConsuming, bus_proto::Unlisten>(
-        operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<bus_machine::queries>(operation, [&](const bus_proto::GetConsumers&) {
-      bus_proto::Consumers reply;
-      for (const consumer& each : consumers_)
-        *reply.add_consumers() = each.shown;
-      return with(reply);
-    });
-  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<bus_machine::queries>(bus_proto::GetConsumers{})};
+    return encoded(bus_proto::GetConsumers{});
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<bus_proto::StopConsuming, bus_proto::Unlisten>;
+
   struct consumer {
     session_id session;
     std::uint64_t listener = 0;
@@ -76,11 +69,11 @@ class bus_specification final : public specification_of<bus_machine, false> {
     });
     return {};
   }
-  specified_answer apply(session_id from, const bus_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const bus_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
+  [[nodiscard]] specified_answer ask(const bus_proto::GetConsumers&) const {
+    bus_proto::Consumers reply;
+    for (const consumer& each : consumers_)
+      *reply.add_consumers() = each.shown;
+    return with(reply);
   }
 
   template <class Which>
@@ -90,14 +83,11 @@ class bus_specification final : public specification_of<bus_machine, false> {
   void dismiss(session_id session, std::uint64_t listener) {
     bus_proto::Dismissed event;
     event.set_listener(listener);
-    tell(session, resources::encode_op<bus_machine::events>(event));
+    tell(session, event);
   }
-  void say_change() {
-    tell_all(listening_, resources::encode_op<bus_machine::events>(bus_proto::Changed{}));
-  }
+  void say_change() { tell_listeners(bus_proto::Changed{}); }
 
   std::vector<consumer> consumers_;
-  listener_set listening_;
 };
 
 }  // namespace

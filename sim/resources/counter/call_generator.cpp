@@ -42,9 +42,8 @@ class counter_calls final : public calls_of<counter> {
  private:
   /// All at once: they share frames, appends and disk writes; replies may arrive out of order.
   void add_often(std::uint64_t times) {
-    for (std::uint64_t i = 0; i < times; ++i) {
+    for (std::uint64_t i = 0; i < times; ++i)
       by().call_began();
-    }
     for (std::uint64_t i = 0; i < times; ++i) {
       it().increment_and_get().then(
           [this](const absl::StatusOr<std::int64_t>& got) { by().call_ended(got.status()); });

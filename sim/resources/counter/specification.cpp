@@ -11,35 +11,20 @@ namespace {
 namespace counter_proto = resources::counter::proto;
 using counter_machine = resources::counter::machine;
 
-class counter_specification final : public specification_of<counter_machine> {
+class counter_specification final : public specification_with_listeners<
+                                        counter_specification,
+                                        counter_machine,
+                                        counter_proto::Listen,
+                                        counter_proto::Unlisten,
+                                        checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<counter_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
-  void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override {
     if (number_ != 0) write(0);
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<counter_machine::commands, counter_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<counter_machine::queries>(operation, [&](const counter_proto::Get&) {
-      counter_proto::Current reply;
-      reply.set_value(number_);
-      return with(reply);
-    });
-  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<counter_machine::queries>(counter_proto::Get{})};
+    return encoded(counter_proto::Get{});
   }
 
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<counter_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
@@ -53,6 +38,10 @@ class counter_specification final : public specification_of<counter_machine> {
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<counter_proto::Unlisten>;
+
   // In the words of the model `counter`.
   static void describe(described_call& said, const counter_proto::Add& m) {
     said = {{}, "counter", "add-and-get", std::to_string(m.delta())};
@@ -76,11 +65,10 @@ class counter_specification final : public specification_of<counter_machine> {
     }
     return with(reply);
   }
-  specified_answer apply(session_id from, const counter_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const counter_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
+  [[nodiscard]] specified_answer ask(const counter_proto::Get&) const {
+    counter_proto::Current reply;
+    reply.set_value(number_);
+    return with(reply);
   }
 
   specified_answer move_to(std::int64_t to) {
@@ -94,12 +82,11 @@ class counter_specification final : public specification_of<counter_machine> {
     counter_proto::Changed event;
     event.set_old_value(number_);
     event.set_new_value(to);
-    tell_all(listening_, resources::encode_op<counter_machine::events>(event));
+    tell_listeners(event);
     number_ = to;
   }
 
   std::int64_t number_ = 0;
-  listener_set listening_;
 };
 
 }  // namespace

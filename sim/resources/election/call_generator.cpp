@@ -55,26 +55,21 @@ class contended_election final : public calls_of<election> {
     return true;
   }
   void look() override {
-    by().call_began();
-    it().leader().then([this](const absl::StatusOr<std::optional<election_leader>>& now) {
-      const bool leads = now.ok() && now->has_value();
-      by().call_ended(leads ? absl::UnavailableError("there is a leader still") : now.status());
-    });
+    look_at(it().leader(), "there is a leader still", [](const auto& leader) { return !leader; });
   }
 
  private:
   void run() {
-    by().call_began();
     candidate_ = true;
     resigned_ = false;
     run_ = ++runs_;
-    it().run(parts().client, [this, run = run_](index_t epoch) { elected(epoch, run); })
-        .then([this, g = generation_](const absl::Status& s) {
-          if (s.code() == absl::StatusCode::kFailedPrecondition && !by().is_without_session())
-            by().report("election", "refused for no reason: " + s.ToString());
-          if (g == generation_) candidate_ = entered_ = s.ok();
-          by().call_ended(s);
-        });
+    const auto entry =
+        it().run(parts().client, [this, run = run_](index_t epoch) { elected(epoch, run); });
+    wait_for(entry, [this, g = generation_](const absl::Status& s) {
+      if (s.code() == absl::StatusCode::kFailedPrecondition && !by().is_without_session())
+        by().report("election", "refused for no reason: " + s.ToString());
+      if (g == generation_) candidate_ = entered_ = s.ok();
+    });
   }
   void elected(index_t epoch, std::uint64_t run) {
     if (run != run_) return by().report("election", "won by a session after it had expired");
@@ -101,20 +96,17 @@ class contended_election final : public calls_of<election> {
     });
   }
   void ask_whether_leader() {
-    by().call_began();
-    it().is_leader(*grant_.token())
-        .then([this, g = generation_](const absl::StatusOr<bool>& leads) {
+    wait_for(
+        it().is_leader(*grant_.token()),
+        [this, g = generation_](const absl::StatusOr<bool>& leads) {
           if (leads.ok() && !*leads && grant_.token() && g == generation_ && grant_.is_sure())
             by().report("election", "leadership lost while the session is open");
-          by().call_ended(leads.status());
         });
   }
   void ask_whether_former() {
-    by().call_began();
-    it().is_leader(*former_).then([this](const absl::StatusOr<bool>& leads) {
+    wait_for(it().is_leader(*former_), [this](const absl::StatusOr<bool>& leads) {
       if (leads.ok() && *leads)
         by().report("election", "still leads in an epoch that it has resigned");
-      by().call_ended(leads.status());
     });
   }
   void forget() {
@@ -143,12 +135,7 @@ class shared_election final : public calls_of<election> {
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
-    session_ = session;
     next_session();
-  }
-  void unbind() override {
-    session_.reset();
-    calls_of::unbind();
   }
   void next_session() override { passing_.reset(); }
 
@@ -174,12 +161,8 @@ class shared_election final : public calls_of<election> {
   }
   // The leader has been told so.
   void look() override {
-    by().call_began();
-    it().leader().then([this](const absl::StatusOr<std::optional<election_leader>>& now) {
-      const bool untold = now.ok() && now->has_value() && passing_
-                          && (*now)->candidate == passing_->text && !*passing_->told;
-      by().call_ended(
-          untold ? absl::UnavailableError("elected, and not told so yet") : now.status());
+    look_at(it().leader(), "elected, and not told so yet", [this](const auto& leader) {
+      return !leader || !passing_ || leader->candidate != passing_->text || *passing_->told;
     });
   }
   [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
@@ -197,11 +180,10 @@ class shared_election final : public calls_of<election> {
   void run_in_passing() {
     passing_ = passing_candidate{
         absl::StrCat(parts().client, " passing ", ++runs_), std::make_shared<bool>(false)};
-    const election by_another{session_, parts().resource};
+    const election by_another = another();
     wait_for(by_another.run(passing_->text, [told = passing_->told](index_t) { *told = true; }));
   }
 
-  std::shared_ptr<invoker> session_;
   std::optional<passing_candidate> passing_;
   std::uint64_t runs_ = 0;
 };

@@ -13,16 +13,17 @@ namespace {
 namespace election_proto = resources::election::proto;
 using election_machine = resources::election::machine;
 
-class election_specification final : public specification_of<election_machine> {
+class election_specification final : public specification_with_listeners<
+                                         election_specification,
+                                         election_machine,
+                                         election_proto::Listen,
+                                         election_proto::Unlisten,
+                                         checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<election_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   // All that end are out before the next one is elected.
   void end_sessions(const std::set<session_id>& sessions) override {
-    listening_.end(sessions);
-    const bool over = leads_in(sessions);
+    specification_with_listeners::end_sessions(sessions);
+    const bool over = !race_.empty() && sessions.contains(race_.front().session);
     std::erase_if(race_, [&](const candidate& c) { return sessions.contains(c.session); });
     if (over) elect_next();
   }
@@ -30,33 +31,18 @@ class election_specification final : public specification_of<election_machine> {
     for (const candidate& c : race_) {
       election_proto::Deleted event;
       event.set_candidacy(c.entered.value());
-      say(c.session, event);
+      tell(c.session, event);
     }
     if (race_.empty()) return;
     race_.clear();
     elect_next();
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<election_machine::commands, election_proto::Resign, election_proto::Unlisten>(
-        operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<election_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     election_proto::IsLeader last;
     last.set_epoch(epoch_.value());
-    return {
-        resources::encode_op<election_machine::queries>(last),
-        resources::encode_op<election_machine::queries>(election_proto::GetLeader{}),
-        resources::encode_op<election_machine::queries>(election_proto::GetCandidates{})};
+    return encoded(last, election_proto::GetLeader{}, election_proto::GetCandidates{});
   }
 
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<election_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
@@ -83,6 +69,11 @@ class election_specification final : public specification_of<election_machine> {
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<election_proto::Resign, election_proto::Unlisten>;
+  static constexpr auto yes = yes_or_no<election_proto::Answer>;
+
   // In the words of the model `election`. What is resigned may be a leadership or a candidacy: who
   // knows what was held says so.
   static void describe(described_call& said, const election_proto::Run&) {
@@ -113,34 +104,24 @@ class election_specification final : public specification_of<election_machine> {
     return with(reply);
   }
   specified_answer apply(session_id from, const election_proto::Resign& m) {
-    election_proto::Answer reply;
     const auto place = place_of(from);
-    if (place == race_.end()) return with(reply);
-    reply.set_yes(true);
+    if (place == race_.end()) return yes(false);
     if (place->handle != m.handle()) {
       election_proto::Resigned event;
       event.set_candidacy(place->entered.value());
-      say(from, event);
+      tell(from, event);
     }
     const bool led = place == race_.begin();
     race_.erase(place);
     if (led) elect_next();
-    return with(reply);
-  }
-  specified_answer apply(session_id from, const election_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const election_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
+    return yes(true);
   }
 
   [[nodiscard]] specified_answer ask(const election_proto::GetLeader&) const {
     return with(leader());
   }
   [[nodiscard]] specified_answer ask(const election_proto::IsLeader& m) const {
-    election_proto::Answer reply;
-    reply.set_yes(!race_.empty() && m.epoch() == epoch_.value());
-    return with(reply);
+    return yes(!race_.empty() && m.epoch() == epoch_.value());
   }
   [[nodiscard]] specified_answer ask(const election_proto::GetCandidates&) const {
     election_proto::Candidates reply;
@@ -159,14 +140,14 @@ class election_specification final : public specification_of<election_machine> {
       election_proto::Elected event;
       event.set_candidacy(race_.front().entered.value());
       event.set_epoch(epoch_.value());
-      say(race_.front().session, event);
+      tell(race_.front().session, event);
     }
     announce();
   }
   void announce() {
     election_proto::LeaderChanged event;
     if (!race_.empty()) *event.mutable_leader() = leader();
-    tell_all(listening_, resources::encode_op<election_machine::events>(event));
+    tell_listeners(event);
   }
   [[nodiscard]] election_proto::Leader leader() const {
     election_proto::Leader reply;
@@ -180,17 +161,9 @@ class election_specification final : public specification_of<election_machine> {
     return std::find_if(
         race_.begin(), race_.end(), [&](const candidate& c) { return c.session == session; });
   }
-  [[nodiscard]] bool leads_in(const std::set<session_id>& sessions) const {
-    return !race_.empty() && sessions.contains(race_.front().session);
-  }
-  template <class Event>
-  void say(session_id to, const Event& event) {
-    tell(to, resources::encode_op<election_machine::events>(event));
-  }
 
   std::vector<candidate> race_;  // in the order of entering; the first one leads
   index_t epoch_;                // of the leader, or the last one
-  listener_set listening_;
 };
 
 }  // namespace

@@ -54,18 +54,14 @@ class group_calls final : public calls_of<group> {
 
  private:
   void join(group_membership as) {
-    by().call_began();
-    it().join(std::move(as)).then([this](const absl::StatusOr<group_member>& joined) {
+    wait_for(it().join(std::move(as)), [this](const absl::StatusOr<group_member>& joined) {
       if (joined.ok()) has_left_ = false;
-      by().call_ended(joined.status());
     });
   }
   // A member that has left gets no more messages.
   void leave() {
-    by().call_began();
-    it().leave().then([this](const absl::StatusOr<bool>& left) {
+    wait_for(it().leave(), [this](const absl::StatusOr<bool>& left) {
       if (left.ok()) has_left_ = true;
-      by().call_ended(left.status());
     });
   }
   [[nodiscard]] static std::string draw_id(prng& chance) { return absl::StrCat(chance.below(4)); }

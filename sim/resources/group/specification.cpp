@@ -18,14 +18,15 @@ namespace {
 namespace group_proto = resources::group::proto;
 using group_machine = resources::group::machine;
 
-class group_specification final : public specification_of<group_machine, false> {
+class group_specification final : public specification_with_listeners<
+                                      group_specification,
+                                      group_machine,
+                                      group_proto::Listen,
+                                      group_proto::Unlisten,
+                                      checker_model::none> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<group_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   void end_sessions(const std::set<session_id>& sessions) override {
-    listening_.end(sessions);
+    specification_with_listeners::end_sessions(sessions);
     const std::map<std::string, member> before = members_;
     for (const auto& [id, m] : before) {
       if (!sessions.contains(m.session)) continue;
@@ -35,9 +36,7 @@ class group_specification final : public specification_of<group_machine, false> 
         continue;
       }
       if (!m.stays_forever) members_[id].ends = later(now(), m.stays_ms);
-      group_proto::Changed event;
-      *event.mutable_member() = told(id);
-      tell_all(listening_, encoded(event));
+      tell_changed(id);
     }
     elect();
   }
@@ -48,35 +47,26 @@ class group_specification final : public specification_of<group_machine, false> 
       leave(std::string{members_.begin()->first});
     elect();
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<
-        group_machine::commands,
-        group_proto::Leave,
-        group_proto::Resign,
-        group_proto::Remove,
-        group_proto::Unlisten,
-        group_proto::Reply>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<group_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const auto& [id, m] : members_) {
-      if (m.ends && (!first || *m.ends < *first)) first = m.ends;
-    }
-    for (const auto& [number, sent] : messages_) {
-      if (sent.repeats && (!first || *sent.repeats < *first)) first = sent.repeats;
-    }
-    return first;
+    const auto removal = earliest(members_, [](const auto& each) { return each.second.ends; });
+    const auto resend = earliest(messages_, [](const auto& each) { return each.second.repeats; });
+    return removal && (!resend || *removal < *resend) ? removal : resend;
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {
-        resources::encode_op<group_machine::queries>(group_proto::GetMembers{}),
-        resources::encode_op<group_machine::queries>(group_proto::GetTerm{})};
+    return encoded(group_proto::GetMembers{}, group_proto::GetTerm{});
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<
+      group_proto::Leave,
+      group_proto::Resign,
+      group_proto::Remove,
+      group_proto::Unlisten,
+      group_proto::Reply>;
+  static constexpr auto yes = yes_or_no<group_proto::Answer>;
+
   struct member {
     session_id session;  // none: away
     std::uint64_t handle = 0;
@@ -106,7 +96,7 @@ class group_specification final : public specification_of<group_machine, false> 
         from, m.handle(), m.data(), index(), index(), m.stays_ms(), m.stays_forever(), {}};
     group_proto::Entered event;
     *event.mutable_member() = told(id);
-    tell_all(listening_, encoded(event));
+    tell_listeners(event);
     elect();
     for (const std::uint64_t number : open_messages(id))
       deliver(number, id);
@@ -133,9 +123,7 @@ class group_specification final : public specification_of<group_machine, false> 
     const auto id = own(from, m);
     if (!id) return yes(false);
     members_[*id].data = m.data();
-    group_proto::Changed event;
-    *event.mutable_member() = told(*id);
-    tell_all(listening_, encoded(event));
+    tell_changed(*id);
     return yes(true);
   }
   specified_answer apply(session_id from, const group_proto::Resign& m) {
@@ -160,7 +148,7 @@ class group_specification final : public specification_of<group_machine, false> 
     event.set_member(id);
     event.set_joined(members_[id].joined.value());
     members_.erase(id);
-    tell_all(listening_, encoded(event));
+    tell_listeners(event);
     group_proto::Handling failed;
     failed.set_member(id);
     failed.set_failed(true);
@@ -177,18 +165,18 @@ class group_specification final : public specification_of<group_machine, false> 
     if (next == leader_) return;
     leader_ = next;
     if (!next.empty()) term_ = std::max(index(), term_.next());  // each term is new
-    tell_all(listening_, encoded(term()));
+    tell_listeners(term());
   }
   void expire() override {
-    std::vector<std::pair<log_time, index_t>> due;  // members and messages
+    std::vector<std::pair<log_time, index_t>> over;  // members and messages
     for (const auto& [id, m] : members_) {
-      if (m.ends && *m.ends <= now()) due.emplace_back(*m.ends, m.joined);
+      if (m.ends && *m.ends <= now()) over.emplace_back(*m.ends, m.joined);
     }
     for (const auto& [number, sent] : messages_) {
-      if (sent.repeats && *sent.repeats <= now()) due.emplace_back(*sent.repeats, index_t{number});
+      if (sent.repeats && *sent.repeats <= now()) over.emplace_back(*sent.repeats, index_t{number});
     }
-    std::sort(due.begin(), due.end());
-    for (const auto& [time, created] : due) {
+    std::sort(over.begin(), over.end());
+    for (const auto& [time, created] : over) {
       if (messages_.contains(created.value())) {
         repeat(created.value());
         continue;
@@ -260,7 +248,7 @@ class group_specification final : public specification_of<group_machine, false> 
     if (members_[to].session.is_none()) return;
     group_proto::Message event = messages_[number].content;
     event.set_member(to);
-    tell(members_[to].session, encoded(event));
+    tell(members_[to].session, event);
     messages_[number].repeats = later(now(), group_machine::repeats_after_ms);
   }
   void handle(std::uint64_t number, const group_proto::Handling& how) {
@@ -272,17 +260,11 @@ class group_specification final : public specification_of<group_machine, false> 
       if (!each) return;
       *event.add_members() = *each;
     }
-    tell(sent.sender, encoded(event));
+    tell(sent.sender, event);
     messages_.erase(number);
   }
 
-  // --- Listeners, queries, helpers
-  specified_answer apply(session_id from, const group_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const group_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
-  }
+  // --- Queries and events
   [[nodiscard]] specified_answer ask(const group_proto::GetMembers&) const {
     std::map<index_t, std::string> in_order;
     for (const auto& [id, m] : members_)
@@ -309,20 +291,16 @@ class group_specification final : public specification_of<group_machine, false> 
     t.set_has_leader(!leader_.empty());
     return t;
   }
+  void tell_changed(const std::string& id) {
+    group_proto::Changed event;
+    *event.mutable_member() = told(id);
+    tell_listeners(event);
+  }
   void tell_removed(const std::string& id, const member& m) {
     if (m.session.is_none()) return;
     group_proto::Removed event;
     event.set_member(id);
-    tell(m.session, encoded(event));
-  }
-  template <class Event>
-  static std::string encoded(const Event& event) {
-    return resources::encode_op<group_machine::events>(event);
-  }
-  static specified_answer yes(bool so) {
-    group_proto::Answer reply;
-    reply.set_yes(so);
-    return with(reply);
+    tell(m.session, event);
   }
 
   std::map<std::string, member> members_;
@@ -330,7 +308,6 @@ class group_specification final : public specification_of<group_machine, false> 
   index_t term_;
   std::map<std::uint64_t, sent_message> messages_;  // that a member has yet to handle
   std::string last_receiver_;
-  listener_set listening_;
 };
 
 }  // namespace

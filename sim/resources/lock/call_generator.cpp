@@ -53,24 +53,19 @@ class contended_lock final : public calls_of<lock> {
   }
   // In the end nobody holds it: not even a session that its client has given up.
   void look() override {
-    by().call_began();
-    it().state().then([this](const absl::StatusOr<lock_state>& now) {
-      const bool is_free = now.ok() && now->holder.is_none() && now->waiting == 0;
-      by().call_ended(
-          is_free || !now.ok() ? now.status() : absl::UnavailableError("the lock is held still"));
+    look_at(it().state(), "the lock is held still", [](const lock_state& now) {
+      return now.holder.is_none() && now.waiting == 0;
     });
   }
 
  private:
   template <class Grant>
   void ask(const future<Grant>& call) {
-    by().call_began();
-    call.then([this, g = generation_](const absl::StatusOr<Grant>& got) {
+    wait_for(call, [this, g = generation_](const absl::StatusOr<Grant>& got) {
       if (got.ok()) granted(*got, g);
       const bool refused = got.status().code() == absl::StatusCode::kFailedPrecondition;
       if (refused && !grant_.token() && !by().is_without_session())
         by().report("lock", "refused for no reason: " + got.status().ToString());
-      by().call_ended(got.status());
     });
   }
   void granted(const std::optional<lock_grant>& grant, std::uint64_t generation) {
@@ -81,20 +76,17 @@ class contended_lock final : public calls_of<lock> {
   }
 
   void check() {
-    by().call_began();
-    it().check(*grant_.token()).then([this, g = generation_](const absl::StatusOr<bool>& holds) {
-      if (holds.ok() && !*holds && grant_.token() && g == generation_) report_loss();
-      by().call_ended(holds.status());
-    });
+    wait_for(
+        it().check(*grant_.token()), [this, g = generation_](const absl::StatusOr<bool>& holds) {
+          if (holds.ok() && !*holds && grant_.token() && g == generation_) report_loss();
+        });
   }
   void release() {
-    by().call_began();
     const lock_grant held{*grant_.token()};
     parts().holders.given_up(parts().client);
-    it().release(held).then([this, g = generation_](const absl::StatusOr<bool>& released) {
+    wait_for(it().release(held), [this, g = generation_](const absl::StatusOr<bool>& released) {
       if (released.ok() && !*released && g == generation_) report_loss();
       if (released.ok() && g == generation_) grant_.give_up();
-      by().call_ended(released.status());
     });
   }
   void report_loss() {
@@ -102,12 +94,11 @@ class contended_lock final : public calls_of<lock> {
   }
   // As a client does that is late; the present grant stays.
   void release_older() {
-    by().call_began();
-    it().release({grant_.token()->previous()})
-        .then([this, g = generation_](const absl::StatusOr<bool>& released) {
+    wait_for(
+        it().release({grant_.token()->previous()}),
+        [this, g = generation_](const absl::StatusOr<bool>& released) {
           if (released.ok() && *released && g == generation_)
             by().report("lock", "released with the token of an older grant");
-          by().call_ended(released.status());
         });
   }
 
@@ -124,12 +115,7 @@ class shared_lock final : public calls_of<lock> {
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
-    session_ = session;
     next_session();
-  }
-  void unbind() override {
-    session_.reset();
-    calls_of::unbind();
   }
   void next_session() override {
     may_hold_ = false;
@@ -151,16 +137,13 @@ class shared_lock final : public calls_of<lock> {
   void look() override { wait_for(it().state()); }
 
  private:
-  [[nodiscard]] lock another() const { return {session_, parts().resource}; }
-
   void ask(const lock& with, std::chrono::milliseconds patience) {
-    by().call_began();
     is_asking_ = true;
-    with.try_acquire(patience).then(
+    wait_for(
+        with.try_acquire(patience),
         [this, g = generation_](const absl::StatusOr<std::optional<lock_grant>>& got) {
           is_asking_ = false;
           if (g == generation_ && (!got.ok() || got->has_value())) may_hold_ = true;
-          by().call_ended(got.status());
         });
   }
   // The wait ends by the lock, by its patience, or by a change of mind a moment later.
@@ -171,15 +154,12 @@ class shared_lock final : public calls_of<lock> {
     });
   }
   void release(const lock& with) {
-    by().call_began();
     may_hold_ = false;
-    with.release().then([this, g = generation_](const absl::StatusOr<bool>& released) {
+    wait_for(with.release(), [this, g = generation_](const absl::StatusOr<bool>& released) {
       if (!released.ok() && g == generation_) may_hold_ = true;
-      by().call_ended(released.status());
     });
   }
 
-  std::shared_ptr<invoker> session_;
   bool is_asking_ = false;
   bool may_hold_ = false;
   std::uint64_t generation_ = 0;  // of the session

@@ -13,12 +13,9 @@ namespace {
 namespace lock_proto = resources::lock::proto;
 using lock_machine = resources::lock::machine;
 
-class lock_specification final : public specification_of<lock_machine> {
+class lock_specification final
+    : public specification_of<lock_specification, lock_machine, checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<lock_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   // All that end are out before the lock is granted again.
   void end_sessions(const std::set<session_id>& sessions) override {
     std::erase_if(line_, [&](const request& r) { return sessions.contains(r.session); });
@@ -29,40 +26,23 @@ class lock_specification final : public specification_of<lock_machine> {
     if (holder_) {
       lock_proto::Deleted event;
       event.set_token(token_.value());
-      say(holder_->session, event);
+      tell(holder_->session, event);
     }
     for (const request& r : line_) {
       lock_proto::Deleted event;
       event.set_request(r.asked.value());
-      say(r.session, event);
+      tell(r.session, event);
     }
-  }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<lock_machine::commands, lock_proto::Release, lock_proto::Withdraw>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<lock_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const request& r : line_) {
-      if (r.patience && (!first || *r.patience < *first)) first = r.patience;
-    }
-    return first;
+    return earliest(line_, &request::patience);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     lock_proto::Check last;
     last.set_token(token_.value());
-    return {
-        resources::encode_op<lock_machine::queries>(lock_proto::GetState{}),
-        resources::encode_op<lock_machine::queries>(last)};
+    return encoded(lock_proto::GetState{}, last);
   }
 
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<lock_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
@@ -91,6 +71,10 @@ class lock_specification final : public specification_of<lock_machine> {
   }
 
  private:
+  friend specification_of;
+  using undo = resources::op_list<lock_proto::Release, lock_proto::Withdraw>;
+  static constexpr auto yes = yes_or_no<lock_proto::Answer>;
+
   // In the words of the model `lock`.
   static void describe(described_call& said, const lock_proto::Acquire&) {
     said = {{}, "lock", "acquire", {}};
@@ -133,7 +117,7 @@ class lock_specification final : public specification_of<lock_machine> {
     if (m.handle() != holder_->handle) {
       lock_proto::Released event;
       event.set_token(token_.value());
-      say(from, event);
+      tell(from, event);
     }
     holder_.reset();
     go_on();
@@ -144,7 +128,7 @@ class lock_specification final : public specification_of<lock_machine> {
       if (r->session != from) continue;
       lock_proto::Withdrawn event;
       event.set_request(r->asked.value());
-      say(from, event);
+      tell(from, event);
       line_.erase(r);
       return yes(true);
     }
@@ -164,19 +148,11 @@ class lock_specification final : public specification_of<lock_machine> {
     return yes(holder_ && token_.value() == m.token());
   }
 
-  // By patience, and those who lose it together in the order of asking.
   void expire() override {
-    std::vector<request> over;
-    for (const request& r : line_) {
-      if (r.patience && *r.patience <= now()) over.push_back(r);
-    }
-    std::stable_sort(over.begin(), over.end(), [](const request& a, const request& b) {
-      return *a.patience < *b.patience;
-    });
-    for (const request& r : over) {
+    for (const request& r : due(line_, &request::patience)) {
       lock_proto::TimedOut event;
       event.set_request(r.asked.value());
-      say(r.session, event);
+      tell(r.session, event);
       std::erase_if(line_, [&](const request& each) { return each.asked == r.asked; });
     }
   }
@@ -189,19 +165,10 @@ class lock_specification final : public specification_of<lock_machine> {
     lock_proto::Granted event;
     event.set_request(holder_->asked.value());
     event.set_token(token_.value());
-    say(holder_->session, event);
+    tell(holder_->session, event);
   }
   [[nodiscard]] bool holds(session_id session) const {
     return holder_ && holder_->session == session;
-  }
-  template <class Event>
-  void say(session_id to, const Event& event) {
-    tell(to, resources::encode_op<lock_machine::events>(event));
-  }
-  static specified_answer yes(bool so) {
-    lock_proto::Answer reply;
-    reply.set_yes(so);
-    return with(reply);
   }
 
   std::optional<request> holder_;

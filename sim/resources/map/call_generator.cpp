@@ -39,12 +39,10 @@ class map_calls final : public calls_of<text_map> {
   // In the end a cache shows what is there.
   void look() override {
     if (!cache_) return wait_for(it().get("a"));
-    by().call_began();
-    it().entries().then([this](const absl::StatusOr<text_map::entry_list>& now) {
-      const auto cached = cache_ ? cache_->entries() : now;
-      const bool is_equal = now.ok() && cached.ok() && *now == *cached;
-      by().call_ended(
-          is_equal || !now.ok() ? now.status() : absl::UnavailableError("the cache is behind"));
+    look_at(it().entries(), "the cache is behind", [this](const text_map::entry_list& now) {
+      if (!cache_) return true;
+      const auto cached = cache_->entries();
+      return cached.ok() && now == *cached;
     });
   }
   [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
@@ -104,10 +102,8 @@ class map_calls final : public calls_of<text_map> {
 
   void use_cache() {
     cache_.emplace(it().cache());
-    by().call_began();
-    cache_->ready().then([this](const absl::Status& filled) {
+    wait_for(cache_->ready(), [this](const absl::Status& filled) {
       if (!filled.ok()) cache_.reset();  // the cluster was out of reach
-      by().call_ended(filled);
     });
   }
 

@@ -19,12 +19,9 @@ using map_machine = resources::map::machine;
 /// How many entries are looked at after each change.
 constexpr std::uint64_t looked_at = 16;
 
-class map_specification final : public specification_of<map_machine> {
+class map_specification final
+    : public specification_of<map_specification, map_machine, checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<map_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   void end_sessions(const std::set<session_id>& sessions) override {
     std::erase_if(listening_, [&](const listening& each) { return sessions.contains(each.who); });
     std::erase_if(followers_, [&](const auto& each) { return sessions.contains(each.first); });
@@ -34,21 +31,11 @@ class map_specification final : public specification_of<map_machine> {
     for (const auto& [who, listener] : followers_) {
       map_proto::Dismissed event;
       event.set_listener(listener);
-      tell(who, resources::encode_op<map_machine::events>(event));
+      tell(who, event);
     }
-  }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<map_machine::commands, map_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<map_machine::queries>(operation, [&](const auto& m) { return ask(m); });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const auto& [key, e] : entries_) {
-      if (e.ends && (!first || *e.ends < *first)) first = e.ends;
-    }
-    return first;
+    return earliest(entries_, [](const auto& each) { return each.second.ends; });
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     map_proto::Scan behind;
@@ -58,17 +45,9 @@ class map_specification final : public specification_of<map_machine> {
     map_proto::Get last;
     last.set_key(last_key_);
     if (entries_.size() > looked_at) behind.set_after(last_key_);
-    return {
-        resources::encode_op<map_machine::queries>(map_proto::GetSize{}),
-        resources::encode_op<map_machine::queries>(last),
-        resources::encode_op<map_machine::queries>(behind)};
+    return encoded(map_proto::GetSize{}, last, behind);
   }
 
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<map_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     if (describe_call(is_query, operation).f != "get") return {};
@@ -76,6 +55,10 @@ class map_specification final : public specification_of<map_machine> {
   }
 
  private:
+  friend specification_of;
+  using undo = resources::op_list<map_proto::Unlisten>;
+  static constexpr auto yes = yes_or_no<map_proto::Answer>;
+
   // In the words of the model `map`, to which each key is an object of its own. What ends by itself
   // is beyond it.
   static void describe(described_call& said, const map_proto::Put& m) {
@@ -140,7 +123,7 @@ class map_specification final : public specification_of<map_machine> {
     for (const listening& each : listening_)
       everybody.insert(each.who);
     for (const session_id who : everybody)
-      tell(who, resources::encode_op<map_machine::events>(event));
+      tell(who, event);
     entries_.clear();
     return {};
   }
@@ -192,7 +175,7 @@ class map_specification final : public specification_of<map_machine> {
     return with(reply);
   }
 
-  // --- What both stand on
+  // --- Shared by commands and queries
   void expire() override {
     std::vector<std::tuple<log_time, std::uint64_t, std::string>> over;
     for (const auto& [key, e] : entries_) {
@@ -225,7 +208,7 @@ class map_specification final : public specification_of<map_machine> {
       if (!each.key || *each.key == key) hear.insert(each.who);
     }
     for (const session_id who : hear)
-      tell(who, resources::encode_op<map_machine::events>(event));
+      tell(who, event);
   }
   template <class Wish>
   static listening wish_of(session_id from, const Wish& m) {
@@ -238,11 +221,6 @@ class map_specification final : public specification_of<map_machine> {
   [[nodiscard]] specified_answer found(const std::string& key) const {
     map_proto::Found reply;
     if (entries_.contains(key)) reply.set_value(entries_.at(key).value);
-    return with(reply);
-  }
-  static specified_answer yes(bool so) {
-    map_proto::Answer reply;
-    reply.set_yes(so);
     return with(reply);
   }
 

@@ -14,32 +14,26 @@ namespace {
 namespace multimap_proto = resources::multimap::proto;
 using multimap_machine = resources::multimap::machine;
 
-class multimap_specification final : public specification_of<multimap_machine> {
+class multimap_specification final : public specification_with_listeners<
+                                         multimap_specification,
+                                         multimap_machine,
+                                         multimap_proto::Listen,
+                                         multimap_proto::Unlisten> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<multimap_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
-  void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override { static_cast<void>(apply({}, multimap_proto::Clear{})); }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<multimap_machine::commands, multimap_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<multimap_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const entry& e : entries_) {
-      if (e.ends && (!first || *e.ends < *first)) first = e.ends;
-    }
-    return first;
+    return earliest(entries_, &entry::ends);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<multimap_machine::queries>(multimap_proto::Scan{})};
+    return encoded(multimap_proto::Scan{});
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<multimap_proto::Unlisten>;
+  static constexpr auto yes = yes_or_no<multimap_proto::Answer>;
+
   struct entry {
     std::string key;
     std::string value;
@@ -57,7 +51,7 @@ class multimap_specification final : public specification_of<multimap_machine> {
       multimap_proto::Added event;
       event.set_key(m.key());
       event.set_value(m.value());
-      say(event);
+      tell_listeners(event);
     }
     entry& e = entries_[at];
     e.written = ++writes_;
@@ -89,7 +83,7 @@ class multimap_specification final : public specification_of<multimap_machine> {
     multimap_proto::Cleared event;
     event.set_entries(entries_.size());
     entries_.clear();
-    say(event);
+    tell_listeners(event);
     return {};
   }
   specified_answer apply(session_id, const multimap_proto::Configure& m) {
@@ -97,12 +91,6 @@ class multimap_specification final : public specification_of<multimap_machine> {
     multimap_proto::Configuration reply;
     reply.set_order(*order_);
     return with(reply);
-  }
-  specified_answer apply(session_id from, const multimap_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const multimap_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
   }
 
   // --- Queries
@@ -141,12 +129,9 @@ class multimap_specification final : public specification_of<multimap_machine> {
     return with(reply);
   }
 
-  // --- What both stand on
+  // --- Shared by commands and queries
   void expire() override {
-    entries over;
-    for (const entry& e : entries_) {
-      if (e.ends && *e.ends <= now()) over.push_back(e);
-    }
+    entries over = due(entries_, &entry::ends);
     std::sort(over.begin(), over.end(), [](const entry& a, const entry& b) {
       return std::tie(*a.ends, a.written) < std::tie(*b.ends, b.written);
     });
@@ -176,27 +161,17 @@ class multimap_specification final : public specification_of<multimap_machine> {
     event.set_key(key);
     event.set_value(value);
     event.set_expired(expired);
-    say(event);
-  }
-  template <class Event>
-  void say(const Event& event) {
-    tell_all(listening_, resources::encode_op<multimap_machine::events>(event));
+    tell_listeners(event);
   }
   static specified_answer count(std::size_t entries) {
     multimap_proto::Size reply;
     reply.set_entries(entries);
     return with(reply);
   }
-  static specified_answer yes(bool so) {
-    multimap_proto::Answer reply;
-    reply.set_yes(so);
-    return with(reply);
-  }
 
   entries entries_;
   std::uint64_t writes_ = 0;
   std::optional<multimap_proto::Order> order_;
-  listener_set listening_;
 };
 
 }  // namespace

@@ -62,17 +62,9 @@ class queue_calls final : public calls_of<text_queue> {
   }
   void look() override { wait_for(it().elements()); }
   [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
-    const auto listener = [this, hear = std::move(hear)](const text_queue::event& change) {
+    return listen_to_some(chance, [this, hear = std::move(hear)](const text_queue::event& change) {
       if (hear(change.index)) static_cast<void>(it().elements({}, 0, consistency::sequential));
-    };
-    switch (chance.below(3)) {
-      case 0:
-        return it().on_add(listener);
-      case 1:
-        return it().on_remove(listener);
-      default:
-        return it().on_change(listener);
-    }
+    });
   }
 };
 

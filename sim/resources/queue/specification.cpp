@@ -6,7 +6,6 @@
 #include "resources/queue/machine.hpp"
 
 #include <algorithm>
-#include <tuple>
 #include <vector>
 
 namespace atomix::sim {
@@ -15,51 +14,36 @@ namespace {
 namespace queue_proto = resources::queue::proto;
 using queue_machine = resources::queue::machine;
 
-class queue_specification final : public specification_of<queue_machine> {
+class queue_specification final : public specification_with_listeners<
+                                      queue_specification,
+                                      queue_machine,
+                                      queue_proto::Listen,
+                                      queue_proto::Unlisten,
+                                      checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<queue_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
   void end_sessions(const std::set<session_id>& sessions) override {
-    listening_.end(sessions);
+    specification_with_listeners::end_sessions(sessions);
     std::erase_if(requests_, [&](const request& r) { return sessions.contains(r.session); });
   }
   void remove() override {
     for (const request& r : requests_) {
       queue_proto::Deleted event;
       event.set_request(r.asked.value());
-      tell(r.session, encoded(event));
+      tell(r.session, event);
     }
     static_cast<void>(apply({}, queue_proto::Clear{}));
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<queue_machine::commands, queue_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<queue_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const request& r : requests_) {
-      if (r.patience && (!first || *r.patience < *first)) first = r.patience;
-    }
-    return first;
+    return earliest(requests_, &request::patience);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<queue_machine::queries>(queue_proto::Scan{})};
+    return encoded(queue_proto::Scan{});
   }
 
-  // In the words of the model `queue`, which knows only how elements come and go.
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<queue_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
-    const std::string f = describe_call(is_query, operation).f;
-    if (f != "dequeue") return specification_of::describe_answer(is_query, operation, answer);
+    if (describe_call(is_query, operation).f != "dequeue")
+      return specification_with_listeners::describe_answer(is_query, operation, answer);
     // `Found` has the same first field.
     const auto got = parsed<queue_proto::Taken>(answer);
     return {call_outcome::ok, edn_value(got), got.request()};
@@ -77,6 +61,11 @@ class queue_specification final : public specification_of<queue_machine> {
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<queue_proto::Unlisten>;
+  static constexpr auto yes = yes_or_no<queue_proto::Answer>;
+
   struct element {
     index_t place;
     std::string value;
@@ -87,6 +76,7 @@ class queue_specification final : public specification_of<queue_machine> {
     std::optional<log_time> patience;  // none: for ever
   };
 
+  // In the words of the model `queue`, which knows only how elements come and go.
   static void describe(described_call& said, const queue_proto::Offer& m) {
     said = {{}, "queue", "enqueue", edn_of_bytes(m.value())};
   }
@@ -103,13 +93,13 @@ class queue_specification final : public specification_of<queue_machine> {
       return refused(absl::StatusCode::kResourceExhausted);
     queue_proto::Added event;
     event.set_value(m.value());
-    tell_all(listening_, encoded(event));
+    tell_listeners(event);
     elements_.push_back({index(), m.value()});
     if (requests_.empty()) return {};
     queue_proto::Given given;
     given.set_request(requests_.front().asked.value());
     given.set_value(take_out(0));
-    tell(requests_.front().session, encoded(given));
+    tell(requests_.front().session, given);
     requests_.erase(requests_.begin());
     return {};
   }
@@ -140,7 +130,7 @@ class queue_specification final : public specification_of<queue_machine> {
     queue_proto::Cleared event;
     event.set_elements(elements_.size());
     elements_.clear();
-    tell_all(listening_, encoded(event));
+    tell_listeners(event);
     return {};
   }
   specified_answer apply(session_id, const queue_proto::Configure& m) {
@@ -150,12 +140,6 @@ class queue_specification final : public specification_of<queue_machine> {
     queue_proto::Configuration reply;
     reply.set_elements_max(*elements_max_);
     return with(reply);
-  }
-  specified_answer apply(session_id from, const queue_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const queue_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
   }
 
   [[nodiscard]] specified_answer ask(const queue_proto::GetFirst&) const {
@@ -183,19 +167,11 @@ class queue_specification final : public specification_of<queue_machine> {
     return with(reply);
   }
 
-  // By deadline, then in the order of the requests.
   void expire() override {
-    std::vector<request> over;
-    for (const request& r : requests_) {
-      if (r.patience && *r.patience <= now()) over.push_back(r);
-    }
-    std::sort(over.begin(), over.end(), [](const request& a, const request& b) {
-      return std::tie(*a.patience, a.asked) < std::tie(*b.patience, b.asked);
-    });
-    for (const request& r : over) {
+    for (const request& r : due(requests_, &request::patience)) {
       queue_proto::TimedOut event;
       event.set_request(r.asked.value());
-      tell(r.session, encoded(event));
+      tell(r.session, event);
       std::erase_if(requests_, [&](const request& each) { return each.asked == r.asked; });
     }
   }
@@ -211,23 +187,13 @@ class queue_specification final : public specification_of<queue_machine> {
     elements_.erase(elements_.begin() + static_cast<std::ptrdiff_t>(at));
     queue_proto::Removed event;
     event.set_value(value);
-    tell_all(listening_, encoded(event));
+    tell_listeners(event);
     return value;
-  }
-  template <class Event>
-  static std::string encoded(const Event& event) {
-    return resources::encode_op<queue_machine::events>(event);
-  }
-  static specified_answer yes(bool so) {
-    queue_proto::Answer reply;
-    reply.set_yes(so);
-    return with(reply);
   }
 
   std::vector<element> elements_;
   std::vector<request> requests_;
   std::optional<std::uint64_t> elements_max_;
-  listener_set listening_;
 };
 
 }  // namespace

@@ -36,17 +36,9 @@ class set_calls final : public calls_of<set<std::string>> {
   }
   void look() override { wait_for(it().values()); }
   [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
-    const auto listener = [this, hear = std::move(hear)](const set_event<std::string>& change) {
+    return listen_to_some(chance, [this, hear = std::move(hear)](const auto& change) {
       if (hear(change.index)) static_cast<void>(it().values(consistency::sequential));
-    };
-    switch (chance.below(3)) {
-      case 0:
-        return it().on_add(listener);
-      case 1:
-        return it().on_remove(listener);
-      default:
-        return it().on_change(listener);
-    }
+    });
   }
 };
 

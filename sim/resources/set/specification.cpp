@@ -5,7 +5,6 @@
 #include "resources/set/machine.hpp"
 
 #include <algorithm>
-#include <tuple>
 #include <vector>
 
 namespace atomix::sim {
@@ -14,36 +13,29 @@ namespace {
 namespace set_proto = resources::set::proto;
 using set_machine = resources::set::machine;
 
-class set_specification final : public specification_of<set_machine> {
+class set_specification final : public specification_with_listeners<
+                                    set_specification,
+                                    set_machine,
+                                    set_proto::Listen,
+                                    set_proto::Unlisten> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<set_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
-  void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override { static_cast<void>(apply({}, set_proto::Clear{})); }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<set_machine::commands, set_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<set_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    std::optional<log_time> first;
-    for (const element& e : elements_) {
-      if (e.ends && (!first || *e.ends < *first)) first = e.ends;
-    }
-    return first;
+    return earliest(elements_, &element::ends);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<set_machine::queries>(set_proto::Scan{})};
+    return encoded(set_proto::Scan{});
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<set_proto::Unlisten>;
+  static constexpr auto yes = yes_or_no<set_proto::Answer>;
+
   struct element {
     std::string bytes;
     std::optional<log_time> ends;
-    std::uint64_t added = 0;  // orders elements that expire at the same time
   };
 
   specified_answer apply(session_id, const set_proto::Add& m) {
@@ -51,10 +43,10 @@ class set_specification final : public specification_of<set_machine> {
     if (is_new) {
       set_proto::Added event;
       event.set_element(m.element());
-      say(event);
+      tell_listeners(event);
     }
     std::erase_if(elements_, [&](const element& e) { return e.bytes == m.element(); });
-    elements_.push_back({m.element(), std::nullopt, ++additions_});
+    elements_.push_back({m.element(), std::nullopt});
     if (m.ttl_ms() != 0) elements_.back().ends = later(now(), m.ttl_ms());
     return yes(is_new);
   }
@@ -68,14 +60,8 @@ class set_specification final : public specification_of<set_machine> {
     set_proto::Cleared event;
     event.set_elements(elements_.size());
     elements_.clear();
-    say(event);
+    tell_listeners(event);
     return {};
-  }
-  specified_answer apply(session_id from, const set_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const set_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
   }
 
   [[nodiscard]] specified_answer ask(const set_proto::Contains& m) const {
@@ -100,14 +86,7 @@ class set_specification final : public specification_of<set_machine> {
   }
 
   void expire() override {
-    std::vector<element> over;
-    for (const element& e : elements_) {
-      if (e.ends && *e.ends <= now()) over.push_back(e);
-    }
-    std::sort(over.begin(), over.end(), [](const element& a, const element& b) {
-      return std::tie(*a.ends, a.added) < std::tie(*b.ends, b.added);
-    });
-    for (const element& e : over)
+    for (const element& e : due(elements_, &element::ends))
       take_out(e.bytes, true);
   }
   void take_out(const std::string& bytes, bool expired) {
@@ -115,25 +94,14 @@ class set_specification final : public specification_of<set_machine> {
     set_proto::Removed event;
     event.set_element(bytes);
     event.set_expired(expired);
-    say(event);
+    tell_listeners(event);
   }
   [[nodiscard]] bool has(const std::string& bytes) const {
     return std::any_of(
         elements_.begin(), elements_.end(), [&](const element& e) { return e.bytes == bytes; });
   }
-  template <class Event>
-  void say(const Event& event) {
-    tell_all(listening_, resources::encode_op<set_machine::events>(event));
-  }
-  static specified_answer yes(bool so) {
-    set_proto::Answer reply;
-    reply.set_yes(so);
-    return with(reply);
-  }
 
-  std::vector<element> elements_;
-  std::uint64_t additions_ = 0;
-  listener_set listening_;
+  std::vector<element> elements_;  // in the order in which they were last added
 };
 
 }  // namespace

@@ -61,18 +61,14 @@ class tasks_calls final : public calls_of<text_tasks> {
 
  private:
   void submit(const std::string& task) {
-    by().call_began();
-    it().submit(task).then([this, task](const absl::StatusOr<index_t>& accepted) {
+    wait_for(it().submit(task), [this, task](const absl::StatusOr<index_t>& accepted) {
       if (accepted.ok()) accepted_.insert(task);
-      by().call_ended(accepted.status());
     });
   }
   void run(const std::string& task) {
-    by().call_began();
-    it().run(task).then([this, task](const absl::Status& done) {
+    wait_for(it().run(task), [this, task](const absl::Status& done) {
       if (done.ok() && !parts().notes.contains(task))
         by().report("tasks", "the task \"" + task + "\" is reported as done, but no worker did it");
-      by().call_ended(done);
     });
   }
   // Takes some time, and fails at times.

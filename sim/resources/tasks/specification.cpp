@@ -14,11 +14,11 @@ namespace tasks_proto = resources::tasks::proto;
 using tasks_machine = resources::tasks::machine;
 
 // Without a model: which worker gets a task is not in a history.
-class tasks_specification final : public specification_of<tasks_machine, false> {
+class tasks_specification final
+    : public specification_of<tasks_specification, tasks_machine, checker_model::none> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
-    specified_answer answer = carry_out<tasks_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
+    specified_answer answer = specification_of::command(from, operation);
     assign();
     return answer;
   }
@@ -50,27 +50,19 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
     for (const auto& [session, listener] : dismissed) {
       tasks_proto::Dismissed event;
       event.set_listener(listener);
-      tell(session, encoded(event));
+      tell(session, event);
     }
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<
-        tasks_machine::commands,
-        tasks_proto::StopWork,
-        tasks_proto::Finish,
-        tasks_proto::Retry,
-        tasks_proto::Discard>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<tasks_machine::queries>(operation, [&](const auto& m) { return ask(m); });
-  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {
-        resources::encode_op<tasks_machine::queries>(tasks_proto::GetCounts{}),
-        resources::encode_op<tasks_machine::queries>(tasks_proto::GetFailed{})};
+    return encoded(tasks_proto::GetCounts{}, tasks_proto::GetFailed{});
   }
 
  private:
+  friend specification_of;
+  using undo = resources::
+      op_list<tasks_proto::StopWork, tasks_proto::Finish, tasks_proto::Retry, tasks_proto::Discard>;
+  static constexpr auto yes = yes_or_no<tasks_proto::Answer>;
+
   struct task {
     index_t number;
     std::string content;
@@ -109,10 +101,7 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
   }
   specified_answer apply(session_id from, const tasks_proto::Finish& m) {
     const auto w = find(from, m.listener());
-    const bool has_it = w != workers_.end() && w->task == index_t{m.task()};
-    tasks_proto::Answer reply;
-    reply.set_yes(has_it);
-    if (!has_it) return with(reply);
+    if (w == workers_.end() || w->task != index_t{m.task()}) return yes(false);
     task done = take(*w->task);
     // The one that has been idle for longest is the first.
     workers_.erase(w);
@@ -122,7 +111,7 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
     } else {
       report(done, false, {});
     }
-    return with(reply);
+    return yes(true);
   }
   specified_answer apply(session_id, const tasks_proto::Configure& m) {
     if (!tries_max_) tries_max_ = m.tries_max() == 0 ? tasks_machine::tries_default : m.tries_max();
@@ -165,7 +154,7 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
     return with(reply);
   }
 
-  // --- What both stand on
+  // --- Shared by commands and queries
   // The first task that waits goes to the first worker that is idle.
   void assign() {
     for (worker& w : workers_) {
@@ -184,7 +173,7 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
     event.set_listener(to.listener);
     event.set_tries(t.tries);
     event.set_content(t.content);
-    tell(to.session, encoded(event));
+    tell(to.session, event);
   }
   void fail(task t, const std::string& reason) {
     t.reason = reason;
@@ -205,20 +194,17 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
     event.set_task(t.number.value());
     event.set_failed(failed);
     event.set_reason(reason);
-    tell(t.submitter, encoded(event));
+    tell(t.submitter, event);
   }
   [[nodiscard]] std::vector<worker>::iterator find(session_id session, std::uint64_t listener) {
     return std::find_if(workers_.begin(), workers_.end(), [&](const worker& w) {
       return w.session == session && w.listener == listener;
     });
   }
-  [[nodiscard]] static all_tasks::iterator named(all_tasks& from, index_t number) {
-    return std::find_if(
-        from.begin(), from.end(), [&](const task& t) { return t.number == number; });
-  }
   /// Out of those that are assigned.
   [[nodiscard]] task take(index_t number) {
-    const auto at = named(assigned_, number);
+    const auto at = std::find_if(
+        assigned_.begin(), assigned_.end(), [&](const task& t) { return t.number == number; });
     task taken = *at;
     assigned_.erase(at);
     return taken;
@@ -231,10 +217,6 @@ class tasks_specification final : public specification_of<tasks_machine, false> 
       (m.has_task() && t.number.value() != m.task() ? kept : taken).push_back(t);
     failed_ = kept;
     return taken;
-  }
-  template <class Event>
-  static std::string encoded(const Event& event) {
-    return resources::encode_op<tasks_machine::events>(event);
   }
   static specified_answer count(std::size_t tasks) {
     tasks_proto::Count reply;

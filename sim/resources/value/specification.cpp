@@ -12,31 +12,19 @@ namespace value_proto = resources::value::proto;
 using value_machine = resources::value::machine;
 using held_value = std::optional<std::string>;
 
-class value_specification final : public specification_of<value_machine> {
+class value_specification final : public specification_with_listeners<
+                                      value_specification,
+                                      value_machine,
+                                      value_proto::Listen,
+                                      value_proto::Unlisten,
+                                      checker_model::well_known> {
  public:
-  specified_answer command(session_id from, std::string_view operation) override {
-    return carry_out<value_machine::commands>(
-        operation, [&](const auto& m) { return apply(from, m); });
-  }
-  void end_sessions(const std::set<session_id>& sessions) override { listening_.end(sessions); }
   void remove() override { become(std::nullopt); }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return is_one_of<value_machine::commands, value_proto::Unlisten>(operation);
-  }
-  [[nodiscard]] specified_answer query(std::string_view operation) const override {
-    return carry_out<value_machine::queries>(
-        operation, [&](const value_proto::Get&) { return with(current()); });
-  }
   [[nodiscard]] std::optional<log_time> next_deadline() const override { return ends_; }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return {resources::encode_op<value_machine::queries>(value_proto::Get{})};
+    return encoded(value_proto::Get{});
   }
 
-  [[nodiscard]] described_call describe_call(
-      bool is_query, std::string_view operation) const override {
-    return speak_as_model<value_machine>(
-        is_query, operation, [](described_call& said, const auto& m) { describe(said, m); });
-  }
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
@@ -46,6 +34,10 @@ class value_specification final : public specification_of<value_machine> {
   }
 
  private:
+  friend specification_of;
+  using specification_with_listeners::apply;
+  using undo = resources::op_list<value_proto::Unlisten>;
+
   // In the words of the model `cas-register`. What ends by itself is beyond it.
   static std::string model_of(std::uint64_t ttl_ms) { return ttl_ms == 0 ? "cas-register" : ""; }
   static void describe(described_call& said, const value_proto::Set& m) {
@@ -82,12 +74,7 @@ class value_specification final : public specification_of<value_machine> {
     if (reply.swapped()) write(m.has_update() ? held_value{m.update()} : std::nullopt, m.ttl_ms());
     return with(reply);
   }
-  specified_answer apply(session_id from, const value_proto::Listen& m) {
-    return listening_.join(from, m.listener());
-  }
-  specified_answer apply(session_id from, const value_proto::Unlisten& m) {
-    return listening_.leave(from, m.listener());
-  }
+  [[nodiscard]] specified_answer ask(const value_proto::Get&) const { return with(current()); }
 
   void expire() override {
     if (ends_ && *ends_ <= now()) become(std::nullopt);
@@ -102,7 +89,7 @@ class value_specification final : public specification_of<value_machine> {
     value_proto::Changed event;
     if (value_) event.set_old_value(*value_);
     if (to) event.set_new_value(*to);
-    tell_all(listening_, resources::encode_op<value_machine::events>(event));
+    tell_listeners(event);
     value_ = std::move(to);
     version_ = index();
   }
@@ -116,7 +103,6 @@ class value_specification final : public specification_of<value_machine> {
   held_value value_;
   index_t version_;
   std::optional<log_time> ends_;
-  listener_set listening_;
 };
 
 }  // namespace
