@@ -88,13 +88,8 @@ struct admin_server::parts {
     std::string lines;
     bool is_ready = true;
     for (const auto& [name, failure] : checks) {
-      absl::StrAppend(
-          &lines,
-          failure.empty() ? "[+]" : "[-]",
-          name,
-          failure.empty() ? " ok" : " failed: ",
-          failure,
-          "\n");
+      lines += failure.empty() ? absl::StrCat("[+]", name, " ok\n")
+                               : absl::StrCat("[-]", name, " failed: ", failure, "\n");
       is_ready = is_ready && failure.empty();
     }
     if (!is_ready) return reply_text(out, 503, lines + "not ready");
@@ -150,14 +145,14 @@ struct admin_server::parts {
       ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     });
     // An idle connection holds one of a few threads.
-    http->set_keep_alive_max_count(1).set_keep_alive_timeout(1).set_read_timeout(2).set_tcp_nodelay(
-        true);
+    http->set_keep_alive_max_count(1).set_keep_alive_timeout(1).set_read_timeout(2);
+    http->set_tcp_nodelay(true);
     http->set_default_headers(
         {{"Cache-Control", "no-store"},
          {"X-Content-Type-Options", "nosniff"},
          {"Content-Security-Policy",
-          "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; connect-src "
-          "'self'; img-src data:; frame-ancestors 'none'"}});
+          "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; "
+          "connect-src 'self'; img-src data:; frame-ancestors 'none'"}});
     // Before routing, so that no body is ever read.
     http->set_pre_routing_handler([this](const Request& in, Response& out) {
       // Else the library compresses with Brotli at its slowest level, and builds any number of

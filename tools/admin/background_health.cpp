@@ -10,7 +10,7 @@ void background_health::collect(std::chrono::milliseconds patience) {
 }
 
 std::optional<actors::cluster_health> background_health::latest() {
-  constexpr std::chrono::milliseconds moment{100};
+  constexpr std::chrono::milliseconds patience{100};
   constexpr std::chrono::minutes age_max{5};  // Prometheus itself drops older samples
   const std::lock_guard lock{mutex_};
   const auto now = std::chrono::steady_clock::now();
@@ -18,7 +18,7 @@ std::optional<actors::cluster_health> background_health::latest() {
   if (!running_.valid()) {
     started_ = now;
     running_ = std::async(std::launch::async, [this] { return watch_.examine(ask_).health; });
-    collect(moment);
+    collect(patience);
   }
   if (now - known_from_ > age_max) known_.reset();
   return known_;

@@ -15,7 +15,7 @@
 
 namespace atomix::tools {
 
-/// Thread-safe. Does nothing between two calls but finish the last examination.
+/// Thread-safe. Between two calls it only finishes the examination that is running.
 class background_health {
  public:
   explicit background_health(std::function<actors::member_answers()> ask) : ask_(std::move(ask)) {}
@@ -23,7 +23,7 @@ class background_health {
   background_health& operator=(const background_health&) = delete;
   ~background_health() { watch_.stop(); }
 
-  /// Starts an examination. If that takes more than a moment, returns the result of the one before;
+  /// Starts an examination. If that takes more than 100 ms, returns the previous result;
   /// none if there is no recent one.
   [[nodiscard]] std::optional<actors::cluster_health> latest();
 

@@ -3,6 +3,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -14,16 +15,19 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
+#include <tuple>
 
 namespace atomix::tools {
 namespace {
 
 std::string label(const char* name, const std::string& value) {
-  return absl::StrCat(
-      name,
-      "=\"",
-      absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"\"", "\\\""}, {"\n", "\\n"}}),
-      "\"");
+  const auto escaped = absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"\"", "\\\""}, {"\n", "\\n"}});
+  return absl::StrCat(name, "=\"", escaped, "\"");
+}
+
+template <class... Labels>
+std::string label_list(const Labels&... labels) {
+  return absl::StrJoin(std::tie(labels...), ",");
 }
 
 class exposition {
@@ -31,30 +35,17 @@ class exposition {
   /// Begins a metric. One that ends in _total is a counter.
   exposition& metric(const std::string& name, const char* help, const char* type = "gauge") {
     name_ = name;
+    absl::StrAppend(&text_, "# HELP ", name, " ", help, "\n");
     absl::StrAppend(
-        &text_,
-        "# HELP ",
-        name,
-        " ",
-        help,
-        "\n# TYPE ",
-        name,
-        " ",
-        name.ends_with("_total") ? "counter" : type,
-        "\n");
+        &text_, "# TYPE ", name, " ", name.ends_with("_total") ? "counter" : type, "\n");
     return *this;
   }
   template <class Number>
   void is(Number value, const std::string& labels = {}, const char* suffix = "") {
     const auto number = static_cast<double>(value);
+    const std::string digits = std::isinf(number) ? "+Inf" : absl::StrFormat("%.16g", number);
     absl::StrAppend(
-        &text_,
-        name_,
-        suffix,
-        labels.empty() ? "" : "{" + labels + "}",
-        " ",
-        std::isinf(number) ? "+Inf" : absl::StrFormat("%.16g", number),
-        "\n");
+        &text_, name_, suffix, labels.empty() ? "" : "{" + labels + "}", " ", digits, "\n");
   }
   void latencies(const char* name, const char* help, const latency_histogram& h) {
     metric(name, help, "histogram");
@@ -62,10 +53,9 @@ class exposition {
     std::uint64_t count = 0;
     for (std::size_t i = 0; i < h.counts.size(); ++i) {
       count += h.counts[i];
-      is(count,
-         label(
-             "le", i < bounds.size() ? absl::StrCat(static_cast<double>(bounds[i]) / 1e6) : "+Inf"),
-         "_bucket");
+      const std::string bound =
+          i < bounds.size() ? absl::StrCat(static_cast<double>(bounds[i]) / 1e6) : "+Inf";
+      is(count, label("le", bound), "_bucket");
     }
     is(static_cast<double>(h.sum_us) / 1e6, {}, "_sum");
     is(count, {}, "_count");
@@ -84,7 +74,7 @@ std::string labels_of(const member_status::peer& member, const member_status& le
         return m.name == member.name;
       });
   if (same_name == 1) return label("member", member.name);
-  return absl::StrCat(label("member", member.name), ",", label("id", absl::StrCat(member.id)));
+  return label_list(label("member", member.name), label("id", absl::StrCat(member.id)));
 }
 
 void add_raft(exposition& out, const member_status& s) {
@@ -120,10 +110,8 @@ void add_verdict(exposition& out, const actors::cluster_health& health) {
       .is(health.survives);
   std::set<std::string> series;
   for (const actors::health_finding& f : health.problems) {
-    series.insert(absl::StrCat(
-        label("problem", std::string(actors::name_of_issue(f.issue))),
-        ",",
-        label("member", f.member)));
+    const std::string issue{actors::name_of_issue(f.issue)};
+    series.insert(label_list(label("problem", issue), label("member", f.member)));
   }
   out.metric("atomix_problem", "A problem that atomix status finds.");
   for (const std::string& labels : series)
@@ -196,11 +184,9 @@ std::string metrics_text(
   exposition out;
   out.metric("atomix_info", "Names and version of this member.")
       .is(1,
-          absl::StrCat(
+          label_list(
               label("cluster_name", s.cluster),
-              ",",
               label("member", s.name),
-              ",",
               label("version", s.version)));
   out.metric("atomix_cluster_info", "The cluster that this member is in.");
   if (!s.cluster_uuid.empty()) out.is(1, label("uuid", s.cluster_uuid));

@@ -2,6 +2,7 @@
 #include "tools/admin/overview.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 #include <absl/time/time.h>
 
@@ -46,7 +47,7 @@ record row_of_silent(
       {"writes_per_s", {}},
       {"write_p99_ms", {}},
       {"sync_p99_ms", {}},
-      {"address", endpoint.empty() ? field::datum{} : field::datum{endpoint}},
+      {"address", unless_empty(endpoint)},
       {"health", std::string(actors::name_of_issue(actors::health_issue::silent))}};
 }
 
@@ -155,15 +156,13 @@ overview overview_builder::next(
   overview view{"No leader.", false, {{"members", rows}}};
   add_health(found.health, view);
   if (leader != nullptr) {
-    view.summary = absl::StrCat(
+    const auto age = absl::FormatDuration(absl::Seconds(leader->activity.leader_for_ms / 1000 + 1));
+    view.summary = absl::StrFormat(
+        "%s has led for %s, in term %d. Sessions: %d.",
         leader->name,
-        " has led for ",
-        absl::FormatDuration(absl::Seconds(leader->activity.leader_for_ms / 1000 + 1)),
-        ", in term ",
+        age,
         leader->term,
-        ". Sessions: ",
-        leader->sessions,
-        ".");
+        leader->sessions);
   }
   absl::StrAppend(&view.summary, " Members up: ", up, " of ", rows.size(), ".");
   add_holder_tables(holders, view);

@@ -13,9 +13,8 @@ namespace atomix::tools {
 namespace {
 
 // The member and its leader: a follower does not know by itself how far behind it is.
-member_answers with_leader(
-    const std::string& key, const absl::StatusOr<member_status>& own, const tls_options& tls) {
-  member_answers given{{key, own}};
+member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_options& tls) {
+  member_answers given{{this_server, own}};
   if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
   for (const member_status::peer& peer : own->members) {
     if (peer.id != own->leader_id || peer.address.empty()) continue;
@@ -32,10 +31,7 @@ std::string why_no_leader(const member_answers& given, const member_status& own)
   return "there is no leader; a majority must be up, and this member must reach it";
 }
 
-void add_findings(
-    const actors::cluster_health& health,
-    const std::string& key,
-    std::vector<readiness_check>& checks) {
+void add_findings(const actors::cluster_health& health, std::vector<readiness_check>& checks) {
   using actors::health_issue;
   readiness_check cluster{"cluster", ""};
   readiness_check heard{"heard", ""};
@@ -43,8 +39,8 @@ void add_findings(
   std::vector<actors::health_finding> findings = health.notes;
   findings.insert(findings.end(), health.problems.begin(), health.problems.end());
   for (const actors::health_finding& f : findings) {
-    if (f.endpoint != key && f.issue != health_issue::several_clusters) continue;
-    // It still serves. If all members were taken out of service, nothing would.
+    if (f.endpoint != this_server && f.issue != health_issue::several_clusters) continue;
+    // The member still serves. These issues may hit all members, and then none would be ready.
     if (f.issue == health_issue::slow_disk || f.issue == health_issue::directory_gone) continue;
     if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
         || f.issue == health_issue::duplicate) {
@@ -63,9 +59,9 @@ std::vector<readiness_check> check_readiness(
     const tls_options& tls,
     health_watch& watch) {
   constexpr std::uint64_t lag_max = 50'000;  // entries: about a second under full load
-  const std::string key = this_server;
-  const examination found = watch.examine([&] { return with_leader(key, own_status(), tls); }, key);
-  const absl::StatusOr<member_status>& own = found.answers.at(key);
+  const examination found =
+      watch.examine([&] { return with_leader(own_status(), tls); }, this_server);
+  const absl::StatusOr<member_status>& own = found.answers.at(this_server);
   std::vector<readiness_check> checks{{"running", std::string(own.status().message())}};
   if (!own.ok()) return checks;
   const member_status::peer* const entry = actors::entry_of(*own, *own);
@@ -77,7 +73,7 @@ std::vector<readiness_check> check_readiness(
   const std::uint64_t lag = leader->commit - std::min(leader->commit, own->applied);
   checks.push_back(
       {"caught_up", lag <= lag_max ? "" : absl::StrCat(lag, " entries are not applied")});
-  add_findings(found.health, key, checks);
+  add_findings(found.health, checks);
   return checks;
 }
 

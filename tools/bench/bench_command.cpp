@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix bench write|read|mixed|type|snapshot|failover`
-#include <absl/strings/str_cat.h>
-
 #include <algorithm>
 #include <csignal>
 
@@ -69,14 +67,8 @@ record snapshot_report_of(const arguments& a, const load_result& r) {
 }
 
 void print_one(output_format format, const record& line) {
-  if (format == output_format::json) {
-    print_record(format, line);
-    return;
-  }
-  std::vector<std::string> keys;
-  for (const field& f : line)
-    keys.push_back(f.key);
-  print_table(format, keys, {line});
+  if (format == output_format::json) return print_record(format, line);
+  print_table(format, keys_of(line), {line});
 }
 
 int run_with_servers(const std::string& op, arguments& a) {

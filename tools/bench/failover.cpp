@@ -8,7 +8,6 @@
 #include <absl/strings/str_cat.h>
 
 #include <csignal>
-#include <optional>
 #include <thread>
 
 #include "tools/cli/quantities.hpp"

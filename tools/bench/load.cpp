@@ -175,8 +175,23 @@ std::uint64_t resident_bytes(const std::vector<pid_t>& pids) {
   return pages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
 }
 
-void sleep_until(steady::time_point when) {
-  std::this_thread::sleep_until(when);
+// CPU time used so far by these processes.
+double cpu_seconds(const std::vector<pid_t>& pids) {
+  double ticks = 0;
+  for (const pid_t pid : pids) {
+    std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
+    const std::string text{std::istreambuf_iterator<char>{file}, {}};
+    // The name, second, is in parentheses and may contain anything; fields count from behind it.
+    const std::size_t name_end = text.rfind(')');
+    if (name_end == std::string::npos) continue;
+    const std::vector<std::string> fields = absl::StrSplit(text.substr(name_end + 2), ' ');
+    double user = 0;
+    double system = 0;
+    if (fields.size() > 12 && absl::SimpleAtod(fields[11], &user)
+        && absl::SimpleAtod(fields[12], &system))
+      ticks += user + system;
+  }
+  return ticks / static_cast<double>(::sysconf(_SC_CLK_TCK));
 }
 
 }  // namespace
@@ -198,33 +213,31 @@ absl::StatusOr<load_result> run_load(
   when.end = when.begin + options.time;
   std::vector<std::shared_ptr<lane>> lanes;
   for (std::size_t i = 0; i < clients.size(); ++i) {
-    lanes.push_back(std::make_shared<lane>(clients[i], options, when, i + 1));
+    auto one = std::make_shared<lane>(clients[i], options, when, i + 1);
     // What does not divide evenly goes to the first ones.
     const std::size_t share =
         options.outstanding / clients.size() + (i < options.outstanding % clients.size() ? 1 : 0);
-    if (share > 0) {
-      lanes.back()->start(share);
-    } else {
-      lanes.pop_back();
-    }
+    if (share == 0) continue;
+    one->start(share);
+    lanes.push_back(std::move(one));
   }
   load_result result;
-  sleep_until(when.begin);
+  std::this_thread::sleep_until(when.begin);
   const double cpu_before = cpu_seconds(options.pids);
   while (options.in_snapshot && steady::now() < when.end) {
     const bool in_progress = options.in_snapshot();
     for (const auto& one : lanes)
       one->note_snapshot(in_progress);
-    sleep_until(steady::now() + std::chrono::milliseconds{100});
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
   }
-  sleep_until(when.end);
+  std::this_thread::sleep_until(when.end);
   result.server_cpu_seconds = cpu_seconds(options.pids) - cpu_before;
   result.server_memory_bytes = resident_bytes(options.pids);
   result.seconds = std::chrono::duration<double>(options.time).count();
   const auto deadline = when.end + std::chrono::seconds{15};
   for (const auto& one : lanes) {
     while (!one->done() && steady::now() < deadline)
-      sleep_until(steady::now() + std::chrono::milliseconds{2});
+      std::this_thread::sleep_for(std::chrono::milliseconds{2});
     if (!one->done())
       return absl::DeadlineExceededError("Operations are still unanswered after 15 s.");
     result.latencies.add(one->latencies());
@@ -232,24 +245,6 @@ absl::StatusOr<load_result> run_load(
     result.errors += one->errors();
   }
   return result;
-}
-
-double cpu_seconds(const std::vector<pid_t>& pids) {
-  double ticks = 0;
-  for (const pid_t pid : pids) {
-    std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
-    const std::string text{std::istreambuf_iterator<char>{file}, {}};
-    // The name, second, is in parentheses and may contain anything; fields count from behind it.
-    const std::size_t name_end = text.rfind(')');
-    if (name_end == std::string::npos) continue;
-    const std::vector<std::string> fields = absl::StrSplit(text.substr(name_end + 2), ' ');
-    double user = 0;
-    double system = 0;
-    if (fields.size() > 12 && absl::SimpleAtod(fields[11], &user)
-        && absl::SimpleAtod(fields[12], &system))
-      ticks += user + system;
-  }
-  return ticks / static_cast<double>(::sysconf(_SC_CLK_TCK));
 }
 
 }  // namespace atomix::tools

@@ -55,7 +55,4 @@ struct load_result {
 [[nodiscard]] absl::StatusOr<load_result> run_load(
     const std::vector<client>& clients, const load_options& options);
 
-/// CPU time used so far by these processes of this machine.
-[[nodiscard]] double cpu_seconds(const std::vector<pid_t>& pids);
-
 }  // namespace atomix::tools

@@ -3,8 +3,6 @@
 
 #include "net/address.hpp"
 
-#include <utility>
-
 #include "tools/cli/quantities.hpp"
 #include "tools/cli/strict_arguments.hpp"
 
@@ -86,6 +84,12 @@ void add_connect(CLI::App& app, call_arguments& into) {
   add_tls(app, into.tls);
 }
 
+void add_request_options(CLI::App& app, call_arguments& into, const std::string& timeout_help) {
+  add_connect(app, into);
+  add_duration(app, "--timeout", into.timeout, timeout_help);
+  add_output(app, into.output);
+}
+
 void add_consistency(CLI::App& app, consistency& into) {
   add_choice<consistency>(
       app,
@@ -107,8 +111,8 @@ void add_follow(CLI::App& app, follow_arguments& into) {
   app.add_flag(
       "--resume",
       into.reopen,
-      "Continue after an outage that ended the session, with a note that changes may have been "
-      "missed");
+      "Continue after an outage that ended the session, "
+      "with a note that changes may have been missed");
 }
 
 CLI::App& add_noun(CLI::App& app, const std::string& name, const std::string& description) {
@@ -120,9 +124,7 @@ CLI::App& add_noun(CLI::App& app, const std::string& name, const std::string& de
 CLI::App& add_question(
     CLI::App& noun, const std::string& name, const std::string& description, call_arguments& a) {
   CLI::App* verb = noun.add_subcommand(name, description);
-  add_connect(*verb, a);
-  add_duration(*verb, "--timeout", a.timeout, "Give up after this long without an answer");
-  add_output(*verb, a.output);
+  add_request_options(*verb, a);
   verb->add_option(
           "--cluster-name", a.cluster, "Name of the cluster; servers of others are refused")
       ->type_name("NAME")

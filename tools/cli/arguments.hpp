@@ -34,6 +34,11 @@ void add_output(CLI::App& app, output_format& into);
 void add_no_header(CLI::App& app, output_format& into);
 /// `--connect HOST:PORT,...`, also from ATOMIX_CONNECT; addresses are checked. With `add_tls`.
 void add_connect(CLI::App& app, call_arguments& into);
+/// `add_connect`, `--timeout` and `-o`.
+void add_request_options(
+    CLI::App& app,
+    call_arguments& into,
+    const std::string& timeout_help = "Give up after this long without an answer");
 /// `--tls-cert` and the others, also from ATOMIX_TLS_CERT and so on.
 void add_tls(CLI::App& app, tls_options& into);
 /// `--consistency atomic|sequential|local`.

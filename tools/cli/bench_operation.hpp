@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What `atomix bench types` measures of a resource type: a write that its users make often.
+/// \file What `atomix bench type` measures of a resource type: a write that its users make often.
 /// That of `lock` stands beside its verbs, in lock_command.cpp.
 #pragma once
 

@@ -134,7 +134,7 @@ absl::Status local_cluster::launch(member& m) {
       absl::StrCat(options_.directory, "/", m.name)};
   setup.command.insert(setup.command.end(), arguments.begin(), arguments.end());
   setup.command.insert(setup.command.end(), options_.flags.begin(), options_.flags.end());
-  setup.output = log_of(m);
+  setup.output = absl::StrCat(options_.directory, "/", m.name, ".log");
   // A Ctrl-C is for this process, which then stops them.
   setup.own_group = true;
   // Sockets of this process that a server held too would never end for the other side.
@@ -144,10 +144,6 @@ absl::Status local_cluster::launch(member& m) {
   m.pid = *started;
   m.exit_code.reset();
   return absl::OkStatus();
-}
-
-std::string local_cluster::log_of(const member& m) const {
-  return absl::StrCat(options_.directory, "/", m.name, ".log");
 }
 
 std::string local_cluster::data_of(std::size_t place) const {

@@ -71,7 +71,6 @@ class local_cluster {
   };
   [[nodiscard]] absl::Status launch(member& m);
   [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync() const;
-  [[nodiscard]] std::string log_of(const member& m) const;
 
   local_cluster_options options_;
   bool directory_is_ours_ = false;

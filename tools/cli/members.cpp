@@ -29,7 +29,7 @@ void ask(
     into.emplace(endpoint, answer.get());
 }
 
-// A list is valid for the cluster of the member that gave it.
+// Only answers from the cluster of `lister`, whose list has `entry`, count.
 bool has_answered(
     const member_status::peer& entry, const member_status& lister, const member_answers& given) {
   return std::any_of(given.begin(), given.end(), [&](const auto& each) {
@@ -56,16 +56,16 @@ listed_addresses addresses_listed_in(const member_answers& given) {
   return found;
 }
 
-// One answer of each server, and the silence of the members that answered nowhere.
+// One answer of each server, and the errors of the members that answered at no address.
 member_answers one_of_each(const member_answers& given) {
   const listed_addresses listed = addresses_listed_in(given);
   member_answers kept;
   for (const auto& each : given) {
-    const auto is_it = [&](const auto& other) {
+    const auto is_same_server = [&](const auto& other) {
       return other.second.ok() && actors::is_same_server(*other.second, *each.second);
     };
     const bool is_repeated =
-        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_it)
+        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_same_server)
                          : listed.all.contains(each.first) && !listed.missed.contains(each.first);
     if (!is_repeated) kept.insert(each);
   }
@@ -74,7 +74,7 @@ member_answers one_of_each(const member_answers& given) {
 
 // Others may know a member by an address that does not lead to it from here, as behind port
 // mapping. It is asked there only if it has not answered elsewhere.
-member_answers with_the_rest(
+member_answers ask_listed_members(
     member_answers given, std::chrono::milliseconds patience, const tls_options& tls) {
   // A member that was away names the leader, and the leader names those that have joined since.
   constexpr int rounds = 3;
@@ -107,14 +107,14 @@ member_answers ask_members(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
   member_answers given;
   ask(split_list(servers), patience, tls, given);
-  return with_the_rest(std::move(given), patience, tls);
+  return ask_listed_members(std::move(given), patience, tls);
 }
 
 member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
   const member_status::peer* const entry = actors::entry_of(own, own);
   const bool has_address = entry != nullptr && !entry->address.empty();
-  return with_the_rest({{has_address ? entry->address : this_server, own}}, patience, tls);
+  return ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls);
 }
 
 std::string name_at(const member_answers& given, const std::string& endpoint) {
@@ -189,7 +189,7 @@ absl::StatusOr<member_answers> of_one_cluster(
 
 absl::StatusOr<leading_member> find_leader(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
-  // Who hangs must not hold up the operator who wants to replace it.
+  // A member that hangs must not delay the operator who wants to replace it.
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
   for (const std::chrono::milliseconds wait : {hurry, patience}) {
     std::string endpoint;

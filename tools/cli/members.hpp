@@ -20,7 +20,7 @@ using actors::member_answers;
 inline constexpr const char* this_server = "this server";
 
 /// Asks `servers`, a list with commas, and all members that these know of: one answer of each
-/// server, and the silence of the members that answered nowhere.
+/// server, and the errors of the members that answered at no address.
 [[nodiscard]] member_answers ask_members(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls);
 /// The same, from inside the server whose status is `own`.
@@ -32,7 +32,8 @@ inline constexpr const char* this_server = "this server";
 /// Names of the leader's members that have no address and have not answered.
 [[nodiscard]] std::vector<std::string> members_without_address(const member_answers& given);
 
-/// The answer of the leader of the latest term; null if nobody leads. `endpoint` is set to its key.
+/// The answer of the leader of the latest term; null if there is none. `endpoint` is set to its
+/// key.
 [[nodiscard]] const member_status* leader_in(
     const member_answers& given, std::string* endpoint = nullptr);
 
@@ -47,7 +48,8 @@ inline constexpr const char* this_server = "this server";
 [[nodiscard]] absl::Status retry_for(
     std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt);
 
-/// The answers of the cluster that `servers` are of. Errors: failed_precondition – of several.
+/// The answers from the cluster of `servers`.
+/// Errors: failed_precondition – `servers` belong to several clusters.
 [[nodiscard]] absl::StatusOr<member_answers> of_one_cluster(
     const member_answers& given, const std::string& servers);
 
@@ -55,8 +57,8 @@ struct leading_member {
   member_status status;
   std::string endpoint;
 };
-/// Errors: unavailable – nobody leads, as far as the members that answer know;
-///         failed_precondition – `servers` are of several clusters.
+/// Errors: unavailable – no member leads, as far as the members that answer know;
+///         failed_precondition – `servers` belong to several clusters.
 /// Cost: a member that hangs costs a second at most, unless there is no leader.
 [[nodiscard]] absl::StatusOr<leading_member> find_leader(
     const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls);

@@ -15,7 +15,6 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <iostream>
 #include <mutex>
 #include <type_traits>
 
@@ -95,6 +94,18 @@ std::string dump(const ordered_json& value) {
 
 }  // namespace
 
+field::datum unless_empty(const std::string& text) {
+  return text.empty() ? field::datum{} : field::datum{text};
+}
+
+std::vector<std::string> keys_of(const record& line) {
+  std::vector<std::string> keys;
+  keys.reserve(line.size());
+  for (const field& f : line)
+    keys.push_back(f.key);
+  return keys;
+}
+
 std::string to_text(const field::datum& value) {
   struct text_of {
     std::string operator()(std::monostate) const { return "-"; }
@@ -119,10 +130,7 @@ std::string json_text(const std::vector<record>& lines) {
 }
 
 void print_record(output_format format, const record& line) {
-  if (format == output_format::json) {
-    write_line(stdout, json_text(line));
-    return;
-  }
+  if (format == output_format::json) return write_line(stdout, json_text(line));
   std::string text;
   for (const field& f : line)
     absl::StrAppend(&text, &f == &line.front() ? "" : "  ", to_text(f.value));

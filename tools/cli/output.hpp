@@ -37,6 +37,10 @@ struct field {
 };
 using record = std::vector<field>;
 
+/// The text; none if it is empty.
+[[nodiscard]] field::datum unless_empty(const std::string& text);
+[[nodiscard]] std::vector<std::string> keys_of(const record& line);
+
 /// The datum as people read it; "-" if there is none.
 [[nodiscard]] std::string to_text(const field::datum& value);
 

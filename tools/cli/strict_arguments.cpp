@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/strict_arguments.hpp"
 
+#include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <cctype>
-#include <cmath>
 #include <numeric>
 #include <string_view>
 
@@ -64,16 +64,12 @@ std::string describe_unknown(const std::string& word, const CLI::App& app) {
                                : "";
   const std::string where =
       app.get_parent() == nullptr ? "atomix" : absl::StrCat("atomix ", app.get_name());
-  return absl::StrCat(
-      "'",
+  return absl::StrFormat(
+      "'%s' is no command of `%s`.%s There are: %s.",
       word,
-      "' is no command of `",
       where,
-      "`.",
       hint,
-      " There are: ",
-      absl::StrJoin(known, ", "),
-      ".");
+      absl::StrJoin(known, ", "));
 }
 
 std::string full_name(const CLI::App& command) {

@@ -71,7 +71,7 @@ class backup_run {
   }
 
  private:
-  // It may be starting, or catching up.
+  // The last source may be starting or catching up, so it is asked again until the timeout.
   absl::Status save_from_last(const backup_source& source) {
     absl::Status outcome;
     retry_for(a_.timeout, [&] {
@@ -81,13 +81,13 @@ class backup_run {
     return outcome;
   }
 
-  // After these errors the same member has another snapshot.
+  // After data_loss or aborted the member has another snapshot, so it is asked again.
   absl::Status save_from(const backup_source& source) {
     constexpr int attempts_max = 3;
     for (int attempt = 1;; ++attempt) {
       absl::Status outcome = receive(source);
-      const bool may_pass = absl::IsDataLoss(outcome) || absl::IsAborted(outcome);
-      if (!may_pass || attempt == attempts_max || !target_.rewind()) return outcome;
+      const bool may_retry = absl::IsDataLoss(outcome) || absl::IsAborted(outcome);
+      if (!may_retry || attempt == attempts_max || !target_.rewind()) return outcome;
       say(absl::StrCat(
           source.name, ": ", absl::StripSuffix(outcome.message(), "."), ". Trying again."));
     }
@@ -112,21 +112,19 @@ class backup_run {
     if (a_.stale && a_.output == output_format::json) result.push_back({"stale", true});
     if (!target_.is_standard_output()) print_record(a_.output, result);
     if (!a_.stale) return absl::OkStatus();
-    say(absl::StrCat(
-        "Acknowledged writes may be missing: the backup ends with entry ",
+    say(absl::StrFormat(
+        "Acknowledged writes may be missing: the backup ends with entry %d, "
+        "as far as %s knows the log to be committed%s.",
         index,
-        ", as far as ",
         source.name,
-        " knows the log to be committed",
-        source.last > index ? absl::StrCat(". Its log goes on to entry ", source.last) : "",
-        "."));
+        source.last > index ? absl::StrCat(". Its log goes on to entry ", source.last) : ""));
     return absl::OkStatus();
   }
 
   const backup_arguments& a_;
   backup_target& target_;
   raft::snapshot_stream_check received_;
-  absl::Status written_;  // if this fails, no other member helps
+  absl::Status written_;  // a write error ends the run: another source would not help
 };
 
 }  // namespace

@@ -32,7 +32,7 @@ answering_members those_that_answered(const member_answers& given) {
   return found;
 }
 
-// A member that hangs costs a second, unless the answers so far are of no use.
+// Waits one second for a member that hangs; the whole timeout only if the answers name no source.
 member_answers ask_for_sources(const std::string& servers, const backup_arguments& a) {
   const auto hurry = std::min(a.timeout, std::chrono::milliseconds{1'000});
   member_answers given = ask_members(servers, hurry, a.tls);
@@ -57,24 +57,20 @@ absl::Status keep_named(answering_members& found, const std::string& name) {
       absl::StrCat("--from: no member called '", name, "' answers. These do: ", names, "."));
 }
 
-// Clients wait for the leader, so followers come first, unless they may never get the entry.
+// Followers come first, so that the leader's clients do not wait. Members that do not follow the
+// leader may never get its last committed entry: one is asked only if there is no other source.
 absl::StatusOr<std::vector<backup_source>> current_sources(
     answering_members found, const member_status* leader) {
   if (leader == nullptr) {
     return absl::UnavailableError(
-        "No member leads, as far as the members that answered know. A majority must be up. To save "
-        "what one member has, add --stale.");
+        "No member leads, as far as the members that answered know. A majority must be up. "
+        "To save what one member has, add --stale.");
   }
-  const auto peer_of = [leader](const answering_member& m) {
-    return std::find_if(leader->members.begin(), leader->members.end(), [&](const auto& peer) {
-      return actors::is_entry_of(peer, m.status);
-    });
-  };
   const auto rank = [&](const answering_member& m) {
     if (m.status.id == leader->id) return std::pair{1, m.status.applied};
-    const auto peer = peer_of(m);
-    const bool follows = peer != leader->members.end() && peer->active && !peer->learns
-                         && m.status.leader == leader->name;
+    const member_status::peer* const peer = actors::entry_of(m.status, *leader);
+    const bool follows =
+        peer != nullptr && peer->active && !peer->learns && m.status.leader == leader->name;
     return std::pair{follows ? 2 : 0, m.status.applied};
   };
   std::stable_sort(
@@ -97,8 +93,8 @@ absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members
   if (!sources.empty()) return sources;
   return absl::FailedPreconditionError(absl::StrCat(
       found.front().status.name,
-      " has had no leader since it started, so it has applied nothing. Stop it, copy its data "
-      "directory, and use: atomix recover --copy"));
+      " has had no leader since it started, so it has applied nothing. "
+      "Stop it, copy its data directory, and use: atomix recover --copy"));
 }
 
 }  // namespace

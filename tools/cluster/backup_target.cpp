@@ -45,8 +45,8 @@ bool is_same_file(const struct stat& a, const struct stat& b) {
   return a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
-/// Also if the last link names a file that does not exist yet.
-std::filesystem::path behind_links(std::filesystem::path path) {
+/// Works even if the last link names a file that does not exist yet.
+std::filesystem::path resolve_links(std::filesystem::path path) {
   constexpr int links_max = 40;
   for (int i = 0; i < links_max; ++i) {
     std::error_code no_link;
@@ -70,7 +70,7 @@ absl::StatusOr<std::unique_ptr<backup_target>> backup_target::open(const std::st
       name == "-"
       || (exists && ::fstat(STDOUT_FILENO, &output) == 0 && is_same_file(found, output));
   const bool is_stream = target->is_standard_output_ || (exists && !S_ISREG(found.st_mode));
-  target->path_ = is_stream ? name : behind_links(name).string();
+  target->path_ = is_stream ? name : resolve_links(name).string();
   if (target->is_standard_output_) target->path_ = "standard output";
   if (auto s = is_stream ? target->open_stream() : target->open_draft(); !s.ok()) return s;
   return target;
@@ -92,10 +92,10 @@ absl::Status backup_target::open_draft() {
   fd_ = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, replaces ? 0600 : 0640);
   if (fd_ < 0) return target_error("create", draft);
   // A draft that a killed program has left is used again; that of a running one is not.
-  const bool is_locked = ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+  const bool is_in_use = ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   struct stat opened {};
   struct stat named {};
-  if (is_locked || ::fstat(fd_, &opened) != 0 || ::lstat(draft.c_str(), &named) != 0
+  if (is_in_use || ::fstat(fd_, &opened) != 0 || ::lstat(draft.c_str(), &named) != 0
       || !is_same_file(opened, named)) {
     return absl::AlreadyExistsError(absl::StrCat(
         "Another backup is being written to ", draft, ". Wait for it, or name another file."));

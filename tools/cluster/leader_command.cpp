@@ -30,16 +30,13 @@ int transfer(const arguments& a) {
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App* const noun = app.add_subcommand("leader", "The leading member of the cluster");
-  noun->require_subcommand(1);
+  CLI::App& noun = add_noun(app, "leader", "The leading member of the cluster");
   const auto a = std::make_shared<arguments>();
-  CLI::App* const verb = noun->add_subcommand(
+  CLI::App* const verb = noun.add_subcommand(
       "transfer",
       "Hand leadership over to another member, as before maintenance; print who leads now");
   verb->add_option("NAME", a->to, "The next leader; without it the best prepared member");
-  add_connect(*verb, *a);
-  add_duration(*verb, "--timeout", a->timeout, "Give up after this long without an answer");
-  add_output(*verb, a->output);
+  add_request_options(*verb, *a);
   verb->callback([a, &exit_code] { exit_code = check_output(transfer(*a)); });
 }
 

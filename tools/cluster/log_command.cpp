@@ -3,20 +3,17 @@
 #include "raft/storage/log.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
-#include <CLI/CLI.hpp>
-
 #include <iostream>
 #include <memory>
 
+#include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
-#include "tools/cli/output.hpp"
 
 namespace atomix::tools::log_command {
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App* noun = app.add_subcommand("log", "The log of a member, in its data directory");
-  noun->require_subcommand(1);
-  CLI::App* verify = noun->add_subcommand(
+  CLI::App& noun = add_noun(app, "log", "The log of a member, in its data directory");
+  CLI::App* verify = noun.add_subcommand(
       "verify",
       "Read a whole data directory and check it; changes nothing. Exit code 1 if damaged,\n"
       "3 if it cannot be read");

@@ -13,17 +13,13 @@
 namespace atomix::tools::member_command {
 namespace {
 
-struct arguments : call_arguments {
-  std::string name;
-};
-
 const char* role_of(const member_status::peer& member, const member_status& leader) {
   if (actors::is_entry_of(member, leader)) return "leader";
   if (!member.active) return "unreachable";
   return member.learns ? "learner" : "follower";
 }
 
-int list(const arguments& a) {
+int list(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls);
   if (!leader.ok()) return fail(leader.status());
   std::vector<record> lines;
@@ -31,21 +27,21 @@ int list(const arguments& a) {
   for (const member_status::peer& member : leader->status.members) {
     lines.push_back(
         {{"name", member.name},
-         {"address", member.address.empty() ? field::datum{} : field::datum{member.address}},
+         {"address", unless_empty(member.address)},
          {"role", std::string(role_of(member, leader->status))}});
   }
   print_table(a.output, {"name", "address", "role"}, lines);
   return exit_ok;
 }
 
-absl::Status ask_leader(const arguments& a) {
+absl::Status ask_leader(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls);
   return leader.ok() ? client::remove_member(leader->endpoint, a.name, a.timeout, a.tls)
                      : leader.status();
 }
 
 // A leader that is removed hands over first: the next one knows how it ended.
-int remove(const arguments& a) {
+int remove(const call_arguments& a) {
   bool is_repeated = false;
   const absl::Status outcome = retry_for(a.timeout, [&] {
     const absl::Status answer = ask_leader(a);
@@ -61,33 +57,20 @@ int remove(const arguments& a) {
   return exit_ok;
 }
 
-CLI::App& add(
-    CLI::App& noun,
-    const char* name,
-    const char* description,
-    const std::shared_ptr<arguments>& a) {
-  CLI::App* const verb = noun.add_subcommand(name, description);
-  add_connect(*verb, *a);
-  add_duration(*verb, "--timeout", a->timeout, "Give up after this long without an answer");
-  add_output(*verb, a->output);
-  return *verb;
-}
-
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
   CLI::App& noun = add_noun(
       app, "member", "The members of the cluster. To add one, start it: atomix server --join");
-  const auto listed = std::make_shared<arguments>();
-  CLI::App& list_verb = add(noun, "list", "Print the members, as the leader knows them", listed);
+  const auto listed = std::make_shared<call_arguments>();
+  CLI::App& list_verb = *noun.add_subcommand("list", "Print the members, as the leader knows them");
+  add_request_options(list_verb, *listed);
   add_no_header(list_verb, listed->output);
   list_verb.callback([listed, &exit_code] { exit_code = check_output(list(*listed)); });
-  const auto removed = std::make_shared<arguments>();
-  CLI::App& remove_verb =
-      add(noun,
-          "remove",
-          "Remove a member, running or not; returns once it is removed. May be repeated",
-          removed);
+  const auto removed = std::make_shared<call_arguments>();
+  CLI::App& remove_verb = *noun.add_subcommand(
+      "remove", "Remove a member, running or not; returns once it is removed. May be repeated");
+  add_request_options(remove_verb, *removed);
   remove_verb.add_option("NAME", removed->name, "The member")->required();
   remove_verb.callback([removed, &exit_code] { exit_code = check_output(remove(*removed)); });
 }

@@ -3,6 +3,7 @@
 #include "actors/recovery.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <map>
 #include <memory>
@@ -26,14 +27,13 @@ absl::Status check_stopped(const survivor& found, const arguments& a) {
     const auto answer = client::status_of(address, a.timeout);
     // A server that requires TLS refuses the question, which shows that it runs.
     if (answer.ok() ? answer->name != name : !absl::IsFailedPrecondition(answer.status())) continue;
-    return absl::FailedPreconditionError(absl::StrCat(
+    return absl::FailedPreconditionError(absl::StrFormat(
+        "%s is running at %s. If a majority is left, no recovery is needed: "
+        "start %s, and replace dead members with --replace. Otherwise stop all members first. "
+        "If this directory is a copy, add --copy and --address.",
         name,
-        " is running at ",
         address,
-        ". If a majority is left, no recovery is needed: start ",
-        found.name,
-        ", and replace dead members with --replace. Otherwise stop all members first. If this "
-        "directory is a copy, add --copy and --address."));
+        found.name));
   }
   return absl::OkStatus();
 }
@@ -44,30 +44,30 @@ void warn_of_same_address(const survivor& found, const arguments& a) {
   members[found.name] = found.address;
   for (const auto& [name, address] : members) {
     if (address != a.options.address) continue;
-    say(absl::StrCat(
+    say(absl::StrFormat(
+        "%s is also the address of %s in the original cluster. Use it only on a separate network.",
         address,
-        " is also the address of ",
-        name,
-        " in the original cluster. Use it only on a separate network."));
+        name));
   }
 }
 
 absl::Status confirm(const survivor& found, const arguments& a) {
-  if (a.is_copy) warn_of_same_address(found, a);
-  if (auto s = a.is_copy ? absl::OkStatus() : check_stopped(found, a); !s.ok()) return s;
-  say(absl::StrCat(
-      "The log of ",
+  if (a.is_copy) {
+    warn_of_same_address(found, a);
+  } else if (auto s = check_stopped(found, a); !s.ok()) {
+    return s;
+  }
+  say(absl::StrFormat(
+      "The log of %s ends with entry %d of term %d. "
+      "Later writes will be lost, even if they were acknowledged. "
+      "Writes that were never acknowledged may take effect. All sessions end. "
+      "If several members survived, recover the one with the highest term, then the highest entry.",
       found.name,
-      " ends with entry ",
       found.last_index,
-      " of term ",
-      found.last_term,
-      ". Later writes will be lost, even if they were acknowledged. Writes that were never "
-      "acknowledged may take effect. All sessions end. If several members survived, recover the "
-      "one with the highest term, then the highest entry."));
+      found.last_term));
   if (found.address.empty() && !a.is_copy) {
-    say("This log is of format 1, and does not say where the other members are: make sure yourself "
-        "that they are stopped.");
+    say("This log is of format 1, and does not say where the other members are: "
+        "make sure yourself that they are stopped.");
   }
   if (a.accepts_loss) return absl::OkStatus();
   return absl::CancelledError("Nothing was changed. To recover, add --accept-data-loss.");

@@ -67,8 +67,7 @@ int inspect(const inspect_arguments& a) {
        {"resources", resources},
        {"members", absl::StrJoin(members, ",")},
        {"cluster", found->start.members.cluster}}};
-  print_table(
-      a.output, {"index", "term", "bytes", "sessions", "resources", "members", "cluster"}, lines);
+  print_table(a.output, keys_of(lines.front()), lines);
   return exit_ok;
 }
 
@@ -135,9 +134,7 @@ void add_save(CLI::App& noun, int& exit_code) {
       "--stale",
       a->stale,
       "Save what one member has, also without a majority.\nAcknowledged writes may be missing");
-  add_connect(*verb, *a);
-  add_duration(*verb, "--timeout", a->timeout, "Give up after this long without any progress");
-  add_output(*verb, a->output);
+  add_request_options(*verb, *a, "Give up after this long without any progress");
   verb->callback([a, &exit_code] { exit_code = check_output(save_backup(*a)); });
 }
 
@@ -181,12 +178,11 @@ void add_restore(CLI::App& noun, int& exit_code) {
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  CLI::App* const noun =
-      app.add_subcommand("snapshot", "Backups: save a cluster's data, look at them, restore them");
-  noun->require_subcommand(1);
-  add_save(*noun, exit_code);
-  add_inspect(*noun, exit_code);
-  add_restore(*noun, exit_code);
+  CLI::App& noun =
+      add_noun(app, "snapshot", "Backups: save a cluster's data, look at them, restore them");
+  add_save(noun, exit_code);
+  add_inspect(noun, exit_code);
+  add_restore(noun, exit_code);
 }
 
 }  // namespace atomix::tools::snapshot_command

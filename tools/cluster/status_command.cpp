@@ -3,13 +3,11 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/health_watch.hpp"
 #include "tools/cli/members.hpp"
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools::status_command {
 namespace {
@@ -35,10 +33,6 @@ const std::vector<std::string>& columns() {
       "survives",
       "cluster_uuid"};
   return names;
-}
-
-field::datum unless_empty(const std::string& text) {
-  return text.empty() ? field::datum{} : field::datum{text};
 }
 
 record line_of(const std::string& endpoint, const member_status& s, const examination& found) {
@@ -127,11 +121,9 @@ void add_to(CLI::App& app, int& exit_code) {
   a->timeout = std::chrono::milliseconds{2000};
   CLI::App* command = app.add_subcommand(
       "status",
-      "Print every member, and how many more failures the cluster survives; exit code 1 if "
-      "something is wrong");
-  add_connect(*command, *a);
-  add_duration(*command, "--timeout", a->timeout, "Wait this long for each member");
-  add_output(*command, a->output);
+      "Print every member, and how many more failures the cluster survives; "
+      "exit code 1 if something is wrong");
+  add_request_options(*command, *a, "Wait this long for each member");
   add_no_header(*command, a->output);
   command->callback([a, &exit_code] { exit_code = check_output(run(*a), exit_no_answer); });
 }

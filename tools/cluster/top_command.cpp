@@ -7,7 +7,6 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <iostream>
 #include <memory>
 
@@ -31,14 +30,11 @@ std::vector<resource_holder> holders_of(const member_answers& members, const arg
 
 // Names come from users: their control characters must not reach the terminal.
 std::vector<std::string> table_of(std::vector<record> rows) {
-  std::vector<std::string> keys;
-  for (const field& f : rows.front())
-    keys.push_back(f.key);
   for (record& row : rows) {
     for (field& f : row)
       f.value = actors::escaped(to_text(f.value));
   }
-  return table_lines(keys, rows);
+  return table_lines(keys_of(rows.front()), rows);
 }
 
 // The terminal cuts long lines, and the remedy is at the end of a sentence.

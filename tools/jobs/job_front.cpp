@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <csignal>
 #include <optional>
@@ -41,20 +40,6 @@ void occupy_standard_files_for_job() {
   while (file >= 0 && file <= STDERR_FILENO)
     file = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   if (file >= 0) ::close(file);
-}
-
-void unblock(int signal) {
-  sigset_t one;
-  sigemptyset(&one);
-  sigaddset(&one, signal);
-  ::sigprocmask(SIG_UNBLOCK, &one, nullptr);
-}
-
-void block(int signal) {
-  sigset_t one;
-  sigemptyset(&one);
-  sigaddset(&one, signal);
-  ::sigprocmask(SIG_BLOCK, &one, nullptr);
 }
 
 class front_process {
@@ -96,8 +81,8 @@ class front_process {
   void stop_with_job(int signal) {
     keeper_.announce_stop();
     ::raise(signal);
-    unblock(signal);
-    block(signal);
+    unblock_signal(signal);
+    block_signal(signal);
     keeper_.beat();
   }
 
@@ -112,7 +97,7 @@ class front_process {
     if (is_interrupted_ && code == 128 + SIGINT) {
       ::signal(SIGINT, SIG_DFL);
       ::raise(SIGINT);
-      unblock(SIGINT);
+      unblock_signal(SIGINT);
     }
     return code;
   }

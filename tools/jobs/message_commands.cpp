@@ -59,13 +59,9 @@ void message_commands::run(const stop_signals& signals) {
     news_.clear();
     if (signals.take()) stop();
   }
-  std::deque<message> left;
-  {
-    const std::lock_guard lock{mutex_};
-    left.swap(queued_);
-  }
-  for (const message& m : left)
-    m.done(absl::CancelledError("The command no longer runs."));
+  // Nothing is added after `stop`.
+  while (const auto m = next())
+    m->done(absl::CancelledError("The command no longer runs."));
 }
 
 absl::StatusOr<std::string> message_commands::run_for(

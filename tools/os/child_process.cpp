@@ -23,11 +23,6 @@ namespace {
 struct prepared {
   std::vector<char*> arguments;
   std::vector<char*> environment;
-  const char* output = nullptr;
-  int input = -1;
-  int output_file = -1;
-  bool own_group = false;
-  bool keeps_no_files = false;
   pid_t parent = 0;
   int report = -1;  // takes errno if the program cannot be executed
 };
@@ -50,11 +45,6 @@ prepared prepare(const child_setup& setup) {
   for (const std::string& entry : setup.environment)
     p.environment.push_back(const_cast<char*>(entry.c_str()));
   p.environment.push_back(nullptr);
-  p.output = setup.output.empty() ? nullptr : setup.output.c_str();
-  p.input = setup.input;
-  p.output_file = setup.output_file;
-  p.own_group = setup.own_group;
-  p.keeps_no_files = setup.keeps_no_files;
   p.parent = ::getpid();
   return p;
 }
@@ -67,24 +57,20 @@ bool redirect(const char* path) {
   return nothing >= 0 && ::dup2(nothing, STDIN_FILENO) >= 0;
 }
 
-[[noreturn]] void become(const prepared& p) {
-  if (p.own_group) ::setpgid(0, 0);
+[[noreturn]] void become(const child_setup& setup, const prepared& p) {
+  if (setup.own_group) ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   // The parent may have ended before the line above.
   if (::getppid() != p.parent) ::_exit(1);
   restore_inherited_signals();
-  if (p.keeps_no_files) ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
-  const bool has_input = p.input < 0 || ::dup2(p.input, STDIN_FILENO) >= 0;
-  const bool has_output = p.output_file < 0 || ::dup2(p.output_file, STDOUT_FILENO) >= 0;
-  if (has_input && has_output && (p.output == nullptr || redirect(p.output)))
+  if (setup.keeps_no_files) ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+  const bool has_input = setup.input < 0 || ::dup2(setup.input, STDIN_FILENO) >= 0;
+  const bool has_output = setup.output_file < 0 || ::dup2(setup.output_file, STDOUT_FILENO) >= 0;
+  if (has_input && has_output && (setup.output.empty() || redirect(setup.output.c_str())))
     ::execvpe(p.arguments[0], p.arguments.data(), p.environment.data());
   const int error = errno;
   [[maybe_unused]] const auto written = ::write(p.report, &error, sizeof error);
   ::_exit(127);
-}
-
-absl::Status error_of_call(const std::string& what, int error) {
-  return absl::ErrnoToStatus(error, what);
 }
 
 }  // namespace
@@ -92,23 +78,23 @@ absl::Status error_of_call(const std::string& what, int error) {
 absl::StatusOr<pid_t> start_child(const child_setup& setup) {
   prepared p = prepare(setup);
   std::array<int, 2> report{};
-  if (::pipe2(report.data(), O_CLOEXEC) != 0) return error_of_call("No pipe", errno);
+  if (::pipe2(report.data(), O_CLOEXEC) != 0) return absl::ErrnoToStatus(errno, "No pipe");
   p.report = report[1];
   // If it was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
   const pid_t child = ::fork();
-  if (child == 0) become(p);
+  if (child == 0) become(setup, p);
   const int fork_error = errno;
   ::close(report[1]);
   // Both sides set the group: whichever comes first.
-  if (child > 0 && p.own_group) ::setpgid(child, child);
+  if (child > 0 && setup.own_group) ::setpgid(child, child);
   int error = 0;
   const auto read = child > 0 ? ::read(report[0], &error, sizeof error) : 0;
   ::close(report[0]);
-  if (child < 0) return error_of_call("No new process", fork_error);
+  if (child < 0) return absl::ErrnoToStatus(fork_error, "No new process");
   if (read == sizeof error) {
     ::waitpid(child, nullptr, 0);
-    return error_of_call(absl::StrCat("Cannot start '", setup.command.at(0), "'"), error);
+    return absl::ErrnoToStatus(error, absl::StrCat("Cannot start '", setup.command.at(0), "'"));
   }
   return child;
 }

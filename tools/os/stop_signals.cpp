@@ -17,6 +17,17 @@
 #include "tools/os/inherited_signals.hpp"
 
 namespace atomix::tools {
+namespace {
+
+sigset_t signal_set(absl::Span<const int> signals) {
+  sigset_t all;
+  sigemptyset(&all);
+  for (const int signal : signals)
+    sigaddset(&all, signal);
+  return all;
+}
+
+}  // namespace
 
 stop_signals::stop_signals()
     : stop_signals(
@@ -24,10 +35,7 @@ stop_signals::stop_signals()
                                      : std::vector<int>{SIGINT, SIGTERM, SIGHUP}) {}
 
 stop_signals::stop_signals(absl::Span<const int> wanted) {
-  sigset_t all;
-  sigemptyset(&all);
-  for (const int signal : wanted)
-    sigaddset(&all, signal);
+  const sigset_t all = signal_set(wanted);
   ATOMIX_CHECK(pthread_sigmask(SIG_BLOCK, &all, nullptr) == 0, "signals can be blocked");
   fd_ = signalfd(-1, &all, SFD_NONBLOCK | SFD_CLOEXEC);
   ATOMIX_CHECK(fd_ >= 0, "there is a descriptor for signals");
@@ -49,20 +57,24 @@ std::optional<stop_signals::arrival> stop_signals::take_arrival() const {
 }
 
 void stop_signals::let_next_one_kill() {
-  sigset_t wanted;
-  sigemptyset(&wanted);
-  for (const int signal : {SIGINT, SIGTERM})
-    sigaddset(&wanted, signal);
-  pthread_sigmask(SIG_UNBLOCK, &wanted, nullptr);
+  unblock_signal(SIGINT);
+  unblock_signal(SIGTERM);
+}
+
+void block_signal(int signal) {
+  const sigset_t one = signal_set({signal});
+  pthread_sigmask(SIG_BLOCK, &one, nullptr);
+}
+
+void unblock_signal(int signal) {
+  const sigset_t one = signal_set({signal});
+  pthread_sigmask(SIG_UNBLOCK, &one, nullptr);
 }
 
 void end_by(int signal) {
-  sigset_t one;
-  sigemptyset(&one);
-  sigaddset(&one, signal);
   std::signal(signal, SIG_DFL);
   std::raise(signal);
-  pthread_sigmask(SIG_UNBLOCK, &one, nullptr);
+  unblock_signal(signal);
   ::_exit(128 + signal);
 }
 

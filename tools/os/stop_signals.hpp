@@ -45,6 +45,10 @@ struct signal_source {
   std::function<std::optional<int>()> take;
 };
 
+/// For the calling thread.
+void block_signal(int signal);
+void unblock_signal(int signal);
+
 /// Ends the process by a signal that was taken, as if it had not been.
 [[noreturn]] void end_by(int signal);
 

@@ -54,11 +54,11 @@ void print_config(const CLI::App& command, const server_arguments& a) {
   std::cout << std::flush;
 }
 
-/// Of an existing member the log knows the cluster.
+/// A member that has run before reads the cluster from its log.
 bool has_been_started(const std::string& directory) {
   std::error_code ignored;
   const std::filesystem::path path{directory};
-  // Of an unfinished restore the replica says more than that an option is missing.
+  // For an unfinished restore, the replica gives a better error than "--cluster is missing".
   return std::filesystem::exists(path / "identity", ignored)
          || std::filesystem::exists(path / "origin", ignored);
 }
@@ -76,8 +76,8 @@ absl::Status complete(server_arguments& a) {
         flag,
         " is missing",
         where,
-        ". A member needs --id, --cluster and --data (or --join instead of --cluster); see atomix "
-        "server --help."));
+        ". A member needs --id, --cluster and --data (or --join instead of --cluster); "
+        "see atomix server --help."));
   }
   if (!a.members.empty()) a.options.members = split_list(a.members);
   if (!a.join.empty()) a.options.join = split_list(a.join);

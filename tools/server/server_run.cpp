@@ -2,6 +2,7 @@
 #include "tools/server/server_run.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 #include <absl/time/clock.h>
 #include <absl/time/time.h>
 #include <google/protobuf/stubs/logging.h>
@@ -9,7 +10,6 @@
 #include <atomic>
 #include <csignal>
 #include <cstdio>
-#include <memory>
 #include <thread>
 
 #include "tools/admin/admin_server.hpp"
@@ -30,12 +30,12 @@ struct server_log {
         absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", absl::Now(), absl::UTCTimeZone());
     const std::string level{severity};
     const std::string text{sentence};
-    const std::string line = absl::StrCat(
-        std::string(journal_priority(severity)),
-        settings.logs == log_format::json ? json_text(record{
-            {"time", when}, {"level", level}, {"member", settings.options.name}, {"message", text}})
-                                          : absl::StrCat(when, " ", level, ": ", text),
-        "\n");
+    const record fields{
+        {"time", when}, {"level", level}, {"member", settings.options.name}, {"message", text}};
+    const bool is_json = settings.logs == log_format::json;
+    const std::string body =
+        is_json ? json_text(fields) : absl::StrCat(when, " ", level, ": ", text);
+    const std::string line = absl::StrCat(std::string(journal_priority(severity)), body, "\n");
     // One call per line: lines of several threads do not mix.
     std::fwrite(line.data(), 1, line.size(), stderr);
   }
@@ -106,14 +106,11 @@ int run_server(const server_settings& settings) {
   if (!member.ok()) return log.fatal(member.status());
   admin.watch(*member);
   log("info",
-      absl::StrCat(
-          "member ",
+      absl::StrFormat(
+          "member %s of cluster '%s' listens at %s, data in %s",
           options.name,
-          " of cluster '",
           options.cluster,
-          "' listens at ",
           member->address(),
-          ", data in ",
           options.directory));
   // Ready does not need a leader: at boot there is none until a majority of the machines is up.
   log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));

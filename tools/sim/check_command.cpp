@@ -16,7 +16,6 @@
 #include <absl/strings/str_join.h>
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
@@ -25,7 +24,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -35,6 +33,7 @@
 #include "tools/cli/strict_arguments.hpp"
 #include "tools/cli/verdict_codes.hpp"
 #include "tools/os/stopwatch.hpp"
+#include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -57,30 +56,6 @@ struct check_flags {
 int refuse_check(const std::string& sentence) {
   std::cerr << "atomix check: " << sentence << "\n";
   return exit_bad_arguments;
-}
-
-const char* name_of(verdict v) {
-  switch (v) {
-    case verdict::valid:
-      return "valid";
-    case verdict::invalid:
-      return "invalid";
-    case verdict::unknown:
-      return "unknown";
-  }
-  return "unknown";
-}
-
-int code_of(verdict v) {
-  switch (v) {
-    case verdict::valid:
-      return exit_valid;
-    case verdict::invalid:
-      return exit_violation;
-    case verdict::unknown:
-      return exit_unknown;
-  }
-  return exit_unknown;
 }
 
 // Invalid is worse than unknown, and that worse than valid.
@@ -119,7 +94,7 @@ std::string show_text(
   std::string text = absl::StrFormat(
       "%s: %s (%s, %s, %s, %.2f ms)\n",
       h.source,
-      name_of(report.answer),
+      verdict_name(report.answer),
       count(h.operations.size(), "operation"),
       count(report.parts.size(), "object"),
       report.configurations == 0 ? "decided without a search"
@@ -147,7 +122,7 @@ nlohmann::ordered_json show_json(
     const checker::history& h, const checker::check_report& report, double seconds) {
   nlohmann::ordered_json j;
   j["file"] = h.source;
-  j["verdict"] = name_of(report.answer);
+  j["verdict"] = verdict_name(report.answer);
   j["operations"] = h.operations.size();
   j["objects"] = report.parts.size();
   j["configurations"] = report.configurations;
@@ -172,7 +147,7 @@ int tell_of_nothing(const check_flags& flags, const checker::history& h) {
   if (flags.output == "json") {
     nlohmann::ordered_json j;
     j["file"] = h.source;
-    j["verdict"] = name_of(verdict::unknown);
+    j["verdict"] = verdict_name(verdict::unknown);
     j["operations"] = 0;
     j["explanation"] = why;
     print_json(j);
@@ -219,9 +194,9 @@ int check_by(const check_flags& flags, checker::history h, const std::string& na
     auto j = show_json(h, *report, seconds);
     const auto other =
         checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
-    if (other) j[absl::StrCat(name_of(other->answer), "_with")] = other->options;
+    if (other) j[absl::StrCat(verdict_name(other->answer), "_with")] = other->options;
     print_json(j);
-    return code_of(report->answer);
+    return verdict_code(report->answer);
   }
   std::cout << show_text(h, *report, seconds, flags.order);
   const std::string value =
@@ -230,7 +205,7 @@ int check_by(const check_flags& flags, checker::history h, const std::string& na
   const auto other =
       checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
   if (other) std::cout << sentence_about(*other);
-  return code_of(report->answer);
+  return verdict_code(report->answer);
 }
 
 // Each operation says what it is to be checked by; those that do not are of no concern.
@@ -278,17 +253,16 @@ void add_check_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "check",
       "Check histories for linearizability: Jepsen's EDN (vectors, or a map a line), the same as "
-      "JSON, JSON with a line for each operation, and the text of Jepsen's console log.\nExit "
-      "codes: "
-      "0 valid, 1 invalid, 2 unknown (a limit was reached, or nothing was called), 254 wrong "
-      "arguments or a file that cannot be read; of several files the worst.");
+      "JSON, JSON with a line for each operation, and the text of Jepsen's console log.\n"
+      "Exit codes: 0 valid, 1 invalid, 2 unknown (a limit was reached, or nothing was called), "
+      "254 wrong arguments or a file that cannot be read; of several files the worst.");
   command->add_option("FILE", flags->files, "Histories; - is standard input")->required();
   command->add_option(
       "--model",
       flags->model,
       absl::StrCat(
-          "What the object does, one at a time; not needed for the history of a report of atomix "
-          "sim. One of ",
+          "What the object does, one at a time; "
+          "not needed for the history of a report of atomix sim. One of ",
           absl::StrJoin(checker::model_names(), ", ")));
   command->add_option("--init", flags->init, "What it holds at first, as EDN: 0, \"x\", [1 2]");
   command
@@ -296,18 +270,18 @@ void add_check_command(CLI::App& app, int& exit_code) {
           "--nil",
           flags->nil,
           "A read that returned nil: observed (it saw nil), or unobserved (it says nothing). "
-          "Default: unobserved in Jepsen's EDN and JSON, as in Knossos; observed in histories of "
-          "atomix, in console logs, in JSON with a line for each operation, and in Elle's "
-          "transactions")
+          "Default: unobserved in Jepsen's EDN and JSON, as in Knossos; "
+          "observed in histories of atomix, in console logs, "
+          "in JSON with a line for each operation, and in Elle's transactions")
       ->type_name("MEANING")
       ->check(one_of({"observed", "unobserved"}));
   command
       ->add_option(
           "--failed-cas",
           flags->failed_cas,
-          "A compare-and-set that failed without an error: observed (it saw another value), or "
-          "unobserved. Default: unobserved in Jepsen's EDN and JSON, as in Knossos; otherwise "
-          "observed")
+          "A compare-and-set that failed without an error: "
+          "observed (it saw another value), or unobserved. "
+          "Default: unobserved in Jepsen's EDN and JSON, as in Knossos; otherwise observed")
       ->type_name("MEANING")
       ->check(one_of({"observed", "unobserved"}));
   command->add_flag("--independent", flags->independent, "Values are pairs [key value]");

@@ -7,7 +7,6 @@
 
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 #include <unistd.h>
 
 #include <array>
@@ -186,9 +185,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "sim",
       "Run simulated clusters with faults from a seed and check what their clients see.\n"
-      "Exit codes: 0 valid, 1 a violation, 2 unknown (ended by --until, or interrupted), 254 wrong "
-      "arguments, 255 "
-      "internal error.");
+      "Exit codes: 0 valid, 1 a violation, 2 unknown (ended by --until, or interrupted), "
+      "254 wrong arguments, 255 internal error.");
   command->add_option("--seed", flags->seed, "Seed of the run")->capture_default_str();
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");
   command->add_option("--replay", flags->replay, "Replay a scenario file of --shrink");

@@ -6,7 +6,19 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
+#include "tools/cli/verdict_codes.hpp"
+
 namespace atomix::tools {
+
+const char* verdict_name(checker::verdict v) {
+  if (v == checker::verdict::unknown) return "unknown";
+  return v == checker::verdict::valid ? "valid" : "invalid";
+}
+
+int verdict_code(checker::verdict v) {
+  if (v == checker::verdict::unknown) return exit_unknown;
+  return v == checker::verdict::valid ? exit_valid : exit_violation;
+}
 
 std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed) {
   return flags.replay.empty() ? absl::StrCat("atomix sim --seed ", seed, settings_text(flags))
@@ -98,12 +110,11 @@ std::string show_run(
       "  trace hash   %016x\n"
       "  simulated    %.1f s in %.2f s of real time (%.0f times as fast)\n"
       "  steps        %d actor steps, %d events\n"
-      "  cluster      %d replicas, %d elections, %d crashes and stops, %d replicas lost, %d "
-      "entries "
-      "committed\n"
+      "  cluster      %d replicas, %d elections, %d crashes and stops, %d replicas lost, "
+      "%d entries committed\n"
       "  clients      %d, %d calls: %d done, %d refused, %d unknown; %d sessions\n"
-      "  network      %d deliveries, %d writes dropped; frames: %d lost, %d repeated, %d "
-      "reordered, %d corrupted\n"
+      "  network      %d deliveries, %d writes dropped; "
+      "frames: %d lost, %d repeated, %d reordered, %d corrupted\n"
       "  faults       %s\n"
       "  repeat with  %s\n",
       report.played.seed,

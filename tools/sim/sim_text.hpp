@@ -2,6 +2,7 @@
 /// \file What `atomix sim` prints.
 #pragma once
 
+#include "sim/checker/check.hpp"
 #include "sim/run/run.hpp"
 
 #include <map>
@@ -34,6 +35,10 @@ struct sim_flags {
   bool shrink = false;
   bool stop_at_first = false;
 };
+
+/// "valid", "invalid" or "unknown", and the exit code for it.
+[[nodiscard]] const char* verdict_name(checker::verdict v);
+[[nodiscard]] int verdict_code(checker::verdict v);
 
 [[nodiscard]] std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed);
 /// " --time 20s --nodes 5": what every seed has in common.

@@ -6,7 +6,6 @@
 #include <sys/resource.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "tools/sim/sim_text.hpp"
 
@@ -118,10 +117,10 @@ std::string campaign_totals::text(double seconds) const {
   const double simulated = static_cast<double>(simulated_ms) / 1e3;
   const double wall = seconds + static_cast<double>(wall_ms) / 1e3;
   return absl::StrFormat(
-      "%d seeds, %d with violations; %.0f simulated seconds in %.1f s (%.0f times as fast, %.1f "
-      "runs a second)\n"
-      "  one run      %.0f times as fast in the median, %.0f in the slowest tenth; %.0f calls a "
-      "simulated second; peak memory %d MB\n"
+      "%d seeds, %d with violations; %.0f simulated seconds in %.1f s "
+      "(%.0f times as fast, %.1f runs a second)\n"
+      "  one run      %.0f times as fast in the median, %.0f in the slowest tenth; "
+      "%.0f calls a simulated second; peak memory %d MB\n"
       "  clients      %d calls: %d done, %d refused, %d unknown\n"
       "  cluster      %d elections, %d crashes and stops, %d replicas lost\n"
       "  faults       %s\n"

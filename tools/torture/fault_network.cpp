@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/torture/fault_network.hpp"
 
-#include "actors/assembly/replica_actors.hpp"
-
 #include <absl/strings/str_cat.h>
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
@@ -29,7 +27,6 @@ struct fault_network::parts {
   absl::Status open_door();
   void accept(host member);
   void take(host member, tcp::socket socket);
-  void change(const std::function<void()>& what);
   void poke_all();
 
   template <class Task>

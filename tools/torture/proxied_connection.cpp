@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/torture/proxied_connection.hpp"
 
+#include "actors/base/parse.hpp"
+
 #include "net/wire.pb.h"
 
 #include <asio/write.hpp>
@@ -95,11 +97,9 @@ void proxied_connection::identify() {
     if (parsed.ok()) parsed = parser.push(p.bytes, frames);
   if (frames.empty() && parsed.ok()) return;
   dialler_ = paths_.members.size();
-  wire::PeerHello hello;
   if (!frames.empty() && frames[0].type == net::frame_type::peer_hello) {
-    const auto bytes = frames[0].payload.view();
-    if (hello.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-      const auto found = std::find(paths_.names.begin(), paths_.names.end(), hello.name());
+    if (const auto hello = actors::parse<wire::PeerHello>(frames[0])) {
+      const auto found = std::find(paths_.names.begin(), paths_.names.end(), hello->name());
       dialler_ = static_cast<host>(found - paths_.names.begin());
     }
   }

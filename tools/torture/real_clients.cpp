@@ -15,15 +15,15 @@ constexpr std::uint64_t session_timeout_ms = 5'000;
 /// How exactly planned calls are on time.
 constexpr std::chrono::milliseconds beat{2};
 
-std::vector<std::string> client_names(std::size_t clients) {
+}  // namespace
+
+std::vector<std::string> numbered_names(const char* prefix, std::size_t count) {
   std::vector<std::string> names;
-  names.reserve(clients);
-  for (std::size_t i = 0; i < clients; ++i)
-    names.push_back(absl::StrCat("c", i + 1));
+  names.reserve(count);
+  for (std::size_t i = 0; i < count; ++i)
+    names.push_back(absl::StrCat(prefix, i + 1));
   return names;
 }
-
-}  // namespace
 
 real_clients::real_clients(
     std::vector<net::address> servers,
@@ -32,7 +32,7 @@ real_clients::real_clients(
     clock::time_point zero)
     : zero_(zero),
       servers_(std::move(servers)),
-      names_(client_names(clients)),
+      names_(numbered_names("c", clients)),
       world_(0),
       book_([this] { return now(); }, names_),
       runtime_(std::make_unique<actors::runtime>()) {

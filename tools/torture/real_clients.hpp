@@ -26,6 +26,9 @@
 
 namespace atomix::tools {
 
+/// "n1", "n2", ... for the prefix "n".
+[[nodiscard]] std::vector<std::string> numbered_names(const char* prefix, std::size_t count);
+
 /// All sessions live on one thread, and the world is carried on there. The functions may be called
 /// from any other thread.
 class real_clients final : public sim::client_machines {

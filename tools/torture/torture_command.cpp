@@ -25,8 +25,6 @@
 namespace atomix::tools {
 namespace {
 
-using checker::verdict;
-
 struct torture_flags {
   torture_options options;
   std::string time = "20s";
@@ -39,10 +37,6 @@ struct torture_flags {
 int refuse_torture(const std::string& sentence) {
   std::cerr << "atomix torture: " << sentence << "\n";
   return exit_bad_arguments;
-}
-
-const char* verdict_text(verdict v) {
-  return v == verdict::valid ? "valid" : v == verdict::invalid ? "invalid" : "unknown";
 }
 
 std::string show_checks(const torture_report& report) {
@@ -59,7 +53,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
   std::string text = absl::StrFormat(
       "seed %d: %s, %d servers, %d clients, %s%s\n",
       o.seed,
-      verdict_text(report.answer()),
+      verdict_name(report.answer()),
       o.members,
       o.clients,
       to_text(o.time),
@@ -145,7 +139,7 @@ int torture_command(torture_flags& flags) {
   }
   const torture_report report = torture(flags.options);
   std::cout << show(flags, report) << std::flush;
-  return report.answer() == verdict::valid ? 0 : report.answer() == verdict::invalid ? 1 : 2;
+  return verdict_code(report.answer());
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include "sim/scenario/scenario.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_join.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 #include <memory>
@@ -34,14 +34,6 @@ constexpr milliseconds calm_patience{30'000};
 /// How late the end of something may be noticed.
 constexpr milliseconds glance{20};
 
-std::vector<std::string> names_of(std::size_t members) {
-  std::vector<std::string> names;
-  names.reserve(members);
-  for (std::size_t i = 0; i < members; ++i)
-    names.push_back(absl::StrCat("n", i + 1));
-  return names;
-}
-
 class one_run {
  public:
   explicit one_run(const torture_options& options) : options_(options), record_(options.members) {}
@@ -61,7 +53,7 @@ class one_run {
 
  private:
   bool prepare() {
-    auto network = fault_network::start(names_of(options_.members), options_.seed);
+    auto network = fault_network::start(numbered_names("n", options_.members), options_.seed);
     if (!network.ok()) return doubt(network.status());
     network_ = *std::move(network);
     local_cluster_options local;
@@ -113,17 +105,13 @@ class one_run {
     faults_->tell = [this](auto at, const sim::fault& f, const auto& hosts) {
       record_.fault(at, f, hosts);
       if (options_.trace) {
-        options_.trace(absl::StrCat(
+        options_.trace(absl::StrFormat(
+            "%s fault %s for %s target=%d group=%d detail=%d",
             sim::show_time(at),
-            " fault ",
             std::string{sim::to_string(f.kind)},
-            " for ",
             sim::show_time(f.duration),
-            " target=",
             f.target,
-            " group=",
             f.group,
-            " detail=",
             f.detail));
       }
     };
@@ -212,21 +200,16 @@ class one_run {
 
   void write_page(sim::run_record record, const std::string& place) {
     record.seed = options_.seed;
-    record.title = absl::StrCat(
+    record.title = absl::StrFormat(
+        "%d real servers, %d clients, %d s",
         options_.members,
-        " real servers, ",
         options_.clients,
-        " clients, ",
-        options_.time.count() / 1'000,
-        " s");
-    record.command = absl::StrCat(
-        "atomix torture --seed ",
+        options_.time.count() / 1'000);
+    record.command = absl::StrFormat(
+        "atomix torture --seed %d --time %dms --servers %d --clients %d",
         options_.seed,
-        " --time ",
         options_.time.count(),
-        "ms --servers ",
         options_.members,
-        " --clients ",
         options_.clients);
     record.valid = report_.answer() == checker::verdict::valid;
     record.duration = now();
