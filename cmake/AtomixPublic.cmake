@@ -101,7 +101,7 @@ macro(atomix_forward name header)
   list(APPEND forwarding_headers ${name})
 endmacro()
 
-# Earlier releases had these headers one folder higher: resources/future.hpp for resources/handle/future.hpp.
+# Earlier releases had no such subfolders: resources/future.hpp leads to resources/handle/future.hpp.
 foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   if(header MATCHES "^(actors|resources|sim/checker)/(base|state|machine|host|handle|local|history|models|search)/(.*)")
     atomix_forward(${CMAKE_MATCH_1}/${CMAKE_MATCH_3} ${header})

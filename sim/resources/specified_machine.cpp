@@ -110,7 +110,7 @@ void specified_machine::compare(
   sort_by_session(events);
   if (events != wanted.events) {
     object(absl::StrCat(
-        "publishes ",
+        "publishes to ",
         show_events(resource_, events),
         when,
         "; its specification: ",

@@ -96,7 +96,7 @@ class Subproject(unittest.TestCase):
 
     def test_folders_of_the_same_name_do_not_meet(self) -> None:
         """Ours and the user's have a resources/handle/handle.hpp each."""
-        run("ninja", "-C", FETCHED, f"{OURS}resources/CMakeFiles/atomix_resources_common.dir/handle.cpp.o",
+        run("ninja", "-C", FETCHED, f"{OURS}resources/CMakeFiles/atomix_handles_common.dir/handle/handle.cpp.o",
             "CMakeFiles/app.dir/Unity/unity_0_cxx.cxx.o")
         link = run("ninja", "-C", FETCHED, "-t", "commands", "app").splitlines()[-1]
         run("sh", "-c", link.replace(f" {OURS}", f" {shlex.quote(BUILD)}/"), folder=FETCHED)

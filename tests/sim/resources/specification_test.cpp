@@ -158,7 +158,8 @@ TEST(a_wrong_machine, that_ends_what_should_have_stayed_is_found) {
   EXPECT_EQ(told.then(1, acquire).then(2, acquire).disagreement(), "");
   EXPECT_EQ(
       told.then_time_passes().disagreement(),
-      "lock it tells session 2: timed-out (request: 2) at index 3; its specification: nobody");
+      "lock it publishes to session 2: timed-out (request: 2) at index 3; its specification: "
+      "nobody");
 }
 
 TEST(a_wrong_machine, that_is_made_to_take_something_back_is_found) {
