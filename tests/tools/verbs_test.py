@@ -84,6 +84,11 @@ class Verbs(unittest.TestCase):
         self.expect("map replace m z 5", code=1)
         self.expect("map replace m a 6 --if 4", "false", code=1)
         self.expect("map replace m a 6 --if 5", "true")
+        for unconditional in ("put m a 7", "get-and-put m a 7", "put-if-absent m c 7", "clear m", "delete m"):
+            refused = self.cluster.call("map", *unconditional.split(), "--if", "4")
+            self.assertIn("--if", refused.stderr)
+            self.assertNotEqual(refused.returncode, 0)
+        self.expect("map get m a", "6")
         self.expect("map remove m b --if 4", "false", code=1)
         self.expect("map remove m b", "3")
         self.expect("map remove m b", code=1)

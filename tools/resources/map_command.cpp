@@ -25,7 +25,8 @@ verb_option take_if(const takes::style& how = {.type_name = "VALUE"}) {
   return takes::option("--if", &arguments::expect, "Only if the value is this now", how);
 }
 
-// The other verbs accept `--if` too, without effect.
+// Queries accept `--if` without effect. A write must not: it would overwrite what the caller
+// protects.
 verb_option ignored_if() {
   return take_if({.is_hidden = true});
 }
@@ -98,17 +99,17 @@ void add_writes(map_verbs& verbs) {
   verbs.add(
       "put",
       "Write an entry",
-      {take_key(), takes::value("Value"), takes::ttl, ignored_if()},
+      {take_key(), takes::value("Value"), takes::ttl},
       [](auto& m, auto& a) { return finish(a, m.set(a.key, a.value, a.ttl)); });
   verbs.add(
       "get-and-put",
       "Write an entry and print the value before",
-      {take_key(), takes::value("Value"), takes::ttl, ignored_if()},
+      {take_key(), takes::value("Value"), takes::ttl},
       [](auto& m, auto& a) { return finish_exchange(a, m.put(a.key, a.value, a.ttl)); });
   verbs.add(
       "put-if-absent",
       "Write an entry unless the key is there; exit code 1 if it is",
-      {take_key(), takes::value("Value"), takes::ttl, takes::no_as_answer, ignored_if()},
+      {take_key(), takes::value("Value"), takes::ttl, takes::no_as_answer},
       put_if_absent);
   verbs.add(
       "replace",
@@ -120,9 +121,8 @@ void add_writes(map_verbs& verbs) {
       "Remove an entry and print its value; exit code 1 if there was none",
       {take_key(), takes::no_as_answer, take_if()},
       remove);
-  verbs.add("clear", "Remove all entries", {ignored_if()}, [](auto& m, auto& a) {
-    return finish(a, m.clear());
-  });
+  verbs.add(
+      "clear", "Remove all entries", {}, [](auto& m, auto& a) { return finish(a, m.clear()); });
 }
 
 }  // namespace
@@ -131,7 +131,7 @@ void add_to(CLI::App& app, int& exit_code) {
   map_verbs verbs{app, exit_code, "map", "A replicated map"};
   add_queries(verbs);
   add_writes(verbs);
-  verbs.add_delete({ignored_if()});
+  verbs.add_delete();
   verbs.add_follow(
       "watch",
       "Print each change: log index, kind, key, old, new value",

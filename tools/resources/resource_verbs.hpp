@@ -139,8 +139,8 @@ class resource_verbs : public verb_list {
       });
     });
   }
-  void add_delete(const verb_options& options = {}) {
-    add("delete", "Delete the resource with its listeners", options, [](auto& resource, auto& a) {
+  void add_delete() {
+    add("delete", "Delete the resource with its listeners", {}, [](auto& resource, auto& a) {
       return finish(a, static_cast<const handle&>(resource).remove());
     });
   }
