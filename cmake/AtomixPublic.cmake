@@ -165,3 +165,6 @@ foreach(public client:atomix_client,atomix_actors:real server:atomix_actors:real
   list(APPEND ATOMIX_PUBLIC_TARGETS ${target})
 endforeach()
 target_compile_definitions(atomix_public_testing INTERFACE ATOMIX_SIMULATION)
+# Shared libraries need functions of std::string, and our archives have copies of them. mold and lld take the first
+# that they see, with the server's code around it, unless the C++ library comes before the archives.
+target_link_options(atomix_public_client INTERFACE LINKER:-lstdc++)

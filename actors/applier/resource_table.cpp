@@ -29,16 +29,17 @@ void resource_table::wake(log_time now) {
 void resource_table::dispatch(std::vector<resources::clock_mark> clock, const batch_sink& send) {
   using marks = std::vector<resources::clock_mark>;
   const auto all = std::make_shared<const marks>(std::move(clock));
+  // The time of a resource ends with the entry that deleted it, however the log was cut into runs.
+  const auto until = [&all](index_t deleted_at) {
+    marks own = *all;
+    std::erase_if(own, [&](const auto& mark) { return mark.index > deleted_at; });
+    return std::make_shared<const marks>(std::move(own));
+  };
   for (const resource_number number : busy_) {
     slot& to = slots_.at(number);
-    resources::batch work{all, std::exchange(to.tasks, {})};
-    if (!to.deleted_at.is_none()) {
-      // Its time ends with the entry that deleted it, however the log was cut into runs.
-      marks own = *all;
-      std::erase_if(own, [&](const auto& mark) { return mark.index > to.deleted_at; });
-      work.clock = std::make_shared<const marks>(std::move(own));
-    }
-    send(number, std::move(work));
+    send(
+        number,
+        {to.deleted_at.is_none() ? all : until(to.deleted_at), std::exchange(to.tasks, {})});
   }
 }
 

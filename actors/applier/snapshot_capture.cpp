@@ -34,16 +34,17 @@ capture_step snapshot_capture::between_runs(const log_applier& state) {
 }
 
 capture_step snapshot_capture::before_run(const log_applier& state) {
+  // During the pause for it, the event loop serves its sockets.
+  const auto empty_part = [] {
+    return part_encoded{};
+  };
   capture_step step;
   std::size_t spent = 0;
   for (const resource_number number : state.table().busy()) {
     if (!active_ || step.encode) break;
     const bool is_ahead = active_->visited < number && number <= active_->last;
     if (spent > inline_bytes_max()) {
-      // An empty part: during the pause the event loop serves its sockets.
-      step.encode = [] {
-        return part_encoded{};
-      };
+      step.encode = empty_part;
     } else if (is_ahead && active_->saved_early.insert(number).second) {
       sometimes(probe::saved_before_change);
       spent += save(number, state.table().slots().at(number), step);

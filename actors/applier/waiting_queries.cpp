@@ -73,19 +73,21 @@ void waiting_queries::forget(net::connection_id connection) {
 void waiting_queries::release(
     const log_applier& state, const std::function<void(ready_queries&)>& send) {
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are answered between runs");
+  const auto place = [&](query_order& q, query_orders& later, ready_queries& out) {
+    if (waits_for_log(state, later.at_least, q) || waits_for_events(state.sessions(), q, out)) {
+      sometimes(probe::query_waits);
+      later.queries.push_back(std::move(q));
+    } else if (auto to = route(state, q); auto* result = get_if<resources::query_result>(&to)) {
+      out.answered.answers.push_back({q.connection, q.id, state.applied(), std::move(*result)});
+    } else {
+      out.by_resource[get<resource_number>(to)].push_back(std::move(q));
+    }
+  };
   for (query_orders& batch : std::exchange(batches_, {})) {
     ready_queries out;
     query_orders later{batch.at_least, {}};
-    for (query_order& q : batch.queries) {
-      if (waits_for_log(state, batch.at_least, q) || waits_for_events(state.sessions(), q, out)) {
-        sometimes(probe::query_waits);
-        later.queries.push_back(std::move(q));
-      } else if (auto to = route(state, q); auto* result = get_if<resources::query_result>(&to)) {
-        out.answered.answers.push_back({q.connection, q.id, state.applied(), std::move(*result)});
-      } else {
-        out.by_resource[get<resource_number>(to)].push_back(std::move(q));
-      }
-    }
+    for (query_order& q : batch.queries)
+      place(q, later, out);
     if (!later.queries.empty()) batches_.push_back(std::move(later));
     send(out);
   }

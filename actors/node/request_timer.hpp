@@ -5,6 +5,8 @@
 #include "actors/base/member_status.hpp"
 #include "actors/base/world.hpp"
 
+#include "raft/core/core.hpp"
+
 #include <array>
 #include <chrono>
 #include <deque>

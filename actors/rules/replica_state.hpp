@@ -78,7 +78,7 @@ class snapshot_writing {
 
  private:
   [[nodiscard]] absl::StatusOr<bool> write_some(const std::string& draft);
-  [[nodiscard]] absl::Status write_piece(std::size_t& room);
+  [[nodiscard]] absl::Status write_piece(std::size_t& budget);
 
   raft::file_system& files_;
   const std::string directory_;

@@ -202,6 +202,7 @@ void session_mailbox::set_state(session_state next, session_id id) {
   state_ = next;
   id_ = id;
   const auto version = ++state_version_;
+  watchers.reserve(watchers_.size());
   for (const auto& [listener, each] : watchers_)
     watchers.push_back(each);
   if (is_over_locked()) {

@@ -206,8 +206,8 @@ subscription election::on_change(std::function<void(const election_change&)> lis
       on_event);
 }
 
-listening election::on_lost(std::function<void(index_t epoch)> listener) const {
-  return candidacy_->lost->listen(std::move(listener));
+listening election::on_lost(const std::function<void(index_t epoch)>& listener) const {
+  return candidacy_->lost->listen(listener);
 }
 
 }  // namespace atomix

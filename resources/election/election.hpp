@@ -72,7 +72,7 @@ class election : public handle {
   /// deleted while it is a candidate: without an epoch if it did not lead yet. The candidacy is
   /// over: `run` again. If the last candidacy was lost while there was no listener, `listener` is
   /// called at once, on this thread. It never waits for a running callback, such as `elected`.
-  [[nodiscard]] listening on_lost(std::function<void(index_t epoch)> listener) const;
+  [[nodiscard]] listening on_lost(const std::function<void(index_t epoch)>& listener) const;
 
  private:
   struct candidacy;

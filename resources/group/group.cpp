@@ -168,8 +168,8 @@ subscription group::on_change(std::function<void(const group_change&)> listener)
       });
 }
 
-listening group::on_removed(std::function<void(std::string id)> listener) const {
-  return presence_->removed->listen(std::move(listener));
+listening group::on_removed(const std::function<void(std::string id)>& listener) const {
+  return presence_->removed->listen(listener);
 }
 
 future<std::vector<group_reply>> group::send_and_wait(std::string operation) const {

@@ -105,7 +105,7 @@ class group : public handle {
   [[nodiscard]] subscription on_change(std::function<void(const group_change&)> listener) const;
   /// Calls `listener` if this member was removed by another client, with the group, or because
   /// another one took its id during an outage.
-  [[nodiscard]] listening on_removed(std::function<void(std::string id)> listener) const;
+  [[nodiscard]] listening on_removed(const std::function<void(std::string id)>& listener) const;
 
   /// Sends to all members, and is ready when each has answered, in the order of their ids. Members
   /// that are away get the message when they are back. Empty: there was no member.

@@ -60,10 +60,11 @@ template <class T, class Stored, class Decode>
 /// As `transform`, but `decode` only sees a value: errors are passed on.
 template <class T, class Stored, class Decode>
 [[nodiscard]] future<T> decoded(const future<Stored>& stored, Decode decode) {
-  return transform<T>(stored, [decode](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
-    if (!r.ok()) return r.status();
-    return decode(*r);
-  });
+  return transform<T>(
+      stored, [decode = std::move(decode)](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
+        if (!r.ok()) return r.status();
+        return decode(*r);
+      });
 }
 
 template <class T, class Stored, class Decode>

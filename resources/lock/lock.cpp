@@ -160,8 +160,8 @@ bool lock::is_held(lock_grant grant) const {
   return requests_->lost->is_held(grant);
 }
 
-listening lock::on_lost(std::function<void(lock_grant)> listener) const {
-  return requests_->lost->listen(std::move(listener));
+listening lock::on_lost(const std::function<void(lock_grant)>& listener) const {
+  return requests_->lost->listen(listener);
 }
 
 }  // namespace atomix

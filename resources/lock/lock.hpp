@@ -87,7 +87,7 @@ class lock : public handle {
   ///
   /// It never waits for a running callback, such as a continuation of `acquire`: so it may report a
   /// lost grant before that continuation has begun. `lock_hold` takes care of this.
-  [[nodiscard]] listening on_lost(std::function<void(lock_grant)> listener) const;
+  [[nodiscard]] listening on_lost(const std::function<void(lock_grant)>& listener) const;
 
  private:
   friend class lock_hold;

@@ -167,7 +167,7 @@ class map : public map_base {
       result.emplace_back(std::move((*keys)[i]), std::move((*values)[i]));
     return result;
   }
-  subscription on(
+  [[nodiscard]] subscription on(
       const std::optional<K>& key, std::optional<map_change> only, listener callback) const {
     bytes encoded_key = resources::encode_optional(key);
     return listen(

@@ -292,9 +292,10 @@ void cluster::on_damage_found(std::size_t replica, const absl::Status& why) {
   replica_state& m = *replicas_[replica];
   const std::string said = why.ToString();
   log_to_trace(world_, m.box.id())(actors::severity::error, said);
-  if (m.harm.current()->alters_bytes() && !absl::IsDataLoss(why))
+  if (m.harm.current()->alters_bytes() && !absl::IsDataLoss(why)) {
     findings_.add(
         "recovery", "does not report its damaged log as data loss: " + said, m.box.name());
+  }
   if (!is_doomed(replica)) return on_failed(replica);
   m.lost = true;
   world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });

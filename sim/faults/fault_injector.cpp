@@ -22,17 +22,16 @@ fault_injector::~fault_injector() {
 }
 
 void fault_injector::play(const fault_plan& plan) {
-  for (const fault& planned : plan.faults) {
-    world_.at(planned.start, process_id{}, [this, planned] {
-      if (actions_.is_healed()) return;
-      const fault f = planned.lasting ? aimed(planned) : planned;
-      world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-        return absl::StrCat(
-            std::string{to_string(f.kind)}, " target=", f.target, " group=", f.group);
-      });
-      begin(f);
+  const auto start = [this](const fault& planned) {
+    if (actions_.is_healed()) return;
+    const fault f = planned.lasting ? aimed(planned) : planned;
+    world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
+      return absl::StrCat(std::string{to_string(f.kind)}, " target=", f.target, " group=", f.group);
     });
-  }
+    begin(f);
+  };
+  for (const fault& planned : plan.faults)
+    world_.at(planned.start, process_id{}, [start, planned] { start(planned); });
 }
 
 // Half of the lasting faults hit the leader.

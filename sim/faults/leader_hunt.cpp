@@ -95,12 +95,13 @@ void leader_hunt::strike_newcomer(const fault& one) {
   const fault pause = one.with_duration(chance_.between(300, 2'000) * millisecond);
   const fault cut = one.with_duration(one.duration - pause.duration);
   const host_pairs pairs = pairs_around(cluster_.host_of_client(one.target), actions_.hosts());
-  actions_.schedule(0, [&w = world_, &actions = actions_, pause, cut, pairs] {
+  // The client wakes, and first handles what has waited for it.
+  const auto after_pause = [&actions = actions_, cut, pairs] {
+    actions.schedule(microsecond, [&actions, cut, pairs] { actions.partition(cut, pairs); });
+  };
+  actions_.schedule(0, [&w = world_, &actions = actions_, pause, after_pause] {
     actions.pause_client(pause);
-    w.after(pause.duration, process_id{}, [&actions, cut, pairs] {
-      // The client wakes now, and first handles what has waited for it.
-      actions.schedule(microsecond, [&actions, cut, pairs] { actions.partition(cut, pairs); });
-    });
+    w.after(pause.duration, process_id{}, after_pause);
   });
 }
 

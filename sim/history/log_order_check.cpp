@@ -95,9 +95,10 @@ class log_order_check {
       check_state();
       answer();
     }
-    for (; next != asked.end(); ++next)
+    for (; next != asked.end(); ++next) {
       object(
           "linearizability", next->second, "was answered with an index that was never committed");
+    }
   }
 
   void check_time(std::size_t i) {
@@ -133,11 +134,12 @@ class log_order_check {
     const auto expected =
         replayed_.query(s.id, call.resource.name, call.resource.type, call.operation);
     const bool atomic = call.level == consistency::atomic;
-    if (expected.code != absl::StatusCode::kOk || expected.result != call.result)
+    if (expected.code != absl::StatusCode::kOk || expected.result != call.result) {
       object(
           atomic ? "linearizability" : "session",
           position,
           "got another answer than the state at its index gives");
+    }
     if (atomic && call.index < call.floor) {
       const recorded_call& other = book_.calls()[call.floor_from];
       object(

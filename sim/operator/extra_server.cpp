@@ -43,9 +43,10 @@ absl::Status extra_server::start(actors::core_observer* observer) {
 
 bool extra_server::start_or_report(actors::core_observer* observer) {
   const absl::Status started = start(observer);
-  if (!started.ok())
+  if (!started.ok()) {
     context_.report(
         "recovery", "a server of the operator does not start: " + started.ToString(), setup_.name);
+  }
   return started.ok();
 }
 

@@ -112,10 +112,8 @@ actors::member_answers operator_context::ask_all(const std::vector<net::address>
   asked.reserve(servers.size());
   for (const net::address& at : servers) {
     const auto note = [&given, at](const absl::StatusOr<wire::Response>& answer) {
-      if (answer.ok())
-        given.emplace(at.to_string(), actors::read_status(answer->status()));
-      else
-        given.emplace(at.to_string(), answer.status());
+      if (answer.ok()) given.emplace(at.to_string(), actors::read_status(answer->status()));
+      if (!answer.ok()) given.emplace(at.to_string(), answer.status());
     };
     asked.push_back(actors::ask_member(*actor_world().network, at, question, note));
   }

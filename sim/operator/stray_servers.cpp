@@ -66,11 +66,12 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
     if (e.kind != raft::entry_kind::configuration) continue;
     const auto next = raft::decode_configuration(e.data.view());
     const bool is_named = next.ok() && next->members.contains(newcomer_id_);
-    if (is_named && was_removed_)
+    if (is_named && was_removed_) {
       context_.report(
           "removed members stay out",
           "is admitted again after its removal",
           newcomer_->setup().name);
+    }
     was_removed_ = is_admitted_ && !is_named;
     is_admitted_ = is_admitted_ || is_named;
   }

@@ -115,7 +115,7 @@ class call_generator {
   }
   /// `inspect` gets the result before the call counts as ended.
   template <class T, class Inspect>
-  void wait_for(const future<T>& call, Inspect inspect) {
+  void wait_for(const future<T>& call, const Inspect& inspect) {
     by().call_began();
     call.then([this, inspect](const auto& result) {
       inspect(result);

@@ -45,13 +45,15 @@ struct option_adder {
 
 }  // namespace
 
-void add_option(
-    CLI::App& verb, const char* name, target into, const char* description, const style& how) {
-  CLI::Option* added = std::visit(option_adder{verb, name, description, how.choices}, into);
-  if (how.is_required) added->required();
-  if (how.is_hidden) added->group("");
-  if (how.shows_default) added->capture_default_str();
-  if (how.type_name != nullptr) added->type_name(how.type_name);
+verb_option option(
+    const char* name, const target_in& into, const char* description, const style& how) {
+  return [=](CLI::App& verb, verb_arguments& all) {
+    CLI::Option* added = std::visit(option_adder{verb, name, description, how.choices}, into(all));
+    if (how.is_required) added->required();
+    if (how.is_hidden) added->group("");
+    if (how.shows_default) added->capture_default_str();
+    if (how.type_name != nullptr) added->type_name(how.type_name);
+  };
 }
 
 verb_option value(const char* description) {

@@ -3,6 +3,8 @@
 /// CLI11, which is slow to compile.
 #pragma once
 
+#include "resources/handle/handle.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -62,16 +64,18 @@ using target = std::variant<
     std::optional<std::string>*,
     std::chrono::milliseconds*,
     std::optional<std::chrono::milliseconds>*>;
-void add_option(
-    CLI::App& verb, const char* name, target into, const char* description, const style& how);
+using target_in = std::function<target(verb_arguments&)>;
+[[nodiscard]] verb_option option(
+    const char* name, const target_in& into, const char* description, const style& how);
 
 /// `name` is `--flag`, or `NAME` for a positional argument.
 template <class T, class Arguments>
 [[nodiscard]] verb_option option(
     const char* name, T Arguments::*into, const char* description, const style& how = {}) {
-  return [=](CLI::App& verb, verb_arguments& all) {
-    add_option(verb, name, &(static_cast<Arguments&>(all).*into), description, how);
+  const auto field = [into](verb_arguments& all) -> target {
+    return &(static_cast<Arguments&>(all).*into);
   };
+  return option(name, target_in{field}, description, how);
 }
 template <class T, class Arguments>
 [[nodiscard]] verb_option required(const char* name, T Arguments::*into, const char* description) {
