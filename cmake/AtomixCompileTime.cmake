@@ -58,6 +58,9 @@ function(atomix_use_precompiled target profile)
   if(NOT PROJECT_IS_TOP_LEVEL)
     return()
   endif()
+  if(profile STREQUAL "program" AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+    set(profile library)  # has the same flags then
+  endif()
   set(headers atomix_headers_${profile})
   target_compile_options(${target} PRIVATE -Wpedantic)  # changes predefined macros, which must match
   if(NOT TARGET ${headers})

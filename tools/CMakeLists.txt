@@ -66,7 +66,9 @@ target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_command_line atom
 atomix_compile_as(${program} program)
 atomix_compile_as(atomix-sim program)
 # The clients of `atomix bench` should cost little beside the servers.
-set_source_files_properties(bench/load.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set_source_files_properties(bench/load.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+endif()
 atomix_fast_allocator(${program})
 atomix_fast_allocator(atomix-sim)
 if(ATOMIX_INSTALL)

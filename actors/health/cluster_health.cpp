@@ -19,7 +19,7 @@ namespace {
 
 using absl::StrCat;
 using std::chrono::milliseconds;
-using peer = member_status::peer;
+using listed_member = member_status::peer;
 
 // One for each process.
 std::vector<server> servers_in(const member_answers& given) {
@@ -37,7 +37,7 @@ std::vector<server> servers_in(const member_answers& given) {
 
 std::set<std::uint64_t> voters_of(const member_status& s) {
   std::set<std::uint64_t> ids;
-  for (const peer& entry : s.members)
+  for (const listed_member& entry : s.members)
     if (!entry.learns) ids.insert(entry.id);
   return ids;
 }
@@ -50,7 +50,7 @@ std::uint64_t beyond_majority(std::size_t working, std::size_t voters) {
 void add_other_silence(
     const member_answers& given, const member_status* leader, cluster_health& to) {
   for (const auto& each : given) {
-    const auto is_there = [&](const peer& entry) {
+    const auto is_there = [&](const listed_member& entry) {
       return entry.address == each.first;
     };
     if (each.second.ok()) continue;
@@ -75,7 +75,7 @@ struct position {
 struct sample {
   const member_status& own;
   const member_status& leader;
-  const peer& entry;
+  const listed_member& entry;
 };
 
 position log_position(const sample& s) {
@@ -111,7 +111,7 @@ class judge {
     std::size_t working = 0;
     for (const server& s : servers_)
       working += counts(s) && has_good_disk(s) ? 1U : 0U;
-    for (const peer& entry : leader_.members) {
+    for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
       };
@@ -136,7 +136,7 @@ class judge {
   // Records at most one finding for the server.
   bool counts(const server& s) {
     const member_status& own = *s.status;
-    const peer* const entry = entry_of(own, leader_);
+    const listed_member* const entry = entry_of(own, leader_);
     if (!is_unique(s, entry)) return false;
     if (entry == nullptr) {
       return suspect(about(
@@ -186,7 +186,7 @@ class judge {
 
   // Of two with one name, the one on the leader's list is the member. If both are on it with
   // different ids, one replaces the other.
-  bool is_unique(const server& s, const peer* entry) {
+  bool is_unique(const server& s, const listed_member* entry) {
     for (const server& other : servers_) {
       if (&other == &s || other.status->name != s.status->name) continue;
       if (entry != nullptr && other.status->id != s.status->id) continue;
@@ -203,7 +203,7 @@ class judge {
     return true;
   }
 
-  bool is_in_touch(const server& s, const peer& entry) {
+  bool is_in_touch(const server& s, const listed_member& entry) {
     const member_status& own = *s.status;
     const bool follows = own.leader_id == leader_.id && own.term == leader_.term;
     if (follows && entry.active) return true;
@@ -222,11 +222,11 @@ class judge {
   // Without the leader, the others need their links to each other. A follower that reports its
   // links marks its leader as active, too.
   bool hears_followers(const server& s) {
-    const peer* const leader = entry_of(leader_, *s.status);
+    const listed_member* const leader = entry_of(leader_, *s.status);
     if (leader == nullptr || !leader->active) return true;
     for (const server& other : servers_) {
-      const peer* const seen = entry_of(*other.status, *s.status);
-      const peer* const led = entry_of(*other.status, leader_);
+      const listed_member* const seen = entry_of(*other.status, *s.status);
+      const listed_member* const led = entry_of(*other.status, leader_);
       if (other.status->id == s.status->id || seen == nullptr || led == nullptr) continue;
       if (led->active && !led->learns && !seen->active) return suspect(lack_of_link(s, other));
     }
@@ -282,7 +282,7 @@ class judge {
     const member_status& leader = *latest_leader(earlier_)->second;
     for (const auto& [endpoint, answer] : earlier_) {
       if (!answer.ok() || answer->id != s.status->id) continue;
-      if (const peer* const entry = entry_of(*answer, leader))
+      if (const listed_member* const entry = entry_of(*answer, leader))
         return sample{*answer, leader, *entry};
     }
     return std::nullopt;
@@ -309,7 +309,7 @@ cluster_health judge_by_presence(const member_answers& given, const member_statu
   add_other_silence(given, nullptr, found);
   std::size_t answering = 0;
   for (const server& s : servers_in(given)) {
-    const peer* const entry = entry_of(*s.status, leader);
+    const listed_member* const entry = entry_of(*s.status, leader);
     if (entry != nullptr && !entry->learns) ++answering;
   }
   found.survives = beyond_majority(answering, voters_of(leader).size());

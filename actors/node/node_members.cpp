@@ -15,7 +15,7 @@
 namespace atomix::actors {
 namespace {
 
-bool leads(node_self self) {
+bool is_leader(node_self self) {
   return self->state.core->view().role == raft::role_name::leader;
 }
 
@@ -52,7 +52,7 @@ void tell(node_self self) {
 /// The answer, if there is one by now.
 std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
   auto& s = self->state;
-  if (!leads(self))
+  if (!is_leader(self))
     return absl::UnavailableError("the leader has changed meanwhile: ask the new one");
   const bool is_there = is_on_list(s.members->members(*s.core), r.name);
   if (!is_there && s.core->is_settled()) return absl::OkStatus();
@@ -163,7 +163,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
   auto& s = self->state;
   peer_hello& said = greeted.said;
   const node_id peer = said.id;
-  if (leads(self)) {
+  if (is_leader(self)) {
     const absl::Status welcome = s.members->check_newcomer(*s.core, said);
     if (!welcome.ok()) self->send(s.actors.peers, turn_away{peer, welcome});
     if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
@@ -182,7 +182,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
 
 void remove_member(node_self self, const removal& order) {
   auto& s = self->state;
-  if (!leads(self)) {
+  if (!is_leader(self)) {
     return order.done(
         absl::FailedPreconditionError(absl::StrCat(s.parts.members.name, " does not lead")));
   }

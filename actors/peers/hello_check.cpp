@@ -22,7 +22,7 @@ const std::string& cluster_of(const peer_hello& hello) {
   return hello.is_new ? hello.is_new->log_of : hello.cluster;
 }
 
-bool is_listed(const roster& roster, node_id id) {
+bool is_on_roster(const roster& roster, node_id id) {
   return std::ranges::find(roster.members, id, &known_member::id) != roster.members.end();
 }
 
@@ -48,7 +48,7 @@ absl::Status check_hello(
   }
   if (format_1::is_old_program(hello)) {
     const char* const why = format_1::refusal_of_old_program(
-        roster.mine, node_id{raw.to()}, is_listed(roster, hello.id));
+        roster.mine, node_id{raw.to()}, is_on_roster(roster, hello.id));
     return why == nullptr ? absl::OkStatus()
                           : hello_error(me, hello, absl::StrCat(why, " This is "));
   }
@@ -61,11 +61,11 @@ absl::Status check_hello(
   }
   const std::string& cluster = cluster_of(roster.mine);
   if (!hello.is_new && format_1::is_in_use(hello) && !roster.settled.is_none()
-      && !is_listed(roster, hello.id))
+      && !is_on_roster(roster, hello.id))
     return hello_error(me, hello, " is no member any more of the cluster of ");
   const bool is_same = cluster_of(hello).empty() || cluster.empty() || cluster_of(hello) == cluster;
   // A member may hold a first configuration that was never committed. Other nodes cannot.
-  if (is_same || (!hello.is_certain && is_listed(roster, hello.id)) || !roster.mine.is_certain)
+  if (is_same || (!hello.is_certain && is_on_roster(roster, hello.id)) || !roster.mine.is_certain)
     return absl::OkStatus();
   return hello_error(
       me,
@@ -98,7 +98,7 @@ bool shows_second_cluster(
 bool was_removed(const roster& roster, const peer_hello& hello) {
   const bool is_older = hello.configured < roster.settled;
   return is_older && !hello.cluster.empty() && hello.cluster == roster.mine.cluster
-         && !is_listed(roster, hello.id);
+         && !is_on_roster(roster, hello.id);
 }
 
 }  // namespace atomix::actors

@@ -23,7 +23,7 @@ std::set<std::string> common(const std::set<std::string>& a, const std::set<std:
 }
 
 /// What the log names as used; how members talk to each other is not part of it.
-std::set<std::string> used(std::set<std::string> features) {
+std::set<std::string> logged_features(std::set<std::string> features) {
   features.erase(feature_takes_over);
   return features;
 }
@@ -31,7 +31,7 @@ std::set<std::string> used(std::set<std::string> features) {
 raft::configuration as_new_cluster(raft::configuration c, const membership_setup& own) {
   c.cluster = own.new_cluster;
   c.limits = own.limits;
-  c.features = used(own.features);
+  c.features = logged_features(own.features);
   return c;
 }
 
@@ -164,7 +164,7 @@ bool membership::is_wanted_without(const std::string& name) const {
 
 /// New addresses, and what all members can do by now.
 void membership::refresh(raft::configuration& c) const {
-  std::set<std::string> features = used(own_.features);
+  std::set<std::string> features = logged_features(own_.features);
   bool all_are_here = true;
   for (auto& [id, facts] : c.members) {
     const auto there = greeted_.find(id);

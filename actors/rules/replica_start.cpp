@@ -58,7 +58,7 @@ absl::Status check_address(const membership_setup& m, bool is_recorded, const lo
 
 /// A member that the list puts at another address than the log does has moved, or is a copy. The
 /// original of a copy still runs at the recorded addresses that the list does not confirm.
-absl::StatusOr<note_values> former_addresses(
+absl::StatusOr<note_values> update_former_addresses(
     const replica_setup& setup,
     const log_of_members& known,
     const membership_setup& m,
@@ -252,7 +252,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   m.election_timeout_ms = setup.timing.election_ticks * setup.timing.tick_ms;
   if (auto s = check_address(m, recorded_address(known, m.self) == m.address, log); !s.ok())
     return s;
-  auto former = former_addresses(setup, known, m, notes);
+  auto former = update_former_addresses(setup, known, m, notes);
   if (!former.ok()) return former.status();
   m.former_addresses = *std::move(former);
   warn_of_former_addresses(setup, known, m, log);

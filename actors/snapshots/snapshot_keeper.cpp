@@ -210,7 +210,7 @@ void on_written(snapshots_self self, const snapshot_written& done) {
   adopt(self, done.what->last(), done.what->bytes(), nullptr);
 }
 
-void on_roster(snapshot_keeper_state& s, const roster& now) {
+void update_members(snapshot_keeper_state& s, const roster& now) {
   s.parts.self = now.mine.id;
   s.others = now.members;
   std::erase_if(s.others, [&](const auto& m) { return m.id.is_none() || m.id == s.parts.self; });
@@ -251,7 +251,7 @@ snapshots_actor::behavior_type snapshot_keeper(
         self->state.actors = std::move(actors);
         plan_next(self);
       },
-      [=](const roster& now) { on_roster(self->state, now); },
+      [=](const roster& now) { update_members(self->state, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
       [=](const state_encoded& in) { on_encoded(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
