@@ -35,7 +35,7 @@ caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
 }
 
 /// A thread that calls the result reports broken invariants to the listener of this thread.
-std::function<void()> check_listener_installer() {
+auto check_listener_installer() {
 #ifdef ATOMIX_SIMULATION
   check_listener* const listener = listen_to_checks(nullptr);
   listen_to_checks(listener);
