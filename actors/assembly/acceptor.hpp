@@ -2,9 +2,9 @@
 /// \file Where accepted connections come in: the first frame says whether a node or a client is at
 /// the other end, and from then on everything goes to the actor in charge.
 ///
-/// Until then the connection awaits its hello. Each has the same time to say hello, however many
-/// there are: after a restart all clients come back at once. If too many are waited for, no more
-/// are accepted until one has spoken or left; the operating system keeps the others in its queue.
+/// Each connection has the same time to send its hello, however many there are: after a restart all
+/// clients come back at once. If too many have sent none yet, no more are accepted until one sends
+/// it or closes; the operating system keeps the others in its queue.
 #pragma once
 
 #include "actors/base/timer.hpp"
@@ -25,8 +25,7 @@ struct acceptor_limits {
   /// Connections without a hello at the same time. Each holds a descriptor and up to 16 KiB of a
   /// hello that is not complete. Too few: clients on slow links come back one after the other.
   std::size_t awaiting_hello_max = 4096;
-  /// For a hello to come. Too short: those on a bad link never get in; too long: those who say
-  /// nothing keep others out.
+  /// Too short: clients on a bad link never get in. Too long: silent connections keep others out.
   std::chrono::milliseconds hello_timeout{5000};
 };
 
@@ -71,7 +70,7 @@ class acceptor final : public net::connection_handler {
   world world_;
   acceptor_limits limits_;
   bool shut_ = false;
-  bool paused_ = false;  // nobody is accepted
+  bool paused_ = false;  // no connections are accepted
   std::map<net::connection_id, connection> connections_;
   std::set<std::pair<timer::time_point, net::connection_id>> awaiting_hello_;  // by deadline
   timer hello_timer_;

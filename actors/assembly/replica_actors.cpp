@@ -268,7 +268,7 @@ absl::Status running_replica::start(caf::actor_system& system) {
   auto recovered = std::make_shared<raft::recovered_state>(std::move(found.recovered));
 
   all_.log_writer = system.spawn(log_writer, world_.disk, std::move(log), log_writer_distance_);
-  // Only a complete acceptor takes connections.
+  // `acceptor_` exists before the first connection is accepted.
   const auto hang_up = [this](net::connection_id connection) {
     acceptor_->close(connection);
   };

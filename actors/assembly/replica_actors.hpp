@@ -35,14 +35,14 @@ class replica_actors {
   [[nodiscard]] virtual const replica_view& view() const = 0;
   /// Its number in the cluster. One with an empty data directory gets another.
   [[nodiscard]] virtual node_id number() const = 0;
-  /// If this replica leads, another one takes over. `done` hears the outcome once, on the actors'
+  /// If this replica leads, another one takes over. `done` gets the outcome once, on the actors'
   /// thread; it does not if they end before.
   virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;
-  /// If this replica leads, the member called `name` is removed from the cluster. `done` hears the
+  /// If this replica leads, the member called `name` is removed from the cluster. `done` gets the
   /// outcome as above.
   virtual void remove_member(
       const std::string& name, std::function<void(const absl::Status&)> done) = 0;
-  /// `done` hears the status as above.
+  /// `done` gets the status as above.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
   /// For its status.
   virtual void note_directory(bool is_gone) = 0;

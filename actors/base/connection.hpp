@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What an actor hears of a connection, on a client or a server.
+/// \file The messages that an actor gets about a connection, on a client or a server.
 #pragma once
 
 #include "actors/base/message_type.hpp"

@@ -27,12 +27,12 @@ void member_connection::ask(wire::Request what, member_answer done) {
 void member_connection::opened(net::connection_id, const std::string&) {
   is_open_ = true;
   std::string hello;
-  net::append_frame(hello, net::frame_type::client_hello, wire::ClientHello{}.SerializeAsString());
+  net::append_message_frame(hello, net::frame_type::client_hello, wire::ClientHello{});
   send_questions(std::move(hello));
 }
 
 void member_connection::send_questions(std::string bytes) {
-  net::append_frame(bytes, net::frame_type::requests, unsent_.SerializeAsString());
+  net::append_message_frame(bytes, net::frame_type::requests, unsent_);
   unsent_.Clear();
   network_.send(connection_, std::move(bytes));
 }

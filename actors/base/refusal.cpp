@@ -13,7 +13,7 @@ std::string refusal_frame(const absl::Status& why, refusal_kind kind) {
   refusal.set_code(static_cast<std::uint32_t>(why.code()));
   refusal.set_message(std::string(why.message()));
   std::string bytes;
-  net::append_frame(bytes, net::frame_type::refusal, refusal.SerializeAsString());
+  net::append_message_frame(bytes, net::frame_type::refusal, refusal);
   return bytes;
 }
 

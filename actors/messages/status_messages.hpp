@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How the gateway collects a replica's status from its colleagues. Included by messages.hpp.
+/// \file How the gateway collects the status from the other actors. Included by messages.hpp.
 #pragma once
 
 #include "actors/base/member_status.hpp"

@@ -43,7 +43,7 @@ class peer_links {
       const roster& roster,
       const peer_callers& callers)
       : world_(world), setup_(setup), roster_(roster), callers_(callers) {}
-  /// Call first. The handler hears of all dialled connections.
+  /// Call first. The handler gets the events of all dialled connections.
   void start(std::unique_ptr<net::connection_handler> handler) { handler_ = std::move(handler); }
 
   /// Links to the members of the roster, the reported members and the addresses to join.

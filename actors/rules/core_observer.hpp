@@ -14,7 +14,7 @@ struct applied_state {
   index_t index;
   std::uint64_t hash = 0;       ///< of everything that replicas must agree on
   std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
-  std::size_t sessions = 0;     ///< that live
+  std::size_t sessions = 0;     ///< live sessions
 };
 
 /// Sees every step of a node's core. For the simulator's checks; must not change anything.

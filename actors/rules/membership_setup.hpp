@@ -12,7 +12,7 @@
 
 namespace atomix::actors {
 
-/// A member as its names tell it; its number is known once it has greeted, or from the log.
+/// A member by name. Its number is known from its hello, or from the log.
 struct known_member {
   node_id id;
   std::string name;

@@ -30,7 +30,7 @@ constexpr unsigned failure_pauses_max = 8;
 
 std::string request_frame(const wire::SnapshotRequest& request) {
   std::string frame;
-  net::append_frame(frame, net::frame_type::snapshot_request, request.SerializeAsString());
+  net::append_message_frame(frame, net::frame_type::snapshot_request, request);
   return frame;
 }
 

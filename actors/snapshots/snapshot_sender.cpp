@@ -30,12 +30,12 @@ constexpr std::chrono::seconds pause_after_failure{1};
 std::string part_frame(const snapshot_asker& asker, wire::SnapshotPart part) {
   std::string frame;
   if (asker.client.is_none()) {
-    net::append_frame(frame, net::frame_type::snapshot_part, part.SerializeAsString());
+    net::append_message_frame(frame, net::frame_type::snapshot_part, part);
     return frame;
   }
   wire::ResponseBatch batch;
   *batch.add_responses()->mutable_snapshot() = std::move(part);
-  net::append_frame(frame, net::frame_type::responses, batch.SerializeAsString());
+  net::append_message_frame(frame, net::frame_type::responses, batch);
   return frame;
 }
 

@@ -32,7 +32,7 @@ class snapshot_sender {
   void on_snapshot(index_t placed, raft::entry_id newest);
   /// No snapshot could be taken.
   void on_failure(const std::string& why);
-  /// If it was the last client that waited for a snapshot: the index that one still has to reach.
+  /// If it was the last waiting client, returns the index that the next snapshot must reach.
   [[nodiscard]] std::optional<index_t> forget_client(net::connection_id connection);
   void close_idle_files();
 

@@ -34,7 +34,7 @@ struct transferred_file {
   std::uint64_t unsynced = 0;  // written since the last sync
 };
 
-/// All that `snapshot_fetcher` and `snapshot_sender` need from outside. No call calls them back.
+/// What `snapshot_fetcher` and `snapshot_sender` need from their actor. No call re-enters them.
 class transfer_port {
  public:
   using time_point = std::chrono::steady_clock::time_point;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A listener or watcher that is forgotten with its owner. If the machine only sends events
-/// after a command, use `subscription`.
+/// after a `Listen` command, use `subscription`.
 #pragma once
 
 #include "resources/handle/invoker.hpp"

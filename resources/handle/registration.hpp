@@ -19,7 +19,7 @@ namespace atomix::resources {
 /// A subscription by the commands `begin` and `end` of `Machine`, which have a field `listener`. If
 /// the resource is deleted, the machine says so with the event `Dismissed`, and this begins again:
 /// like any use, that creates the resource again. `on_event` gets the number of the listener and
-/// each event, this one after it has begun again.
+/// each event. It gets `Dismissed` after `begin` was sent again.
 template <class Machine, class Dismissed, class Begin, class End>
 [[nodiscard]] subscription register_for(
     const std::shared_ptr<invoker>& session,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Resources in this process, without a cluster: for unit tests, ours and the
-/// user's.
+/// \file Resources in this process, without a cluster: for unit tests, also those of users.
 ///
 ///   atomix::local_replica replica;
 ///   atomix::counter hits{replica.connect(), "hits"};
