@@ -143,7 +143,7 @@ void segmented_log::check_contiguous(absl::Span<const save_batch> batches) const
 }
 
 absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, std::uint64_t size) {
-  if (auto status = reserve_ahead(size); !status.ok()) return status;
+  if (auto status = make_room(size); !status.ok()) return status;
   segment_header header;
   header.sequence = current_->sequence;
   header.uuid = uuid_;
@@ -171,7 +171,7 @@ absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, st
 }
 
 /// Chooses the segment for `size` bytes of records and sees to it that they fall on written blocks.
-absl::Status segmented_log::reserve_ahead(std::uint64_t size) {
+absl::Status segmented_log::make_room(std::uint64_t size) {
   if (position_ != 0 && position_ + size > options_.segment_bytes) {
     if (auto status = switch_segment(size); !status.ok()) return status;
   }

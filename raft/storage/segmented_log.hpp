@@ -52,7 +52,7 @@ class segmented_log final : public log {
   };
 
   absl::Status write_batch(absl::Span<const save_batch> batches, std::uint64_t size);
-  absl::Status reserve_ahead(std::uint64_t size);
+  absl::Status make_room(std::uint64_t size);
   absl::Status switch_segment(std::uint64_t size);
   absl::Status begin_format_2(absl::Span<const save_batch> batches);
   absl::Status begin_format_3();
