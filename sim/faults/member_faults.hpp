@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Faults that cost the cluster a member, for a time or permanently. Each does nothing unless
-/// a majority can go on without that member.
+/// \file Faults that cost the cluster a member, for a time or permanently. A permanent loss
+/// happens only if a majority can go on without that member.
 #pragma once
 
 #include "sim/faults/fault_actions.hpp"

@@ -2,7 +2,7 @@
 /// \file What the replicated state machine must do with a log, written once more and as simply as
 /// possible: one entry at a time, sessions and exactly-once by the book (thesis 6.3), a fresh
 /// machine per resource. Shares the machines with the replicas and nothing of what is around them;
-/// and each machine of the catalog is held to its specification (`specification/`).
+/// and each machine of the catalog is held to its specification (`sim/resources/`).
 #pragma once
 
 #include "actors/rules/core_observer.hpp"

@@ -114,11 +114,11 @@ class events_of_session {
           "events",
           position,
           absl::StrFormat(
-              "its client had received %d%s%d%s",
+              "its client had received %d %s %d%s due before it",
               count_came,
-              count_came <= count_due ? " of " : " events, not the ",
+              count_came <= count_due ? "of" : "events, not the",
               count_due,
-              count_came <= count_due ? " events due before it" : " due before it")));
+              count_came <= count_due ? " events" : "")));
       return;
     }
   }

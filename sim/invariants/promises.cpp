@@ -16,10 +16,10 @@ bool keeps_vote(const raft::hard_state& state, term_t term, node_id candidate) {
 std::string promised::forgotten_by(const raft::hard_state& state, holds held) const {
   if (!vote_term.is_none() && !keeps_vote(state, vote_term, vote)) {
     return absl::StrFormat(
-        "its vote in term %d (it has term %d%s",
+        "its vote in term %d (it has term %d and %s vote)",
         vote_term.value(),
         state.term.value(),
-        state.vote.is_none() ? " and no vote)" : " and another vote)");
+        state.vote.is_none() ? "no" : "another");
   }
   const bool bound = !ack_term.is_none() && state.term <= ack_term;
   if (!bound || (state.term == ack_term && held(acked))) return {};

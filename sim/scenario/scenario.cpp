@@ -43,7 +43,7 @@ link_quality draw_network(prng chance) {
   return drawn;
 }
 
-/// In half of the cases all; else a majority, which must do without the others for good.
+/// In half of the cases all; else a majority, which must do without the others permanently.
 std::uint64_t draw_core(prng chance, std::size_t replicas) {
   if (chance.chance(1, 2)) return ~std::uint64_t{0};
   std::uint64_t core = (std::uint64_t{1} << replicas) - 1;

@@ -61,7 +61,7 @@ class campaign {
   /// Nothing to go on from, or the file is damaged or of another campaign, which is said.
   [[nodiscard]] bool read_progress(std::istream& file);
   [[nodiscard]] std::string settings() const;
-  /// Whether it was large and free enough to come by every probe.
+  /// Whether it must reach every probe: it is large, and no option restricts it.
   [[nodiscard]] bool wants_all_probes() const;
   [[nodiscard]] bool reached_all_probes() const;
 
