@@ -3,12 +3,15 @@
 
 #include "actors/rules/session_token.hpp"
 
+#include "raft/base/check.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace atomix::actors {
 
 bool client_access::update(access_guard guard) {
+  ATOMIX_CHECK(guard.rules.are_on() || guard.owners.empty(), "sessions have owners only by rules");
   const bool were_on = guard_.rules.are_on();
   guard_ = std::move(guard);
   return !were_on && guard_.rules.are_on();

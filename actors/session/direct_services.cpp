@@ -3,6 +3,8 @@
 
 #include "net/frame.hpp"
 
+#include "raft/base/check.hpp"
+
 #include <utility>
 
 namespace atomix::actors {
@@ -10,6 +12,11 @@ namespace atomix::actors {
 void direct_services::serve(const std::string& name, const direct_port::service& handle) {
   services_[name] = handle;
   if (!handle) services_.erase(name);
+}
+
+void direct_services::on_accepted(net::connection_id connection) {
+  const bool is_new = in_progress_.emplace(connection, 0).second;
+  ATOMIX_CHECK(is_new, "each connection is accepted once, and has one count of requests");
 }
 
 direct_port::service direct_services::admit(
@@ -30,7 +37,7 @@ direct_port::service direct_services::admit(
 void direct_services::answer(
     net::connection_id connection, std::uint64_t id, const absl::StatusOr<std::string>& result) {
   const auto count = in_progress_.find(connection);
-  if (count == in_progress_.end()) return;
+  if (count == in_progress_.end() || count->second == 0) return;  // closed, or answered twice
   --count->second;
   wire::DirectReply reply;
   reply.set_id(id);

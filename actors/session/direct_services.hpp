@@ -17,7 +17,7 @@ class direct_services {
 
   /// Null removes the service.
   void serve(const std::string& name, const direct_port::service& handle);
-  void on_accepted(net::connection_id connection) { in_progress_.emplace(connection, 0); }
+  void on_accepted(net::connection_id connection);
   void on_closed(net::connection_id connection) { in_progress_.erase(connection); }
   /// The service that must handle the request. Null if the request was refused.
   [[nodiscard]] direct_port::service admit(

@@ -14,6 +14,12 @@
 
 namespace atomix::actors {
 
+struct silent_handler : net::connection_handler {
+  void opened(net::connection_id, const std::string&) override {}
+  void received(net::connection_id, std::vector<net::frame>) override {}
+  void closed(net::connection_id, const absl::Status&) override {}
+};
+
 class recording_network final : public net::transport {
  public:
   absl::StatusOr<net::address> listen(const net::address& at, net::connection_handler&) override {

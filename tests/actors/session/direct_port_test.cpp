@@ -2,19 +2,13 @@
 #include "actors/session/direct_requests.hpp"
 #include "actors/session/direct_services.hpp"
 
-#include "tests/actors/session/scripted_server.hpp"
+#include "tests/actors/recording_network.hpp"
 
 namespace atomix::actors::direct_port_test {
 namespace {
 
-struct silent_handler : net::connection_handler {
-  void opened(net::connection_id, const std::string&) override {}
-  void received(net::connection_id, std::vector<net::frame>) override {}
-  void closed(net::connection_id, const absl::Status&) override {}
-};
-
 TEST(direct_port_alone, only_a_request_that_was_sent_has_an_unknown_outcome) {
-  scripted_server network;
+  recording_network network;
   silent_handler handler;
   std::vector<certainty> seen;
   const auto note = [&](const auto& r) {
@@ -30,7 +24,7 @@ TEST(direct_port_alone, only_a_request_that_was_sent_has_an_unknown_outcome) {
 }
 
 TEST(direct_port_alone, a_connection_has_a_bounded_number_of_requests_in_progress) {
-  scripted_server network;
+  recording_network network;
   direct_services services{network};
   const net::connection_id from{1};
   services.on_accepted(from);

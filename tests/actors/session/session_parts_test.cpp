@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The link, the live session and the lifecycle, each without an actor: the test gives the time.
+#include "actors/base/parse.hpp"
+#include "actors/session/session_lifecycle.hpp"
+
+#include "tests/actors/recording_network.hpp"
+
+namespace atomix::actors::session_parts_test {
+namespace {
+
+/// From server 1 at a:1. Server 2 is at b:1.
+wire::ServerHello hello_led_by(std::uint64_t leader) {
+  wire::ServerHello hello;
+  hello.set_id(1);
+  hello.mutable_leadership()->set_term(1);
+  hello.mutable_leadership()->set_leader(leader);
+  hello.add_members()->set_address("b:1");
+  hello.mutable_members(0)->set_id(2);
+  return hello;
+}
+
+struct lone_client : testing::Test {
+  recording_network network;
+  silent_handler handler;
+  session_mailbox mailbox{{.servers = {{"a", 1}}, .cluster = {}, .callbacks = {}, .notices = {}}};
+  std::vector<certainty> outcomes;
+
+  session_call command() {
+    const auto note = [this](const auto& r) {
+      outcomes.push_back(certainty_of(r.status()));
+    };
+    return {false, {}, "operation", {}, note};
+  }
+};
+
+struct lone_link : lone_client {
+  prng random{1};
+  leader_link link{network, handler, mailbox, random};
+
+  lone_link() {
+    link.on_tick(0, no_deadline);
+    link.on_opened(0);
+  }
+};
+
+TEST_F(lone_link, moves_to_the_leader_that_a_follower_names) {
+  const net::connection_id first = network.last;
+  EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
+  EXPECT_FALSE(link.uses(first));
+  EXPECT_TRUE(link.uses(network.dialled.at("b:1").at(0)));
+}
+
+TEST_F(lone_link, counts_silence_from_its_ping_and_not_from_the_last_answer) {
+  ASSERT_TRUE(link.on_hello(hello_led_by(1), 0));
+  link.attach(0);
+  link.on_tick(9000, no_deadline);  // after a pause of this process
+  link.on_tick(9399, no_deadline);
+  EXPECT_TRUE(link.is_attached());
+  link.on_tick(9400, no_deadline);
+  EXPECT_FALSE(link.is_attached());
+}
+
+TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_they_are_overdue) {
+  live_session session{session_id{7}, session_lease{0, 60'000}, link, mailbox};
+  const auto copies = [&] {
+    return std::ranges::count_if(link.out().requests(), &wire::Request::has_command);
+  };
+  session.add(command(), 0);
+  EXPECT_EQ(copies(), 0);
+  session.reattach(0);
+  session.resend_overdue(resend_after_ms - 1);
+  EXPECT_EQ(copies(), 1);
+  session.resend_overdue(resend_after_ms);
+  EXPECT_EQ(copies(), 2);
+  session.begin_close(resend_after_ms);
+  session.add(command(), resend_after_ms);
+  session.abort(absl::AbortedError("ended"));
+  EXPECT_EQ(outcomes, (std::vector{certainty::not_done, certainty::unknown}));
+}
+
+TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_next_one) {
+  session_lifecycle life{network, handler, mailbox, 1, [] {
+                         }};
+  const auto receive = [&](net::frame_type type, const auto& message) {
+    life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
+    ASSERT_TRUE(life.finish_turn());
+  };
+  life.on_tick(0);
+  life.on_opened(network.last, 0);
+  mailbox.add(command(), [] {});
+  receive(net::frame_type::server_hello, hello_led_by(1));
+  const auto requests = parse<wire::RequestBatch>(network.sent[network.last].back());
+  wire::ResponseBatch responses;
+  auto* const opened = responses.add_responses()->mutable_session_opened();
+  opened->set_token(requests.value().requests(0).open_session().token());
+  opened->set_session(7);
+  opened->set_timeout_ms(1000);
+  receive(net::frame_type::responses, responses);
+  life.on_tick(899);
+  EXPECT_EQ(mailbox.id(), session_id{7});
+  life.on_tick(900);
+  EXPECT_EQ(mailbox.state(), session_state::connecting);
+  EXPECT_EQ(outcomes, std::vector{certainty::unknown});
+}
+
+}  // namespace
+}  // namespace atomix::actors::session_parts_test
