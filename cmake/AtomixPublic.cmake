@@ -5,11 +5,11 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # Public headers and what they include. None of them shows CAF, and only those for authors of machines
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
-    actors/client.hpp
     actors/base/member_status.hpp
+    actors/base/version.hpp
+    actors/client.hpp
     actors/recovery.hpp
     actors/replica.hpp
-    actors/base/version.hpp
     net/tls_options.hpp
     raft/base/check.hpp
     raft/base/ids.hpp
@@ -18,48 +18,48 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
     resources/access/access.hpp
-    resources/machine/answer_limit.hpp
     resources/handle/callback_queue.hpp
     resources/handle/codec.hpp
     resources/handle/collection.hpp
     resources/handle/consistency.hpp
     resources/handle/direct_port.hpp
-    resources/state/frozen_map.hpp
     resources/handle/future.hpp
     resources/handle/handle.hpp
     resources/handle/invoker.hpp
-    resources/state/large_map.hpp
-    resources/machine/listeners.hpp
     resources/handle/listening.hpp
-    resources/local/local_invoker.hpp
-    resources/local/local_port.hpp
-    resources/state/lookup_cache.hpp
-    resources/machine/machine.hpp
-    resources/machine/holder.hpp
+    resources/handle/reply.hpp
+    resources/handle/subscription.hpp
+    resources/handle/time_to_live.hpp
     resources/host/command_planner.hpp
     resources/host/directory.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
-    resources/handle/reply.hpp
     resources/host/session_table.hpp
-    resources/state/state.hpp
-    resources/machine/state_hash.hpp
-    resources/state/state_reader.hpp
-    resources/handle/subscription.hpp
-    resources/handle/time_to_live.hpp
     resources/host/timers.hpp
     resources/host/typed_machine_host.hpp
-    sim/checker/history/cat.hpp
+    resources/local/local_invoker.hpp
+    resources/local/local_port.hpp
+    resources/machine/answer_limit.hpp
+    resources/machine/holder.hpp
+    resources/machine/listeners.hpp
+    resources/machine/machine.hpp
+    resources/machine/state_hash.hpp
+    resources/state/frozen_map.hpp
+    resources/state/large_map.hpp
+    resources/state/lookup_cache.hpp
+    resources/state/state.hpp
+    resources/state/state_reader.hpp
     sim/checker/check.hpp
+    sim/checker/history/cat.hpp
     sim/checker/history/history.hpp
+    sim/checker/history/shared.hpp
+    sim/checker/history/value.hpp
     sim/checker/models/machine_model.hpp
     sim/checker/models/machine_walks.hpp
     sim/checker/models/machine_words.hpp
     sim/checker/models/model.hpp
-    sim/checker/search/search.hpp
-    sim/checker/history/shared.hpp
     sim/checker/models/stand_ins.hpp
-    sim/checker/history/value.hpp
+    sim/checker/search/search.hpp
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
     sim/testing/experiment.hpp
@@ -144,7 +144,7 @@ function(atomix_show_headers target interface include)
     ${target} INTERFACE "$<${interface}:$<$<COMPILE_LANGUAGE:CXX>:-idirafter${include}/atomix>>")
 endfunction()
 
-# atomix::NAME: of LIBRARY, and all that it needs, only what there is to link. CMake refuses a program with two worlds.
+# NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
 foreach(public client:atomix_client,atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")

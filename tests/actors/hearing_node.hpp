@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A node that does nothing but write down what its colleagues tell it.
+/// \file A node that only records what the other actors send it.
 #pragma once
 
 #include "actors/assembly/replica_actors.hpp"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Options that several commands share. With `commands.hpp` and the commands themselves, the
-/// only files that see CLI11.
+/// \file Options that several commands share.
 #pragma once
 
 #include "resources/handle/consistency.hpp"

@@ -32,8 +32,7 @@ inline constexpr const char* this_server = "this server";
 /// Names of the leader's members that have no address and have not answered.
 [[nodiscard]] std::vector<std::string> members_without_address(const member_answers& given);
 
-/// The answer of the leader of the latest term; null if there is none. `endpoint` is set to its
-/// key.
+/// The answer of the latest term's leader; null if there is none. `endpoint` is set to its key.
 [[nodiscard]] const member_status* leader_in(
     const member_answers& given, std::string* endpoint = nullptr);
 

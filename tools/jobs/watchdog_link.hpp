@@ -11,7 +11,7 @@
 
 namespace atomix::tools {
 
-/// The other process, as one of the two sees it. Owned by one thread.
+/// One end of the connection between the two processes. Owned by one thread.
 class watchdog_link {
  public:
   /// Both ends of a connection; a fork gives each process one of them.

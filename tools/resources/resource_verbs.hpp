@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The verbs of a resource type: `atomix TYPE VERB NAME ...`. Only resource_verbs.cpp needs
+/// \file The verbs of a resource type: `atomix TYPE VERB NAME ...`. This header does not include
 /// CLI11, which is slow to compile.
 #pragma once
 

@@ -46,7 +46,7 @@ class entrance final : public net::transport {
   bool is_paused = false;
 };
 
-struct door_test : testing::Test {
+struct acceptor_test : testing::Test {
   sim::world at{1};
   sim::process life{at, "n1", sim::local_clock{}};
   entrance network;
@@ -58,7 +58,7 @@ struct door_test : testing::Test {
       outside(),
       acceptor_limits{.awaiting_hello_max = 3, .hello_timeout = std::chrono::seconds{5}});
 
-  ~door_test() override {
+  ~acceptor_test() override {
     life.kill();
     subject.reset();
   }
@@ -86,7 +86,7 @@ struct door_test : testing::Test {
   }
 };
 
-TEST_F(door_test, each_has_the_same_time_for_its_hello_however_many_there_are) {
+TEST_F(acceptor_test, each_has_the_same_time_for_its_hello_however_many_there_are) {
   come(1);
   pass(4 * sim::second);
   come(2);
@@ -100,7 +100,7 @@ TEST_F(door_test, each_has_the_same_time_for_its_hello_however_many_there_are) {
   EXPECT_TRUE(is_closed(2) && is_closed(3));
 }
 
-TEST_F(door_test, the_silent_are_told_why_they_are_turned_away) {
+TEST_F(acceptor_test, the_silent_are_told_why_they_are_turned_away) {
   come(1);
   pass(6 * sim::second);
   EXPECT_EQ(network.refusals[net::connection_id{1}], "no hello came within 5000 ms");
@@ -108,7 +108,7 @@ TEST_F(door_test, the_silent_are_told_why_they_are_turned_away) {
   EXPECT_TRUE(absl::StrContains(log[0], "10.0.0.7:1234: no hello came")) << log[0];
 }
 
-TEST_F(door_test, no_more_are_accepted_until_a_stranger_has_spoken_or_left) {
+TEST_F(acceptor_test, no_more_are_accepted_until_a_stranger_has_spoken_or_left) {
   come(1);
   come(2);
   EXPECT_FALSE(network.is_paused);
@@ -127,7 +127,7 @@ TEST_F(door_test, no_more_are_accepted_until_a_stranger_has_spoken_or_left) {
   EXPECT_TRUE(is_closed(3) && is_closed(4) && is_closed(5));
 }
 
-TEST_F(door_test, who_has_said_hello_may_be_silent) {
+TEST_F(acceptor_test, who_has_said_hello_may_be_silent) {
   for (std::uint64_t client = 1; client <= 10; ++client) {
     come(client);
     say_hello(client);
@@ -137,7 +137,7 @@ TEST_F(door_test, who_has_said_hello_may_be_silent) {
   EXPECT_FALSE(network.is_paused);
 }
 
-TEST_F(door_test, a_server_that_stops_turns_all_strangers_away) {
+TEST_F(acceptor_test, a_server_that_stops_turns_all_strangers_away) {
   for (std::uint64_t stranger = 1; stranger <= 3; ++stranger)
     come(stranger);
   subject->shut();

@@ -8,10 +8,10 @@
 #include <thread>
 #include <vector>
 
-namespace atomix::resources::losses_test {
+namespace atomix::resources::loss_notifier_test {
 namespace {
 
-class losses_test : public testing::Test {
+class loss_notifier_test : public testing::Test {
  protected:
   [[nodiscard]] listening listen() {
     return all->listen([this](int what) { heard.push_back(what); });
@@ -25,7 +25,7 @@ class losses_test : public testing::Test {
 };
 using numbers = std::vector<int>;
 
-TEST_F(losses_test, are_told_to_all_who_listen) {
+TEST_F(loss_notifier_test, are_told_to_all_who_listen) {
   const listening one = listen();
   listening other = listen();
   lose(1);
@@ -34,14 +34,14 @@ TEST_F(losses_test, are_told_to_all_who_listen) {
   EXPECT_EQ(heard, (numbers{1, 1, 2}));
 }
 
-TEST_F(losses_test, wait_for_a_listener_until_something_else_is_held) {
+TEST_F(loss_notifier_test, wait_for_a_listener_until_something_else_is_held) {
   lose(1);
   all->hold(2);
   const listening late = listen();
   EXPECT_EQ(heard, numbers{});
 }
 
-TEST_F(losses_test, are_not_told_to_one_that_another_cancelled) {
+TEST_F(loss_notifier_test, are_not_told_to_one_that_another_cancelled) {
   listening other;
   const listening one = all->listen([&](int) { other.cancel(); });
   other = listen();
@@ -49,13 +49,13 @@ TEST_F(losses_test, are_not_told_to_one_that_another_cancelled) {
   EXPECT_EQ(heard, numbers{});
 }
 
-TEST_F(losses_test, may_be_outlived_by_their_listeners) {
+TEST_F(loss_notifier_test, may_be_outlived_by_their_listeners) {
   auto short_lived = std::make_shared<loss_notifier<int>>();
   const listening one = short_lived->listen([](int) {});
   short_lived.reset();
 }
 
-TEST_F(losses_test, are_told_once_and_only_of_what_is_held) {
+TEST_F(loss_notifier_test, are_told_once_and_only_of_what_is_held) {
   const listening one = listen();
   all->hold(1);
   EXPECT_TRUE(all->is_held(1));
@@ -74,7 +74,7 @@ struct slow_queue : callback_queue {
   std::vector<std::function<void()>> waiting;
 };
 
-TEST_F(losses_test, that_are_told_late_are_not_kept_when_something_else_is_held) {
+TEST_F(loss_notifier_test, that_are_told_late_are_not_kept_when_something_else_is_held) {
   const auto queue = std::make_shared<slow_queue>();
   const auto late = std::make_shared<loss_notifier<int>>(queue);
   late->hold(1);
@@ -86,7 +86,7 @@ TEST_F(losses_test, that_are_told_late_are_not_kept_when_something_else_is_held)
 }
 
 // One listens for moments only, but always comes back: it hears each loss, and once.
-TEST_F(losses_test, are_told_once_however_briefly_one_listens) {
+TEST_F(loss_notifier_test, are_told_once_however_briefly_one_listens) {
   constexpr int rounds = 2'000;
   std::atomic<int> told = 0;
   std::thread loser{[&] {
@@ -104,4 +104,4 @@ TEST_F(losses_test, are_told_once_however_briefly_one_listens) {
 }
 
 }  // namespace
-}  // namespace atomix::resources::losses_test
+}  // namespace atomix::resources::loss_notifier_test
