@@ -62,6 +62,14 @@ TEST_F(scripted, reattaches_when_its_leader_is_elected_again) {
   (void)request(body::kAttach, 2);
 }
 
+TEST_F(scripted, forgets_a_term_that_nobody_won) {
+  connect();
+  respond({pong(9, 0)});
+  ASSERT_TRUE(states.await(session_state::suspended));
+  respond({pong(2, 1)});
+  (void)request(body::kAttach, 2);
+}
+
 TEST_F(scripted, reattaches_if_no_keep_alive_is_confirmed) {
   connect();
   answer_pings();

@@ -182,6 +182,14 @@ TEST_F(session_time, is_over_before_the_answers_that_it_slept_through) {
   EXPECT_EQ(state, session_state::expired);
 }
 
+TEST_F(session_time, is_not_extended_by_an_answer_from_the_future) {
+  pass(600);
+  const auto asked = last_asked();
+  confirm(asked + 100'000);
+  until(asked + 1801);
+  EXPECT_EQ(state, session_state::expired);
+}
+
 struct reopened_session : session_time {
   reopened_session() : session_time(true) {}
 };

@@ -17,7 +17,7 @@ void expect_clean(const std::string& file) {
   clean_run(found->what);
 }
 
-/// A scenario file with these fields. Required fields that they leave out get the values below.
+/// A scenario file with these fields. Fields that they leave out get the values below.
 std::string with_usual_fields(const char* fields) {
   auto file = nlohmann::json::parse(R"json({
   "format": 1,
@@ -26,6 +26,11 @@ std::string with_usual_fields(const char* fields) {
   "append_bytes_max": 1048576,
   "inflight_bytes_max": 8388608,
   "cache_bytes_max": 67108864,
+  "segment_bytes": 65536,
+  "replies_max": 65536,
+  "events_max": 100000,
+  "calls_bytes_max": 33554432,
+  "frame_bytes_max": 1048576,
   "drift_ppm": 0,
   "disks_lie": false,
   "delay_ns": 1000000,
