@@ -68,9 +68,10 @@ int configure(const strings& q, const arguments& a) {
 }
 
 subscription print_changes(const strings& of, const arguments& /*a*/, const line_sink& print) {
-  return of.on_change([print](const strings::event& e) {
+  const strings::listener print_event = [print](const strings::event& e) {
     print({{"index", e.index.value()}, change_of(e), or_null("value", e.element)});
-  });
+  };
+  return of.on_change(print_event);
 }
 
 void add_writes(resource_verbs<strings, arguments>& verbs) {

@@ -19,9 +19,10 @@ int print_values(const set<>& s, const verb_arguments& a) {
 }
 
 subscription print_changes(const set<>& of, const verb_arguments& /*a*/, const line_sink& print) {
-  return of.on_change([print](const set<>::event& e) {
+  const set<>::listener print_event = [print](const set<>::event& e) {
     print({{"index", e.index.value()}, change_of(e), or_null("value", e.element)});
-  });
+  };
+  return of.on_change(print_event);
 }
 
 }  // namespace
