@@ -115,13 +115,16 @@ void follow_members(node_self self) {
   auto& s = self->state;
   const configuration_state now{
       s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
-  const bool waits = !s.removals.empty() || s.members->has_newcomer(s.core->members());
-  if (!waits && s.configured == now) return;
-  s.configured = now;
+  const bool has_changed = std::exchange(s.configured, now) != now;
+  // Any answer of a member may allow a change that waits. Only a leader makes changes.
+  const bool waits = !s.removals.empty()
+                     || (s.core->may_reconfigure() && s.members->has_newcomer(s.core->members()));
+  if (!has_changed && !waits) return;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
-  if (const auto next = s.members->next_step(*s.core)) change_members(self, *next);
+  const auto next = s.members->next_step(*s.core);
+  if (next) change_members(self, *next);
   answer_removals(self);
-  tell(self);
+  if (has_changed || next) tell(self);
 }
 
 void begin_renewal(node_self self) {

@@ -126,9 +126,9 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   drop_needless_successors(core, next);
   if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : greeted_) {
-    raft::configuration with_it = next;
     if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
     if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
+    raft::configuration with_it = next;
     if (!admit(g, with_it).ok()) continue;
     if (core.can_carry(with_it)) return raft::reconfigure{std::move(with_it)};
   }
