@@ -63,7 +63,8 @@ void on_frames(direct_self self, const inbound& in) {
     if (frame.type == net::frame_type::direct_request) {
       if (auto r = parse<wire::DirectRequest>(frame)) on_request(self, in.connection, *r);
     } else if (frame.type == net::frame_type::direct_reply) {
-      if (auto r = parse<wire::DirectReply>(frame)) self->state.requests->on_reply(*r);
+      if (auto r = parse<wire::DirectReply>(frame))
+        self->state.requests->on_reply(in.connection, *r);
     }
   }
 }

@@ -61,9 +61,10 @@ bool direct_requests::on_opened(net::connection_id connection) {
   return true;
 }
 
-void direct_requests::on_reply(wire::DirectReply& reply) {
-  const auto answered = requests_.extract(reply.id());
-  if (answered.empty()) return;
+void direct_requests::on_reply(net::connection_id connection, wire::DirectReply& reply) {
+  const auto found = requests_.find(reply.id());
+  if (found == requests_.end() || found->second.connection != connection) return;
+  const auto answered = requests_.extract(found);
   const auto& done = answered.mapped().done;
   if (reply.code() != 0) return done(status_from_wire(reply.code(), reply.error()));
   done(std::move(*reply.mutable_content()));

@@ -33,7 +33,8 @@ class direct_requests {
   [[nodiscard]] std::optional<std::uint64_t> send(send_request&& order, std::uint64_t now);
   /// Sends the requests that waited for it. False if it was not dialled here.
   [[nodiscard]] bool on_opened(net::connection_id connection);
-  void on_reply(wire::DirectReply& reply);
+  /// Ignores a reply that does not come over the connection of its request.
+  void on_reply(net::connection_id connection, wire::DirectReply& reply);
   void on_closed(net::connection_id connection, const absl::Status& why);
   /// Returns the next deadline, if a request is left.
   [[nodiscard]] std::optional<std::uint64_t> fail_overdue(std::uint64_t now);

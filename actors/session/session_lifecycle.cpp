@@ -47,7 +47,7 @@ void session_lifecycle::on_frames(
   for (const auto& frame : frames) {
     if (!link_.uses(connection)) return;
     if (frame.type == net::frame_type::responses) {
-      if (auto batch = parse<wire::ResponseBatch>(frame)) on_responses(*batch, now);
+      if (auto batch = parse<wire::ResponseBatch>(frame)) on_responses(connection, *batch, now);
     } else if (frame.type == net::frame_type::server_hello) {
       const auto hello = parse<wire::ServerHello>(frame);
       if (hello && link_.on_hello(*hello, now)) attach(now);
@@ -58,8 +58,11 @@ void session_lifecycle::on_frames(
   }
 }
 
-void session_lifecycle::on_responses(wire::ResponseBatch& batch, std::uint64_t now) {
+void session_lifecycle::on_responses(
+    net::connection_id connection, wire::ResponseBatch& batch, std::uint64_t now) {
   for (auto& r : *batch.mutable_responses()) {
+    // After a redirect, the rest would attach the session to a connection that is not open yet.
+    if (!link_.uses(connection)) break;
     if (r.has_pong() || r.has_redirect()) {
       const auto& reported = r.has_pong() ? r.pong().leadership() : r.redirect().leadership();
       if (link_.on_leadership(reported, now)) attach(now);

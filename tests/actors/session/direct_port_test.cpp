@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/direct_requests.hpp"
 #include "actors/session/direct_services.hpp"
+#include "resources/handle/consistency.hpp"
 
 #include "tests/actors/recording_network.hpp"
 
@@ -21,6 +22,24 @@ TEST(direct_port_alone, only_a_request_that_was_sent_has_an_unknown_outcome) {
   EXPECT_TRUE(requests.on_opened(net::connection_id{1}));
   requests.on_closed(net::connection_id{1}, absl::UnavailableError("reset"));
   EXPECT_EQ(seen, (std::vector{certainty::not_done, certainty::unknown}));
+}
+
+TEST(direct_port_alone, a_reply_counts_only_on_the_connection_of_its_request) {
+  recording_network network;
+  silent_handler handler;
+  std::string answer;
+  const auto note = [&](const auto& r) {
+    answer = r.value_or("failed");
+  };
+  direct_requests requests{network, handler};
+  EXPECT_TRUE(requests.send({"a:1", "topic", "question", 10, note}, 0));
+  wire::DirectReply reply;
+  reply.set_id(1);
+  reply.set_content("answer");
+  requests.on_reply(network.last.next(), reply);
+  EXPECT_EQ(answer, "");
+  requests.on_reply(network.last, reply);
+  EXPECT_EQ(answer, "answer");
 }
 
 TEST(direct_port_alone, a_connection_has_a_bounded_number_of_requests_in_progress) {

@@ -103,5 +103,30 @@ TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_
   EXPECT_EQ(outcomes, std::vector{certainty::unknown});
 }
 
+TEST_F(lone_client, the_lifecycle_ignores_what_follows_a_redirect_and_greets_the_new_leader) {
+  session_lifecycle life{network, handler, mailbox, 1, [] {
+                         }};
+  const auto receive = [&](net::frame_type type, const auto& message) {
+    life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
+    ASSERT_TRUE(life.finish_turn());
+  };
+  life.on_tick(0);
+  life.on_opened(network.last, 0);
+  receive(net::frame_type::server_hello, hello_led_by(1));
+  const auto requests = parse<wire::RequestBatch>(network.sent[network.last].back());
+  wire::ResponseBatch responses;
+  auto* const leadership = responses.add_responses()->mutable_redirect()->mutable_leadership();
+  leadership->set_term(2);
+  leadership->set_leader(2);
+  auto* const opened = responses.add_responses()->mutable_session_opened();
+  opened->set_token(requests.value().requests(0).open_session().token());
+  opened->set_session(7);
+  opened->set_timeout_ms(1000);
+  receive(net::frame_type::responses, responses);
+  life.on_opened(network.last, 0);
+  ASSERT_EQ(network.sent[network.last].size(), 1U);
+  EXPECT_EQ(network.sent[network.last].front().type, net::frame_type::client_hello);
+}
+
 }  // namespace
 }  // namespace atomix::actors::session_parts_test
