@@ -59,6 +59,14 @@ enum class bug : std::uint8_t {
   unfinished_restore_starts,
   status_ignores_lag,
   removal_trusts_old_answers,
+  take_drops_element,
+  add_drops_time_to_live,
+  subscription_gives_up,
+  busy_rejoin_is_conflict,
+  busy_hold_keeps_lock,
+  send_ends_with_handle,
+  listener_ignores_key,
+  events_not_awaited,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -99,9 +99,12 @@ struct election::candidacy final : resources::resource_observer {
   // Runs while the next session opens, so that it comes before the user's calls there.
   void enter_again() {
     if (std::exchange(is_entering_, true)) return;
-    send_command(entry_.operation, [this, alive = shared_from_this()](const auto& reply) {
-      on_entered_again(parse_reply<election_proto::Entered>(reply));
-    });
+    send_with_retry(
+        entry_.operation,
+        [this](const auto& reply) {
+          on_entered_again(parse_reply<election_proto::Entered>(reply));
+        },
+        [this] { return enters_again_; });
   }
   void on_entered_again(const absl::StatusOr<election_proto::Entered>& answer) {
     is_entering_ = false;
@@ -115,8 +118,11 @@ struct election::candidacy final : resources::resource_observer {
     if (answer->epoch() != 0) on_elected(index_t{answer->epoch()});
   }
   // `resign` was called meanwhile, and came before this entry.
-  void withdraw() const {
-    send_command(encode_op<election_machine::commands>(resignation()), resources::ignore_reply);
+  void withdraw() {
+    send_with_retry(
+        encode_op<election_machine::commands>(resignation()), resources::ignore_reply, [this] {
+          return id_.is_none();
+        });
   }
   void give_up() {
     end();

@@ -3,6 +3,8 @@
 
 #include "resources/handle/reply.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <utility>
 
 namespace atomix {
@@ -21,19 +23,31 @@ void group::presence::joined(
   membership_.set_joined_before(answer.joined());
   on_message_ = std::move(handler);
   removed->hold(answer.member());
-  pin();
+  update_pin();
 }
 
 void group::presence::left() {
   is_member_ = joins_again_ = false;
   on_message_ = nullptr;
   removed->give_up();
-  unpin();
+  update_pin();
+}
+
+void group::presence::wait_for(index_t message, handled_listener end) {
+  sent_.emplace(message, std::move(end));
+  if (!planted(bug::send_ends_with_handle)) update_pin();
+}
+
+void group::presence::update_pin() {
+  const bool is_needed = is_member_ || joins_again_ || !sent_.empty();
+  if (std::exchange(is_pinned_, is_needed) == is_needed) return;
+  return is_needed ? pin() : unpin();
 }
 
 void group::presence::on_event(index_t at, std::string_view event) {
   if (const auto done = decode_as<presence_machine::events, presence_proto::Handled>(event)) {
     const auto waits = sent_.extract(index_t{done->message()});
+    update_pin();
     if (!waits.empty()) waits.mapped()(*done);
     return;
   }
@@ -68,15 +82,16 @@ void group::presence::handle(const proto_message& m) {
   });
 }
 
-// An answer that is refused is kept, and sent when the message is delivered again.
+// An answer that the cluster refuses is kept, and sent when the message is delivered again.
 void group::presence::answer(index_t message, const std::string& operation) {
-  send_command(operation, [this, alive = shared_from_this(), message, operation](const auto& r) {
-    if (certainty_of(r.status()) == certainty::not_done) {
+  const auto done = [this, message, operation](const absl::StatusOr<outcome>& reply) {
+    if (certainty_of(reply.status()) == certainty::not_done) {
       received_[message] = operation;
     } else {
       received_.erase(message);
     }
-  });
+  };
+  send_with_retry(operation, done, nullptr);
 }
 
 void group::presence::on_state(session_state state) {
@@ -91,7 +106,7 @@ void group::presence::on_state(session_state state) {
   if (state == session_state::closed) return left();
   if (state == session_state::expired) {
     joins_again_ = joins_again_ || std::exchange(is_member_, false);
-    return;
+    return update_pin();
   }
   if (joins_again_) join_again();
 }
@@ -99,12 +114,13 @@ void group::presence::on_state(session_state state) {
 // Runs while the next session opens, so that it comes before the user's calls there.
 void group::presence::join_again() {
   if (std::exchange(is_joining_, true)) return;
-  send_command(
-      resources::encode_op<presence_machine::commands>(membership_),
-      [this, alive = shared_from_this()](const absl::StatusOr<outcome>& reply) {
-        is_joining_ = false;
-        joined_again(parse_reply<presence_proto::Joined>(reply));
-      });
+  const std::string operation = resources::encode_op<presence_machine::commands>(membership_);
+  const auto done = [this, alive = shared_from_this()](const absl::StatusOr<outcome>& reply) {
+    is_joining_ = false;
+    joined_again(parse_reply<presence_proto::Joined>(reply));
+  };
+  if (planted(bug::busy_rejoin_is_conflict)) return send_command(operation, done);
+  send_with_retry(operation, done, [this] { return joins_again_; });
 }
 
 void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
@@ -119,10 +135,13 @@ void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
 }
 
 // `leave` was called meanwhile, and came before this membership.
-void group::presence::withdraw() const {
+void group::presence::withdraw() {
   presence_proto::Leave op;
   op.set_handle(number());
-  send_command(resources::encode_op<presence_machine::commands>(op), resources::ignore_reply);
+  send_with_retry(
+      resources::encode_op<presence_machine::commands>(op), resources::ignore_reply, [this] {
+        return !is_member_;
+      });
 }
 
 }  // namespace atomix

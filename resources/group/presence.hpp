@@ -17,7 +17,8 @@
 
 namespace atomix {
 
-/// It is pinned while it is a member: it must answer messages and join again.
+/// It is pinned while it is a member, to answer messages and to join again, and while it waits for
+/// the answers to a message.
 struct group::presence final : resources::resource_observer {
   using proto_join = resources::group::proto::Join;
   using proto_joined = resources::group::proto::Joined;
@@ -31,7 +32,7 @@ struct group::presence final : resources::resource_observer {
   void joined(proto_join as, const proto_joined& answer, decltype(group_membership::on_message));
   void left();
   void updated(std::string data) { membership_.set_data(std::move(data)); }
-  void wait_for(index_t message, handled_listener end) { sent_.emplace(message, std::move(end)); }
+  void wait_for(index_t message, handled_listener end);
 
   /// Reports the id of a member that was removed. Thread-safe.
   const std::shared_ptr<resources::loss_notifier<std::string>> removed;
@@ -41,10 +42,12 @@ struct group::presence final : resources::resource_observer {
   void on_state(session_state state) override;
   void join_again();
   void joined_again(const absl::StatusOr<proto_joined>& answer);
-  void withdraw() const;
+  void withdraw();
+  void update_pin();
   void handle(const proto_message& m);
   void answer(index_t message, const std::string& operation);
 
+  bool is_pinned_ = false;
   bool is_member_ = false;
   proto_join membership_;  // how to join again
   decltype(group_membership::on_message) on_message_;

@@ -3,8 +3,6 @@
 #pragma once
 
 #include "resources/handle/listen_operations.hpp"
-#include "resources/handle/reply.hpp"
-#include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/subscription.hpp"
 #include "resources/machine/machine.hpp"
 
@@ -33,21 +31,15 @@ template <class Machine, class Dismissed, class Begin, class End>
     if (*number == 0) *number = listener.value();  // it never changes, and other threads read it
     return encode(listener);
   };
-  // Weak: the session keeps this.
-  const auto begin_again =
-      [weak = std::weak_ptr(session), resource, listen = operations.listen, number] {
-        const auto by = weak.lock();
-        if (by == nullptr) return;
-        command_with_retry(by, resource, listen(listener_id{*number}), ignore_reply);
-      };
+  operations.is_dismissal = [](listener_id listener, std::string_view event) {
+    const auto gone = decode_as<typename Machine::events, Dismissed>(event);
+    return gone && gone->listener() == listener.value();
+  };
   return {
       session,
       resource,
       std::move(operations),
-      [number, begin_again, on_event = std::move(on_event)](
-          index_t /*at*/, std::string_view event) {
-        const auto gone = decode_as<typename Machine::events, Dismissed>(event);
-        if (gone && gone->listener() == *number) begin_again();
+      [number, on_event = std::move(on_event)](index_t /*at*/, std::string_view event) {
         on_event(*number, event);
       }};
 }

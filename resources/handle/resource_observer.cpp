@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/resource_observer.hpp"
 
+#include "resources/handle/retry_when_full.hpp"
+
 #include "raft/base/check.hpp"
 
 namespace atomix::resources {
@@ -19,6 +21,16 @@ void resource_observer::start(const std::shared_ptr<invoker>& session, resource_
     if (const auto self = weak.lock()) self->on_state(state);
   };
   states_ = {session, session->watch_state(on_change)};
+}
+
+void resource_observer::send_with_retry(
+    const std::string& operation, const completion& done, const std::function<bool()>& is_wanted) {
+  const auto by = session();
+  if (by == nullptr) return;
+  const auto end = [alive = shared_from_this(), done](absl::StatusOr<outcome> reply) {
+    done(std::move(reply));
+  };
+  command_with_retry(by, resource_, operation, end, is_wanted);
 }
 
 void resource_observer::pin() {

@@ -6,6 +6,7 @@
 #include "resources/handle/listening.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -37,6 +38,10 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   void send_command(std::string operation, completion done) const {
     if (const auto by = session()) by->command(resource_, std::move(operation), std::move(done));
   }
+  /// For a command that no user can repeat: see `command_with_retry`. This object lives until
+  /// `done` has run.
+  void send_with_retry(
+      const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
   /// Null if it is destroyed.
   [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
 

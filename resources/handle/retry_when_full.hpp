@@ -29,14 +29,18 @@ inline void call_with_retry(
   });
 }
 
+/// `is_wanted` is asked before each try, because other calls can overtake one that waits. If it
+/// says no, the command is cancelled. Null: always.
 inline void command_with_retry(
     const std::shared_ptr<invoker>& session,
     const resource_name& resource,
     const std::string& operation,
-    const completion& done) {
+    const completion& done,
+    const std::function<bool()>& is_wanted = nullptr) {
   call_with_retry(
       session,
-      [resource, operation](invoker& by, completion ended) {
+      [resource, operation, is_wanted](invoker& by, completion ended) {
+        if (is_wanted && !is_wanted()) return ended(absl::CancelledError());
         by.command(resource, operation, std::move(ended));
       },
       done);

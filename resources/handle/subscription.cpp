@@ -6,6 +6,7 @@
 #include "resources/handle/retry_when_full.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 
 #include <cstdint>
 #include <string>
@@ -21,20 +22,54 @@ struct subscription::body : std::enable_shared_from_this<body> {
   listener_id events{};
   listener_id states{};
   promise<void> ready;
+  promise<void> cancelled;  // a flag for all threads
   // Only the session's thread uses these two.
-  bool lost = false;  // with its session
+  bool lost = false;  // with its session, or for lack of one
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
   listening missed_listener;
 
-  template <class Done>
-  void listen(const Done& done) const {
-    resources::command_with_retry(
-        session, resource, operations.listen(events), [done](const absl::StatusOr<outcome>& reply) {
-          done(reply.status());
+  [[nodiscard]] bool is_cancelled() const { return cancelled.get_future().is_ready(); }
+
+  // `has_gap`: events may have been missed before. So they may if the command has to be repeated,
+  // because later calls overtake it.
+  void listen(bool has_gap) {
+    const auto tries = std::make_shared<std::uint64_t>(0);
+    const std::weak_ptr<body> weak = weak_from_this();
+    resources::call_with_retry(
+        session,
+        [weak, tries](invoker& /*by*/, completion done) {
+          const auto self = weak.lock();
+          if (!self || self->is_cancelled()) return done(absl::CancelledError());
+          ++*tries;
+          self->send_listen(std::move(done));
+        },
+        [weak, tries, has_gap, first = ready](const absl::StatusOr<outcome>& reply) {
+          first.set(reply.status());
+          if (const auto self = weak.lock()) self->on_reply(reply.status(), has_gap || *tries > 1);
         });
   }
+
+  void send_listen(completion done) const {
+    session->command(resource, operations.listen(events), std::move(done));
+    if (is_cancelled()) unlisten();  // by another thread, whose command may have come first
+  }
+
+  void unlisten() const {
+    resources::command_with_retry(
+        session, resource, operations.unlisten(events), resources::ignore_reply);
+  }
+
+  void on_reply(const absl::Status& how, bool has_gap) {
+    // No session was opened in time, so no expiry follows that would cause another try.
+    if (absl::IsUnavailable(how) && !planted(bug::subscription_gives_up)) lost = true;
+    if (!how.ok() || !has_gap) return;
+    missed->hold(++gaps);
+    missed->lose();
+  }
+
   void on_event(index_t index, std::string_view event) {
+    if (operations.is_dismissal && operations.is_dismissal(events, event)) listen(false);
     const auto callbacks = session->callbacks();
     if (callbacks == nullptr) return listener(index, event);
     callbacks->post([weak = weak_from_this(), index, event = std::string(event)] {
@@ -46,12 +81,7 @@ struct subscription::body : std::enable_shared_from_this<body> {
     if (state == session_state::expired) lost = true;
     if (state != session_state::connected || !lost) return;
     lost = false;
-    listen([weak = weak_from_this()](const absl::Status& listens) {
-      const auto self = weak.lock();
-      if (!self || !listens.ok()) return;
-      self->missed->hold(++self->gaps);
-      self->missed->lose();
-    });
+    listen(true);
   }
 };
 
@@ -72,10 +102,10 @@ subscription::subscription(
       body_->session->listen(body_->resource.name, [weak](index_t index, std::string_view event) {
         if (const auto self = weak.lock()) self->on_event(index, event);
       });
-  body_->listen([ready = body_->ready](const absl::Status& listens) { ready.set(listens); });
   body_->states = body_->session->watch_state([weak](session_state state) {
     if (const auto self = weak.lock()) self->on_state(state);
   });
+  body_->listen(false);  // last: if the session expires under this command, `on_state` sees that
 }
 
 subscription& subscription::operator=(subscription&& other) noexcept {
@@ -91,11 +121,8 @@ void subscription::cancel() {
   if (ended == nullptr) return;
   ended->session->forget(ended->events);
   ended->session->forget(ended->states);
-  resources::command_with_retry(
-      ended->session,
-      ended->resource,
-      ended->operations.unlisten(ended->events),
-      resources::ignore_reply);
+  ended->cancelled.set(absl::OkStatus());
+  ended->unlisten();
 }
 
 future<void> subscription::ready() const {

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace atomix {
 
@@ -16,6 +17,9 @@ namespace atomix {
 struct listen_operations {
   std::function<std::string(listener_id)> listen;
   std::function<std::string(listener_id)> unlisten;
+  /// Whether an event says that the machine has dropped this listener; then it is registered again.
+  /// Null: no event does.
+  std::function<bool(listener_id, std::string_view event)> is_dismissal = nullptr;
 };
 
 /// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
@@ -41,10 +45,13 @@ class subscription {
   void cancel();
   [[nodiscard]] bool is_active() const { return body_ != nullptr; }
   /// Ready when the listener is registered: it gets every later change. Requires: active.
+  /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. It is then
+  ///         registered in the next session, and `on_missed` is called.
   [[nodiscard]] future<void> ready() const;
-  /// Calls `listener` when events may have been missed, because the session expired and another one
-  /// took its place. It already listens there: read now what you follow, and nothing is lost. The
-  /// last listener given counts; one that comes too late is called at once. Requires: active.
+  /// Calls `listener` when events may have been missed: the session expired and another one took
+  /// its place, or the registration was delayed. It already listens again: read now what you
+  /// follow, and nothing is lost. The last listener given counts; one that comes too late is called
+  /// at once. Requires: active.
   void on_missed(std::function<void()> listener) const;
 
  private:

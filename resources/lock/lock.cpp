@@ -5,7 +5,10 @@
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
 #include "resources/lock/machine.hpp"
+
+#include "raft/base/planted.hpp"
 
 #include <utility>
 
@@ -34,11 +37,17 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     if (answer->request() == 0) return result.set(optional_grant{});
     wait(index_t{answer->request()}, result);
   }
-  /// Without a token: whatever is held.
-  void on_released(index_t token) {
-    if (!held_ || (!token.is_none() && held_->token != token)) return;
-    held_.reset();
-    lost->give_up();
+  [[nodiscard]] lock_proto::Release release_of(std::optional<index_t> token) const {
+    lock_proto::Release op;
+    if (token) op.set_token(token->value());
+    op.set_handle(number());
+    return op;
+  }
+
+  absl::StatusOr<bool> on_release_answered(index_t token, const absl::StatusOr<outcome>& reply) {
+    absl::StatusOr<bool> answer = resources::yes_or_no<lock_proto::Answer>(reply);
+    if (answer.ok()) on_released(token);
+    return answer;
   }
 
   /// Reports a grant that ended with the session or the resource. Thread-safe.
@@ -59,6 +68,13 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
       on_released(index_t{e->token()});
     if (const auto e = decode_as<events, lock_proto::Deleted>(event)) on_deleted(*e);
   }
+  /// Without a token: whatever is held.
+  void on_released(index_t token) {
+    if (!held_ || (!token.is_none() && held_->token != token)) return;
+    held_.reset();
+    lost->give_up();
+  }
+
   void on_deleted(const lock_proto::Deleted& e) {
     if (held_ && held_->token == index_t{e.token()}) {
       held_.reset();
@@ -133,14 +149,23 @@ future<bool> lock::release(lock_grant grant) const {
 }
 
 future<bool> lock::release_token(std::optional<index_t> token) const {
-  lock_proto::Release op;
-  if (token) op.set_token(token->value());
-  op.set_handle(requests_->number());
-  return command<lock_machine>(op, [requests = requests_, token](const auto& reply) {
-    absl::StatusOr<bool> answer = resources::yes_or_no<lock_proto::Answer>(reply);
-    if (answer.ok()) requests->on_released(token.value_or(index_t{}));
-    return answer;
-  });
+  return command<lock_machine>(
+      requests_->release_of(token), [requests = requests_, token](const auto& reply) {
+        return requests->on_release_answered(token.value_or(index_t{}), reply);
+      });
+}
+
+future<bool> lock::release_with_retry(lock_grant grant) const {
+  if (planted(bug::busy_hold_keeps_lock)) return release(grant);
+  const promise<bool> released{callbacks()};
+  resources::command_with_retry(
+      session(),
+      {name(), type()},
+      resources::encode_op<lock_machine::commands>(requests_->release_of(grant.token)),
+      [requests = requests_, released, grant](const absl::StatusOr<outcome>& reply) {
+        released.set(requests->on_release_answered(grant.token, reply));
+      });
+  return released.get_future();
 }
 
 future<lock_state> lock::state(freshness level) const {

@@ -98,6 +98,8 @@ class lock : public handle {
   [[nodiscard]] future<std::optional<lock_grant>> ask(
       std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bool> release_token(std::optional<index_t> token) const;
+  /// As `release`, but waits while too many calls are under way: a hold releases only once.
+  [[nodiscard]] future<bool> release_with_retry(lock_grant grant) const;
 
   std::shared_ptr<requests> requests_;
 };

@@ -61,7 +61,7 @@ void lock_hold::on_lost(std::function<void()> listener) {
 future<bool> lock_hold::release() {
   const auto ended = std::move(body_);
   if (!ended) return ready_future<bool>(false);
-  return ended->held.release(ended->grant);
+  return ended->held.release_with_retry(ended->grant);
 }
 
 absl::StatusOr<lock_hold> lock::hold() const {

@@ -176,7 +176,8 @@ class map : public map_base {
           absl::StatusOr<std::optional<K>> of = resources::decode_optional<K>(raw.key);
           absl::StatusOr<std::optional<V>> before = resources::decode_optional<V>(raw.old_value);
           absl::StatusOr<std::optional<V>> after = resources::decode_optional<V>(raw.new_value);
-          event typed_event{raw.kind, raw.index, {}, {}, {}, raw.expired, of.status()};
+          event typed_event{raw.kind, raw.index, {}, {}, {}, raw.expired, raw.status};
+          typed_event.status.Update(of.status());
           typed_event.status.Update(before.status());
           typed_event.status.Update(after.status());
           if (typed_event.status.ok()) {

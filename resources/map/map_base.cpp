@@ -8,6 +8,8 @@
 #include "resources/map/machine.hpp"
 #include "resources/map/map_copy.hpp"
 
+#include "raft/base/planted.hpp"
+
 namespace atomix {
 namespace {
 
@@ -152,7 +154,8 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
   // A session gets the events of all its listeners, so each listener filters by its key.
   const auto filter = [key, listener = std::move(listener)](index_t index, std::string_view event) {
     if (const auto e = decode_as<map_machine::events, map_proto::Changed>(event)) {
-      if (!key || *key == e->key()) listener(changed(index, *e));
+      if (!key || *key == e->key() || planted(bug::listener_ignores_key))
+        listener(changed(index, *e));
     } else if (decode_as<map_machine::events, map_proto::Cleared>(event)) {
       listener({map_change::cleared, index, {}, {}, {}, false, {}});
     } else if (!decode_as<map_machine::events, map_proto::Dismissed>(event)) {

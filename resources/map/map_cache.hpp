@@ -24,8 +24,8 @@ class map_cache {
   map_cache(std::shared_ptr<resources::map_copy> copy, subscription changes)
       : copy_(std::move(copy)), changes_(std::move(changes)) {}
 
-  /// Once it has all entries. Errors: the map is of another type; or the session has ended: the
-  /// next one fills it, ask again.
+  /// Once it has all entries. Errors: the map is of another type; or the session has ended, or
+  /// the cluster is out of reach: the next session fills it, ask again.
   [[nodiscard]] future<void> ready() const { return copy_->filled(); }
   /// Errors: unavailable – it does not have all entries yet; and the stored bytes are no `V`.
   [[nodiscard]] absl::StatusOr<std::optional<V>> get(const K& key) const {

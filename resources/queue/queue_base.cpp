@@ -7,6 +7,8 @@
 #include "resources/handle/resource_names.hpp"
 #include "resources/queue/machine.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <utility>
 
 namespace atomix {
@@ -39,8 +41,10 @@ std::optional<queue_event<std::string>> queue_event_of(index_t index, std::strin
 
 struct queue_base::requests final : resources::pending_requests<optional_bytes> {
   void on_event(index_t /*at*/, std::string_view event) override {
-    if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event))
+    if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event)) {
+      if (planted(bug::take_drops_element)) return settle(index_t{e->request()}, optional_bytes{});
       return settle(index_t{e->request()}, optional_bytes{e->value()});
+    }
     if (const auto e = decode_as<queue_machine::events, queue_proto::TimedOut>(event))
       return settle(index_t{e->request()}, optional_bytes{});
     if (const auto e = decode_as<queue_machine::events, queue_proto::Deleted>(event)) {

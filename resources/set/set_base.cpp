@@ -6,6 +6,8 @@
 #include "resources/handle/resource_names.hpp"
 #include "resources/set/machine.hpp"
 
+#include "raft/base/planted.hpp"
+
 namespace atomix {
 namespace {
 
@@ -41,7 +43,7 @@ future<bool> set_base::add_bytes(std::string element, time_to_live ttl) const {
   if (ttl.count() < 0) return ready_future<bool>(resources::negative_ttl());
   set_proto::Add op;
   op.set_element(std::move(element));
-  op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
+  if (!planted(bug::add_drops_time_to_live)) op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
   return command<set_machine>(op, resources::yes_or_no<set_proto::Answer>);
 }
 

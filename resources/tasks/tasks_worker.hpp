@@ -36,6 +36,8 @@ class task_worker {
   ~task_worker() { stop(); }
 
   /// Once the cluster has taken note. Requires: not stopped.
+  /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. The worker
+  ///         then starts in the next session.
   [[nodiscard]] future<void> ready() const;
   /// Takes no further task. Does not wait: one that is being done is finished and reported.
   void stop();
