@@ -6,6 +6,7 @@
 #include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 namespace atomix::actors {
@@ -49,6 +50,7 @@ bool waits_for_log(const log_applier& state, index_t read_index, const query_ord
 bool waits_for_events(
     const resources::session_table& sessions, query_order& q, ready_queries& out) {
   if (!q.type.empty() || q.operation != until_events_are_handled) return false;
+  if (planted(bug::events_not_awaited)) return false;
   if (!q.awaited) {
     q.awaited = sessions.unacknowledged();
     q.awaited->erase(q.session);

@@ -56,6 +56,15 @@ struct recorded_event {
   bool wanted = true;  ///< false: nobody listens, and the cluster knew that at this index
 };
 
+/// A call of `events_handled` that succeeded.
+struct recorded_barrier {
+  std::size_t session = 0;  ///< position in `history::sessions`
+  index_t covers;           ///< events up to here: the session had seen this index before the call
+  index_t index;            ///< of the answer
+  std::uint64_t order = 0;  ///< of the last call, return or event before the answer
+  sim_time at = 0;
+};
+
 struct recorded_session {
   std::size_t client = 0;
   session_id id;  ///< none: it never heard of having one
@@ -90,11 +99,13 @@ class history {
   std::size_t add_call(recorded_call call);
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);
   void add_event(std::size_t session, recorded_event heard);
+  void add_barrier(std::size_t session, index_t covers, index_t index);
   /// Nothing is written down any more: what ends because the run does is no news.
   void close() { closed_ = true; }
 
   [[nodiscard]] const std::vector<recorded_call>& calls() const { return calls_; }
   [[nodiscard]] const std::vector<recorded_session>& sessions() const { return sessions_; }
+  [[nodiscard]] const std::vector<recorded_barrier>& barriers() const { return barriers_; }
   [[nodiscard]] const std::string& client_of(const recorded_call& call) const {
     return clients_[sessions_[call.session].client];
   }
@@ -121,6 +132,7 @@ class history {
   std::vector<client_processes> processes_;
   std::vector<recorded_session> sessions_;
   std::vector<recorded_call> calls_;
+  std::vector<recorded_barrier> barriers_;
   std::uint64_t order_ = 0;
   bool closed_ = false;
   index_t told_;                // highest index that any client was told

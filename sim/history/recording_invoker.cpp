@@ -58,7 +58,7 @@ void recording_invoker::query(
     const resource_name& resource, std::string operation, consistency level, completion done) {
   // It asks about clients, not about the state of the cluster.
   if (operation == until_events_are_handled)
-    return session_->query(resource, std::move(operation), level, std::move(done));
+    return session_->query(resource, std::move(operation), level, record_barrier(std::move(done)));
   recorded_call call;
   call.resource = resource;
   call.is_query = true;
@@ -88,6 +88,15 @@ completion recording_invoker::record(
   const std::size_t position = book_.add_call(std::move(call));
   return [&to = book_, position, done = std::move(done)](absl::StatusOr<outcome> answer) {
     to.add_return(position, answer);
+    done(std::move(answer));
+  };
+}
+
+completion recording_invoker::record_barrier(completion done) {
+  const index_t covers = book_.sessions()[*number_].seen;
+  return [&to = book_, number = *number_, covers, done = std::move(done)](
+             absl::StatusOr<outcome> answer) {
+    if (answer.ok()) to.add_barrier(number, covers, answer->index);
     done(std::move(answer));
   };
 }

@@ -53,6 +53,7 @@ class recording_invoker final : public invoker {
 
   [[nodiscard]] completion record(
       recorded_call call, const std::string& operation, completion done);
+  [[nodiscard]] completion record_barrier(completion done);
   const std::shared_ptr<listener_set>& hear(const std::string& resource);
 
   history& book_;

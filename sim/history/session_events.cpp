@@ -41,6 +41,7 @@ class events_of_session {
       check_missing();
       check_order();
       check_wanted();
+      check_barriers();
     }
     return std::move(found_);
   }
@@ -132,6 +133,25 @@ class events_of_session {
         "an event of %s came at index %d, although the log had ended the subscription",
         idle->resource,
         idle->index.value()));
+  }
+
+  // `events_handled` of another client waits for this session, unless that has ended.
+  void check_barriers() {
+    for (const recorded_barrier& barrier : book_.barriers()) {
+      const recorded_session& asking = book_.sessions()[barrier.session];
+      if (&asking == &heard_ || went_by(due_, barrier.index)) continue;
+      const auto came = static_cast<std::size_t>(
+          std::ranges::upper_bound(heard_.events, barrier.order, {}, &recorded_event::order)
+          - heard_.events.begin());
+      if (came == due_.events.size() || due_.events[came].index > barrier.covers) continue;
+      return object(absl::StrFormat(
+          "%s was told at %s that all events were handled, but that of %s at index %d had not "
+          "arrived",
+          book_.client_of(asking),
+          show_time(barrier.at),
+          due_.events[came].resource,
+          due_.events[came].index.value()));
+    }
   }
 
   void object(std::string sentence) {

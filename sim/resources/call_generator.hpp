@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What a client does with one resource: calls at random through the public handle, with
-/// everything that the handle can do. What they must be answered is known by the specification.
+/// everything that the handle can do. The specification knows what the machine must answer; each
+/// call says what the handle must send and return (`calls_of.hpp`).
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -14,6 +15,7 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -24,7 +26,9 @@
 
 namespace atomix::sim {
 
+class call_monitor;
 class exclusive_holders;
+class listener_check;
 
 /// The client that makes the calls.
 class calling_client {
@@ -49,6 +53,27 @@ class calling_client {
   [[nodiscard]] virtual bool is_without_session() const = 0;
 };
 
+/// Gets the result of a call before the call counts as ended. May be null.
+template <class T>
+using inspection = std::function<void(const result_t<T>&)>;
+
+[[nodiscard]] inline const absl::Status& status_of(const absl::Status& result) {
+  return result;
+}
+template <class T>
+[[nodiscard]] const absl::Status& status_of(const absl::StatusOr<T>& result) {
+  return result.status();
+}
+
+template <class T>
+void wait_for_call(calling_client& by, const future<T>& call, const inspection<T>& inspect = {}) {
+  by.call_began();
+  call.then([&by, inspect](const result_t<T>& result) {
+    if (inspect) inspect(result);
+    by.call_ended(status_of(result));
+  });
+}
+
 enum class repertoire : std::uint8_t {
   modelled,    ///< calls that a model of the checker understands, on a resource that stays
   everything,  ///< times to live too, on a resource that is deleted and taken for others
@@ -66,10 +91,8 @@ struct generator_parts {
   exclusive_holders& holders;  ///< of all clients; for `modelled`
   client_notes& notes;         ///< of all clients
   calling_client& by;
+  prng noise{0};  ///< for what happens between the planned calls
 };
-
-/// Hears of a change; whether it wants to look at the resource now.
-using change_listener = std::function<bool(index_t at)>;
 
 class call_generator {
  public:
@@ -87,12 +110,19 @@ class call_generator {
   virtual void call(prng& chance) = 0;
   /// Begins to give back what it holds. False if there is nothing.
   virtual bool let_go() { return false; }
-  /// A last look when all is over: ends with an error until everything is as it must be then.
-  virtual void look() = 0;
-  [[nodiscard]] virtual future<void> remove() const = 0;
+  /// When all is over: ends with an error until all listeners, workers, caches and consumers are
+  /// registered again, and until `look` succeeds.
+  void read_outcome();
+
+  // Calls that all handles have:
+  void remove();
+  void wait_for_events();
+  /// Replaces the handle by a copy that `with` makes.
+  virtual void change_default_level(prng& chance) = 0;
+
   /// Empty if nobody can listen to a resource of this type.
-  // NOLINTNEXTLINE(performance-unnecessary-value-param): those who can listen keep it.
-  [[nodiscard]] virtual subscription listen(prng& /*chance*/, change_listener /*hear*/) {
+  [[nodiscard]] virtual subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& /*check*/) {
     return {};
   }
 
@@ -109,18 +139,17 @@ class call_generator {
   [[nodiscard]] calling_client& by() const { return parts_.by; }
   [[nodiscard]] bool has_everything() const { return parts_.calls == repertoire::everything; }
 
+  [[nodiscard]] prng& noise() { return parts_.noise; }
+
+  /// A last read: ends with an error until everything is as it must be in the end.
+  virtual void look() = 0;
+  // Both require that it is bound.
+  [[nodiscard]] virtual const handle& untyped() const = 0;
+  [[nodiscard]] virtual const std::shared_ptr<call_monitor>& monitor() const = 0;
+
   template <class T>
-  void wait_for(const future<T>& call) {
-    wait_for(call, [](const auto&) {});
-  }
-  /// `inspect` gets the result before the call counts as ended.
-  template <class T, class Inspect>
-  void wait_for(const future<T>& call, const Inspect& inspect) {
-    by().call_began();
-    call.then([this, inspect](const auto& result) {
-      inspect(result);
-      by().call_ended(status_of(result));
-    });
+  void wait_for(const future<T>& call, const inspection<T>& inspect = {}) {
+    wait_for_call(by(), call, inspect);
   }
   /// For `look`: the call ends with the error `why_not` unless its answer `is_final`.
   template <class T, class IsFinal>
@@ -130,55 +159,20 @@ class call_generator {
       by().call_ended(now.ok() && !is_final(*now) ? absl::UnavailableError(why_not) : now.status());
     });
   }
-  static const absl::Status& status_of(const absl::Status& s) { return s; }
-  template <class T>
-  static const absl::Status& status_of(const absl::StatusOr<T>& r) {
-    return r.status();
-  }
-
   /// One of a few, so that conditions hold every now and then, or one that nobody wrote before: it
   /// tells an old answer from a new one.
   [[nodiscard]] std::string draw_text(prng& chance);
   [[nodiscard]] std::optional<std::string> draw_optional_text(prng& chance);
-  /// None for the repertoire `modelled`.
+  /// None for the repertoire `modelled`. A few are negative.
   [[nodiscard]] std::chrono::milliseconds draw_time_to_live(prng& chance) const;
-  [[nodiscard]] static consistency draw_level(prng& chance);
+  /// Below `limit_ms`. A few are negative, except for the repertoire `modelled`.
+  [[nodiscard]] std::chrono::milliseconds draw_patience(prng& chance, std::uint64_t limit_ms) const;
+  /// At times none: then the level of the handle counts.
+  [[nodiscard]] static freshness draw_level(prng& chance);
 
  private:
   generator_parts parts_;
   std::uint64_t written_ = 0;
-};
-
-/// The calls of one handle.
-template <class Handle>
-class calls_of : public call_generator {
- public:
-  using call_generator::call_generator;
-  void bind(const std::shared_ptr<invoker>& session) override {
-    handle_.emplace(session, parts().resource);
-    session_ = session;
-  }
-  void unbind() override { handle_.reset(); }
-  [[nodiscard]] future<void> remove() const override {
-    return static_cast<const handle&>(*handle_).remove();
-  }
-
- protected:
-  [[nodiscard]] const Handle& it() const { return *handle_; }
-  [[nodiscard]] bool is_bound() const { return handle_.has_value(); }
-  /// One more handle of the same session. Requires: `is_bound`.
-  [[nodiscard]] Handle another() const { return {session_.lock(), parts().resource}; }
-  /// Subscribes to additions, to removals or to all changes.
-  template <class Listener>
-  [[nodiscard]] subscription listen_to_some(prng& chance, const Listener& listener) const {
-    const std::uint64_t kind = chance.below(3);
-    if (kind == 0) return it().on_add(listener);
-    return kind == 1 ? it().on_remove(listener) : it().on_change(listener);
-  }
-
- private:
-  std::optional<Handle> handle_;
-  std::weak_ptr<invoker> session_;  // the handle keeps it alive
 };
 
 }  // namespace atomix::sim

@@ -54,6 +54,14 @@ constexpr zoo_entry zoo_entries[] = {
     {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
     {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
     {"M46", bug::removal_trusts_old_answers, 3, "removal-trusts-old-answers", "a removal counts on a member that has just stopped", "etcd #3543", {}},
+    {"M47", bug::take_drops_element, 1, "take-drops-element", "a take that has waited throws its element away", "", {}},
+    {"M48", bug::add_drops_time_to_live, 1, "add-drops-time-to-live", "a set's add drops its time to live", "", {}},
+    {"M49", bug::subscription_gives_up, 2, "subscription-gives-up", "a worker, cache or listener that is created during a long outage never starts", "", {}},
+    {"M50", bug::busy_rejoin_is_conflict, 2, "busy-rejoin-is-conflict", "a rejoin that is refused for too many calls is taken for a conflict of ids", "", {}},
+    {"M51", bug::busy_hold_keeps_lock, 2, "busy-hold-keeps-lock", "a hold does not repeat a release that is refused for too many calls", "", {}},
+    {"M52", bug::send_ends_with_handle, 1, "send-ends-with-handle", "a group's send fails if its handle is destroyed while it waits", "", {}},
+    {"M53", bug::listener_ignores_key, 2, "listener-ignores-key", "a listener of one key gets the changes of other keys", "", {}},
+    {"M54", bug::events_not_awaited, 2, "events-not-awaited", "publish_and_wait returns before the subscribers have the message", "", {}},
 };
 // clang-format on
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/workload/generated_calls.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -18,7 +20,8 @@ void generated_calls::use(
        calls,
        holdings.of(resource),
        holdings.notes_of(resource),
-       *this}));
+       *this,
+       at().chance_for(absl::StrCat("handle of ", resource, " at ", parts().client))}));
 }
 
 void generated_calls::bind(const std::shared_ptr<invoker>& session) {
@@ -42,7 +45,7 @@ bool generated_calls::let_go() {
 
 // One after the other, each until all is well there.
 void generated_calls::read_outcome() {
-  uses_[looked_]->look();
+  uses_[looked_]->read_outcome();
 }
 
 void generated_calls::session_changed(session_state state) {

@@ -28,12 +28,7 @@ class generated_calls : public program, private calling_client {
       repertoire calls,
       client_holdings& holdings);
   [[nodiscard]] const uses_of_resources& uses() const { return uses_; }
-  /// One call that no generator has drawn.
-  template <class T>
-  void wait_for(const future<T>& call) {
-    call_began();
-    call.then([this](const auto& result) { call_ended(absl::Status{result_status(result)}); });
-  }
+  [[nodiscard]] calling_client& as_caller() { return *this; }
 
   bool let_go() override;
   void read_outcome() override;
@@ -43,12 +38,6 @@ class generated_calls : public program, private calling_client {
   [[nodiscard]] bool still_waits() const override { return under_way(); }
 
  private:
-  static const absl::Status& result_status(const absl::Status& s) { return s; }
-  template <class T>
-  static const absl::Status& result_status(const absl::StatusOr<T>& r) {
-    return r.status();
-  }
-
   // As generators see it.
   void call_began() override;
   void call_ended(const absl::Status& how) override;

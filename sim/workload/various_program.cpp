@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/listener_check.hpp"
 #include "sim/workload/generated_calls.hpp"
 #include "sim/workload/resource_program.hpp"
 
@@ -19,31 +20,10 @@ class any_resource : public handle {
       : handle(std::move(session), std::move(name), type) {}
 };
 
-/// Checks that a subscription gets its events in order, and none after it is cancelled.
-class told_changes {
- public:
-  told_changes(findings& f, std::string client) : findings_(f), client_(std::move(client)) {}
-  void drop() { is_wanted_ = false; }
-  /// Records an event. Returns whether the subscription is still active.
-  bool hear(index_t at) {
-    if (!is_wanted_)
-      findings_.add("events", "event delivered after its subscription ended", client_);
-    if (at.is_none() || at < last_)
-      findings_.add("events", "events delivered out of order", client_);
-    last_ = at;
-    return is_wanted_;
-  }
-
- private:
-  findings& findings_;
-  std::string client_;
-  bool is_wanted_ = true;
-  index_t last_;
-};
-
 class various_program final : public generated_calls {
  public:
-  various_program(program_parts p, client_holdings& holdings) : generated_calls(std::move(p)) {
+  various_program(program_parts p, client_holdings& holdings)
+      : generated_calls(std::move(p)), noise_(at().chance_for("listeners of " + parts().client)) {
     for (const resource_type& type : resource_types()) {
       const std::string name = "odd " + std::string{type.name};
       use(type, name, repertoire::everything, holdings);
@@ -61,19 +41,33 @@ class various_program final : public generated_calls {
     generated_calls::unbind();
     session_.reset();
   }
+  // Some listeners are created during an outage.
+  void go_on_in_next_session() override {
+    generated_calls::go_on_in_next_session();
+    if (noise_.chance(1, 2)) static_cast<void>(listen(draw_resource(noise_), noise_));
+  }
 
  protected:
   void operate() override {
     prng& chance = parts().chance;
     if (chance.chance(1, 64)) return leave();
     if (chance.chance(1, 64)) return mistake_one_for_another();
-    call_generator& use = *uses()[chance.below(uses().size())];
-    if (chance.chance(1, 20)) return wait_for(use.remove());
-    if (chance.chance(1, 10) && listen(use)) return;
+    call_generator& use = draw_resource(chance);
+    if (chance.chance(1, 20)) return use.remove();
+    if (chance.chance(1, 64)) return use.wait_for_events();
+    if (chance.chance(1, 8)) use.change_default_level(chance);
+    const listener_check* const added = chance.chance(1, 6) ? listen(use, chance) : nullptr;
+    if (added != nullptr) return added->wait_until_ready();
     use.call(chance);
   }
 
  private:
+  // Half of the calls go to one resource for some seconds, so that clients meet there.
+  [[nodiscard]] call_generator& draw_resource(prng& chance) {
+    if (chance.chance(1, 2)) return *uses()[chance.below(uses().size())];
+    return *uses()[(first_favourite_ + at().now() / (4 * second)) % uses().size()];
+  }
+
   // Closes the session, including its pending calls and listeners.
   void leave() {
     began();
@@ -87,32 +81,35 @@ class various_program final : public generated_calls {
     const std::size_t one = parts().chance.below(types.size());
     const std::size_t other = (one + 1) % types.size();
     const any_resource mistaken{session_, "odd " + std::string{types[one].name}, types[other].name};
-    wait_for(mistaken.remove());
+    wait_for_call(as_caller(), mistaken.remove());
   }
 
-  // There are two subscriptions, so one change may reach a session twice. Half of the listeners
-  // read the resource as soon as they get an event; the read must include that change.
-  bool listen(call_generator& use) {
-    const std::size_t which = parts().chance.below(subscriptions_.size());
-    const bool looks = parts().chance.chance(1, 2);
-    const auto told = std::make_shared<told_changes>(parts().found, parts().client);
-    subscription fresh =
-        use.listen(parts().chance, [told, looks](index_t at) { return told->hear(at) && looks; });
-    if (!fresh.is_active()) return false;
+  // There are several subscriptions, so one change may reach a session twice. Null if the type has
+  // no listeners.
+  [[nodiscard]] const listener_check* listen(call_generator& use, prng& chance) {
+    const std::size_t which = chance.below(subscriptions_.size());
+    const auto check = std::make_shared<listener_check>(as_caller(), chance.chance(1, 2));
+    subscription fresh = use.listen(chance, check);
+    if (!fresh.is_active()) return nullptr;
+    check->watch(fresh);
     drop(which);
     subscriptions_[which] = std::move(fresh);
-    told_[which] = told;
-    wait_for(subscriptions_[which].ready());
-    return true;
-  }
-  void drop(std::size_t which) {
-    subscriptions_[which].cancel();
-    if (const auto told = std::exchange(told_[which], nullptr)) told->drop();
+    checks_[which] = check;
+    return check.get();
   }
 
+  void drop(std::size_t which) {
+    subscriptions_[which].cancel();
+    if (const auto check = std::exchange(checks_[which], nullptr)) check->end();
+  }
+
+  static constexpr std::size_t subscriptions_max = 4;
+
+  prng noise_;
+  std::uint64_t first_favourite_ = at().chance_for("favourite resource").below(1U << 16U);
   std::shared_ptr<invoker> session_;
-  std::array<subscription, 2> subscriptions_;
-  std::array<std::shared_ptr<told_changes>, 2> told_;
+  std::array<subscription, subscriptions_max> subscriptions_;
+  std::array<std::shared_ptr<listener_check>, subscriptions_max> checks_;
 };
 
 }  // namespace

@@ -59,6 +59,7 @@ void program::go_on() {
 void program::finished(const absl::Status& status) {
   one_ended(status);
   busy_ = false;
+  if (checking_) outcome_ = status;
   if (checking_ && status.ok()) {
     at_rest_ = true;
     return;
@@ -253,6 +254,7 @@ std::string workload::not_at_rest() const {
           machines_.name_of_client(c->number),
           " ",
           std::string{p->name()});
+      if (!p->outcome().ok()) absl::StrAppend(&text, " (", p->outcome().message(), ")");
     }
   }
   return text;

@@ -85,6 +85,8 @@ class program {
   void check_outcome();
   /// Nothing is under way: told to stop, and done; or the outcome is checked.
   [[nodiscard]] bool at_rest() const { return at_rest_; }
+  /// Why its last read of the outcome failed; ok if none did.
+  [[nodiscard]] const absl::Status& outcome() const { return outcome_; }
 
  protected:
   /// Starts one operation; ends in `finished`.
@@ -134,6 +136,7 @@ class program {
   bool stopping_ = false;
   bool checking_ = false;
   bool at_rest_ = false;
+  absl::Status outcome_;
   std::uint64_t ended_ = 0;  // sessions
 };
 
@@ -179,7 +182,7 @@ class workload {
   /// Last reads; `at_rest` again once they have succeeded.
   void check_outcome();
   [[nodiscard]] bool at_rest() const;
-  /// Who is not, for the report: "c1 counter, c2 lock".
+  /// Who is not, for the report: "c1 counter, c2 lock (the lock is held still)".
   [[nodiscard]] std::string not_at_rest() const;
   [[nodiscard]] const workload_counts& counts() const { return counts_; }
 

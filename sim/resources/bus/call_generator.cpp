@@ -1,84 +1,155 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/bus/bus.hpp"
+#include "resources/bus/machine.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <utility>
 
+namespace atomix {
+
+inline std::string fields_of(const bus_route& route) {
+  return sim::text_of_all(route.topic, route.address);
+}
+
+}  // namespace atomix
+
 namespace atomix::sim {
 namespace {
 
+namespace bus_proto = resources::bus::proto;
+
+std::string routes_in(const bus_proto::Consumers& reply) {
+  std::vector<bus_route> all;
+  for (const bus_proto::Consumer& each : reply.consumers())
+    all.push_back({each.topic(), each.address()});
+  return as_text(all);
+}
+
+absl::StatusOr<std::string> answer_of_consumer(const std::string& topic, const std::string& text) {
+  if (text.ends_with('7')) return absl::PermissionDeniedError("not this one");
+  return absl::StrCat(topic, " took ", text);
+}
+
 /// Every client consumes a topic and sends to any. Messages may be lost, but an answer is that of a
-/// consumer of this topic.
-class bus_calls final : public calls_of<bus> {
+/// consumer of this topic. The notes have all messages that consumers got.
+class bus_calls final : public calls_of<bus, resources::bus::machine> {
  public:
   using calls_of::calls_of;
 
   void bind(const std::shared_ptr<invoker>& session) override {
-    consumer_.stop();
+    stop_consuming();
     calls_of::bind(session);
-    is_open_ = false;
+    address_ = nullptr;
   }
   // Ports and messages do not end with the session, but this client does not wait for longer.
   void session_changed(session_state state) override {
     if (state == session_state::expired || state == session_state::closed)
       end_wait(absl::AbortedError("the session is over"));
   }
+  // Some consumers are created during an outage.
+  void next_session() override {
+    if (topic_ && noise().chance(1, 2)) consume(*topic_);
+  }
   void unbind() override {
-    consumer_.stop();
+    stop_consuming();
     calls_of::unbind();
   }
 
   void call(prng& chance) override {
     const std::string topic = absl::StrCat("topic ", chance.below(3));
-    if (!is_open_) return open();
+    if (address_ == nullptr) return open();
     switch (chance.below(8)) {
       case 0:
-        consumer_ = it().consume(topic, [topic](const std::string& message) {
-          return absl::StrCat(topic, " took ", message);
-        });
+        consume(topic);
         return wait_for(consumer_.ready());
       case 1:
-        consumer_.stop();
-        return wait_for(it().routes(draw_level(chance)));
+        stop_consuming();
+        return read_routes(draw_level(chance));
       case 2:
-        return wait_for(it().routes(draw_level(chance)));
+        return read_routes(draw_level(chance));
       default:
-        return send(topic, absl::StrCat(parts().client, " ", ++sent_));
+        return send(topic);
     }
   }
-  void look() override { wait_for(it().routes()); }
+
+  // In the end a topic that has a consumer is answered.
+  void look() override {
+    if (topic_ && !monitor()->registered().has_refusal()) return send(*topic_);
+    read_routes(consistency::atomic);
+  }
 
  private:
   void open() {
-    is_open_ = true;
-    // A free one: the session before may still have its own.
+    address_ = std::make_shared<std::string>();
     by().call_began();
     is_waiting_ = true;
+    // A free port: the session before may still have its own.
     it().open(absl::StrCat(parts().host, ":0"))
-        .then([this, number = ++waits_](const absl::StatusOr<std::string>& address) {
-          if (number == waits_) end_wait(address.status());
+        .then([this, own = address_, number = ++waits_](const absl::StatusOr<std::string>& bound) {
+          *own = bound.value_or("");
+          if (number == waits_) end_wait(bound.status());
         });
   }
-  void send(const std::string& topic, const std::string& message) {
+
+  void consume(const std::string& topic) {
+    const auto answer = [this, topic](const std::string& message) {
+      if (topic_ != topic) by().report("bus", "a consumer that was stopped got a message");
+      parts().notes.insert(message);
+      return answer_of_consumer(topic, message);
+    };
+    consumer_ = command<bus_proto::Consume>(topic, *address_).made(it().consume(topic, answer));
+    topic_ = topic;
+  }
+
+  void stop_consuming() {
+    consumer_.stop();
+    topic_.reset();
+  }
+
+  void read_routes(freshness level) {
+    query<bus_proto::GetConsumers>(level).gives<bus_proto::Consumers>(routes_in).from(
+        it().routes(level));
+  }
+
+  void send(const std::string& topic) {
+    const std::string message = absl::StrCat(parts().client, " ", ++sent_);
     by().call_began();
     is_waiting_ = true;
     it().send(topic, message, std::chrono::seconds{1})
         .then([this, topic, message, number = ++waits_](const absl::StatusOr<std::string>& answer) {
-          if (answer.ok() && *answer != absl::StrCat(topic, " took ", message))
-            by().report("bus", absl::StrCat("\"", message, "\" was answered \"", *answer, "\""));
+          check_answer(topic, message, answer);
           if (number == waits_) end_wait(answer.status());
         });
   }
+
+  void check_answer(
+      const std::string& topic,
+      const std::string& message,
+      const absl::StatusOr<std::string>& got) {
+    if (certainty_of(got.status()) == certainty::unknown) return;
+    const bool was_handled = parts().notes.contains(message);
+    if (was_handled ? got == answer_of_consumer(topic, message) : !got.ok()) return;
+    by().report(
+        "bus",
+        absl::StrCat(
+            as_text(message),
+            was_handled ? " was handled" : " reached no consumer",
+            ", but the answer is ",
+            as_text(got)));
+  }
+
   // Unlike a call of the cluster, this may end with an unknown outcome.
   void end_wait(const absl::Status& how) {
     if (std::exchange(is_waiting_, false)) by().call_ended(absl::Status{how.code(), how.message()});
   }
 
   bus_consumer consumer_;
-  bool is_open_ = false;
+  std::optional<std::string> topic_;      // of the consumer
+  std::shared_ptr<std::string> address_;  // null: this handle was not opened yet
   bool is_waiting_ = false;
   std::uint64_t waits_ = 0;
   std::uint64_t sent_ = 0;

@@ -1,20 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/exclusive_holders.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/election/election.hpp"
+#include "resources/election/machine.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <utility>
+
+namespace atomix {
+
+inline std::string fields_of(const election_leader& leader) {
+  return sim::text_of_all(leader.session, leader.epoch, leader.candidate);
+}
+inline std::string fields_of(const election_candidate& one) {
+  return sim::text_of_all(one.session, one.candidate);
+}
+
+}  // namespace atomix
 
 namespace atomix::sim {
 namespace {
 
-/// All clients run for one leadership. Two that are connected never lead both; epochs only grow.
-class contended_election final : public calls_of<election> {
+namespace election_proto = resources::election::proto;
+
+/// The calls of both repertoires.
+class election_calls : public calls_of<election, resources::election::machine> {
  public:
-  explicit contended_election(const generator_parts& p) : calls_of(p), grant_(parts()) {}
+  using calls_of::calls_of;
+
+ protected:
+  [[nodiscard]] expected_call resignation() const {
+    return command<election_proto::Resign, election_proto::Answer>();
+  }
+
+  void is_leader(index_t epoch, const inspection<bool>& inspect = {}) {
+    query<election_proto::IsLeader, election_proto::Answer>(consistency::atomic, epoch)
+        .from(it().is_leader(epoch), inspect);
+  }
+
+  void read_leader(freshness level) {
+    query<election_proto::GetLeader>(level)
+        .gives<election_proto::Leader>(
+            [](const auto& r) { return r.epoch() == 0 ? "nil" : as_text(r); })
+        .from(it().leader(level));
+  }
+};
+
+/// All clients run for one leadership. Two that are connected never lead both; epochs only grow.
+class contended_election final : public election_calls {
+ public:
+  explicit contended_election(const generator_parts& p) : election_calls(p), grant_(parts()) {}
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
@@ -47,7 +86,7 @@ class contended_election final : public calls_of<election> {
     if (!candidate_) return run();
     if (grant_.token() && chance.chance(1, 2)) return ask_whether_leader();
     if (grant_.token() || chance.chance(1, 8)) return resign();
-    wait_for(it().leader());
+    read_leader({});
   }
   bool let_go() override {
     if (!candidate_) return false;
@@ -63,8 +102,10 @@ class contended_election final : public calls_of<election> {
     candidate_ = true;
     resigned_ = false;
     run_ = ++runs_;
-    const auto entry =
-        it().run(parts().client, [this, run = run_](index_t epoch) { elected(epoch, run); });
+    const auto entry = command<election_proto::Run>(parts().client)
+                           .checked(it().run(parts().client, [this, run = run_](index_t epoch) {
+                             elected(epoch, run);
+                           }));
     wait_for(entry, [this, g = generation_](const absl::Status& s) {
       if (s.code() == absl::StatusCode::kFailedPrecondition && !by().is_without_session())
         by().report("election", "refused for no reason: " + s.ToString());
@@ -81,8 +122,10 @@ class contended_election final : public calls_of<election> {
     const std::optional<index_t> given_up = grant_.token();
     if (given_up) entered_ = false;  // who led does not enter again
     grant_.give_up();
-    it().resign().then([this, given_up, was_sure = grant_.is_sure(), g = generation_](
-                           const absl::StatusOr<bool>& resigned) {
+    // An entry that the handle repeats may come behind this call.
+    const bool was_sure = grant_.is_sure() && !monitor()->has_own_calls();
+    const future<bool> call = resignation().checked(it().resign());
+    call.then([this, given_up, was_sure, g = generation_](const absl::StatusOr<bool>& resigned) {
       if (resigned.ok() && given_up) former_ = given_up;
       if (certainty_of(resigned.status()) == certainty::unknown) enters_again_ = false;
       if (g == generation_) {
@@ -96,15 +139,13 @@ class contended_election final : public calls_of<election> {
     });
   }
   void ask_whether_leader() {
-    wait_for(
-        it().is_leader(*grant_.token()),
-        [this, g = generation_](const absl::StatusOr<bool>& leads) {
-          if (leads.ok() && !*leads && grant_.token() && g == generation_ && grant_.is_sure())
-            by().report("election", "leadership lost while the session is open");
-        });
+    is_leader(*grant_.token(), [this, g = generation_](const absl::StatusOr<bool>& leads) {
+      if (leads.ok() && !*leads && grant_.token() && g == generation_ && grant_.is_sure())
+        by().report("election", "leadership lost while the session is open");
+    });
   }
   void ask_whether_former() {
-    wait_for(it().is_leader(*former_), [this](const absl::StatusOr<bool>& leads) {
+    is_leader(*former_, [this](const absl::StatusOr<bool>& leads) {
       if (leads.ok() && *leads)
         by().report("election", "still leads in an epoch that it has resigned");
     });
@@ -129,62 +170,90 @@ class contended_election final : public calls_of<election> {
 
 /// It is deleted under its candidates, and they run by handles that are gone before they are
 /// elected.
-class shared_election final : public calls_of<election> {
+class shared_election final : public election_calls {
  public:
-  using calls_of::calls_of;
+  using election_calls::election_calls;
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
-    next_session();
+    candidate_.reset();
+    told_.reset();
+    hears_of_loss_ = it().on_lost([this](index_t /*epoch*/) { candidate_.reset(); });
   }
-  void next_session() override { passing_.reset(); }
+  void unbind() override {
+    hears_of_loss_.cancel();
+    calls_of::unbind();
+  }
 
   void call(prng& chance) override {
     const std::uint64_t some = chance.below(200);
     const index_t epoch{some < 50 ? 0 : some};  // none, as who does not lead may keep it
-    const std::string text = draw_text(chance);
-    const consistency level = draw_level(chance);
+    const freshness level = draw_level(chance);
     switch (chance.below(6)) {
       case 0:
-        return run_in_passing();
+        return run(another(), false);
       case 1:
-        return wait_for(it().run(text, [](index_t) {}));
+        return run(it(), true);
       case 2:
-        return wait_for(it().resign());
+        return resignation().from(it().resign(), [this](const absl::StatusOr<bool>& resigned) {
+          if (certainty_of(resigned.status()) != certainty::not_done) candidate_.reset();
+        });
       case 3:
-        return wait_for(it().is_leader(epoch));
+        return is_leader(epoch);
       case 4:
-        return wait_for(it().candidates(level));
+        return query<election_proto::GetCandidates, election_proto::Candidates>(level).from(
+            it().candidates(level));
       default:
-        return wait_for(it().leader(level));
+        return read_leader(level);
     }
   }
-  // The leader has been told so.
+
+  // A candidate stays one until it resigns or is told of a loss. The leader has been told so.
   void look() override {
-    look_at(it().leader(), "elected, and not told so yet", [this](const auto& leader) {
-      return !leader || !passing_ || leader->candidate != passing_->text || *passing_->told;
-    });
+    const auto is_final = [this](const std::vector<election_candidate>& all) {
+      if (all.empty()) return !candidate_;
+      if (told_ && all.front().candidate == told_->text && !*told_->is_elected) return false;
+      return !candidate_
+             || std::ranges::find(all, *candidate_, &election_candidate::candidate) != all.end();
+    };
+    look_at(
+        it().candidates(consistency::atomic), "a candidate is missing, or was not told", is_final);
   }
-  [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().on_change([this, hear = std::move(hear)](const election_change& change) {
-      if (hear(change.index)) static_cast<void>(it().leader(consistency::sequential));
+
+  [[nodiscard]] subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+    check->expect(monitor(), [](const any_message& e) {
+      return message_as<election_proto::LeaderChanged>(e) ? as_text(e) : "";
     });
+    const auto listener = [this, check](const election_change& e) {
+      if (check->hear(e.index, as_text(e.leader)))
+        static_cast<void>(it().leader(consistency::sequential));
+    };
+    return command<election_proto::Listen>().made(it().on_change(listener));
   }
 
  private:
-  /// It ran last by a handle that is gone: its callback hears of the election all the same.
-  struct passing_candidate {
+  /// The last candidacy. Its callback hears of the election, even if its handle is gone.
+  struct last_candidacy {
     std::string text;
-    std::shared_ptr<bool> told;
+    std::shared_ptr<bool> is_elected;
   };
-  void run_in_passing() {
-    passing_ = passing_candidate{
-        absl::StrCat(parts().client, " passing ", ++runs_), std::make_shared<bool>(false)};
-    const election by_another = another();
-    wait_for(by_another.run(passing_->text, [told = passing_->told](index_t) { *told = true; }));
+
+  void run(const election& with, bool is_own_handle) {
+    const last_candidacy entry{
+        absl::StrCat(parts().client, " ", ++runs_), std::make_shared<bool>()};
+    const auto entered = [this, entry, is_own_handle](const absl::Status& how) {
+      if (!how.ok()) return;
+      told_ = entry;
+      candidate_ = is_own_handle ? std::optional{entry.text} : std::nullopt;
+    };
+    command<election_proto::Run>(entry.text)
+        .from(with.run(entry.text, [entry](index_t) { *entry.is_elected = true; }), entered);
   }
 
-  std::optional<passing_candidate> passing_;
+  std::optional<std::string> candidate_;  // by the handle that stays
+  std::optional<last_candidacy> told_;
+  listening hears_of_loss_;
   std::uint64_t runs_ = 0;
 };
 

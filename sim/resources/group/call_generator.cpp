@@ -1,87 +1,266 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/group/group.hpp"
+#include "resources/group/machine.hpp"
 
 #include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix {
+
+inline std::string fields_of(const group_member& m) {
+  return sim::text_of_all(m.id, m.data, m.joined, m.is_away);
+}
+inline std::string fields_of(const group_term& t) {
+  return sim::text_of_all(t.term, t.leader.value_or(""), t.leader.has_value());
+}
+inline std::string fields_of(const group_reply& r) {
+  return sim::text_of_all(r.member, r.content);
+}
+
+}  // namespace atomix
 
 namespace atomix::sim {
 namespace {
 
-// Members of few ids, so that they meet; some of them stay when their session ends.
-class group_calls final : public calls_of<group> {
+namespace group_proto = resources::group::proto;
+
+std::string group_change_of(const any_message& event) {
+  using enum group_change_kind;
+  if (const auto* e = message_as<group_proto::Entered>(event))
+    return text_of_all(joined, e->member(), std::nullopt);
+  if (const auto* e = message_as<group_proto::Changed>(event))
+    return text_of_all(updated, e->member(), std::nullopt);
+  if (const auto* e = message_as<group_proto::Left>(event))
+    return text_of_all(left, group_member{e->member(), {}, index_t{e->joined()}}, std::nullopt);
+  return message_as<group_proto::Term>(event) ? text_of_all(term, std::nullopt, event) : "";
+}
+
+/// Empty unless `event` has the answers to `message`.
+std::vector<group_reply> answers_in(std::uint64_t message, const any_message& event) {
+  const auto* e = message_as<group_proto::Handled>(event);
+  std::vector<group_reply> all;
+  if (e == nullptr || e->message() != message) return all;
+  for (const group_proto::Handling& each : e->members()) {
+    all.push_back({each.member(), each.content()});
+    if (each.failed()) all.back().content = absl::AbortedError(each.content());
+  }
+  return all;
+}
+
+// Members of few ids, so that they meet; some of them stay when their session ends. The data of a
+// member begins with the name of its client.
+class group_calls final : public calls_of<group, resources::group::machine> {
  public:
   using calls_of::calls_of;
 
+  void bind(const std::shared_ptr<invoker>& session) override {
+    calls_of::bind(session);
+    member_.reset();
+    removals_ = it().on_removed([this](const std::string& id) { on_removed(id); });
+  }
+  void unbind() override {
+    removals_.cancel();
+    calls_of::unbind();
+  }
+
   void call(prng& chance) override {
-    const std::string id = draw_id(chance);
-    const std::string text = draw_text(chance);
-    const consistency level = draw_level(chance);
-    switch (chance.below(14)) {
+    const std::string id = absl::StrCat(chance.below(4));
+    const std::string text = absl::StrCat(parts().client, ": ", draw_text(chance));
+    switch (chance.below(15)) {
       case 0:
-      case 1:
-      case 2:
-      case 3:
-        return join(draw_membership(chance, id));
-      case 4:
         return leave();
+      case 1:
+        return update(text);
+      case 2:
+        return command<group_proto::Resign, group_proto::Answer>().from(it().resign());
+      case 3:
+        return command<group_proto::Remove, group_proto::Answer>(id).from(it().remove_member(id));
+      case 4:
       case 5:
-        return wait_for(it().update(text));
       case 6:
-        return wait_for(it().resign());
+        return read(chance, id);
       case 7:
-        return wait_for(it().remove_member(id));
       case 8:
-        return wait_for(it().members(level));
       case 9:
-        return wait_for(it().leader(level));
       case 10:
-        return wait_for(it().post("news", text));
-      case 11:
-        return wait_for(it().send_to_next("work", text));
-      case 12:
-        return wait_for(it().send_to(id, "work", text));
+        // The wait goes on if the handle is destroyed.
+        return send(chance, chance.chance(1, 4) ? another() : it(), id, text);
       default:
-        return wait_for(it().send("news", text));
+        return join(draw_membership(chance, id, text));
     }
   }
-  void look() override { wait_for(it().members()); }
-  [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().on_change([this, hear = std::move(hear)](const group_change& change) {
-      if (hear(change.index)) static_cast<void>(it().members(consistency::sequential));
-    });
+
+  // A member is in the group until it leaves, or is told that it was removed.
+  void look() override {
+    const auto is_final = [this](const std::vector<group_member>& all) {
+      std::vector<std::pair<std::string, std::string>> own;
+      for (const group_member& m : all)
+        if (!m.is_away && m.data.starts_with(parts().client + ":")) own.emplace_back(m.id, m.data);
+      return member_ ? own.size() == 1 && own.front() == *member_ : own.empty();
+    };
+    look_at(it().members(consistency::atomic), "the group and its member disagree", is_final);
+  }
+
+  [[nodiscard]] subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+    check->expect(monitor(), group_change_of);
+    const auto listener = [this, check](const group_change& e) {
+      if (check->hear(e.index, text_of_all(e.kind, e.member, e.term)))
+        static_cast<void>(it().members(consistency::sequential));
+    };
+    return command<group_proto::Listen>().made(it().on_change(listener));
   }
 
  private:
+  [[nodiscard]] listening observe_events() override {
+    return monitor()->observe([this](index_t at, const any_message& event) {
+      const auto* gone = message_as<group_proto::Removed>(event);
+      removed_ = gone != nullptr && at > joined_ ? gone->member() : "";
+      if (const auto* e = message_as<group_proto::Message>(event)) message_ = as_text(*e);
+    });
+  }
+
   void join(group_membership as) {
-    wait_for(it().join(std::move(as)), [this](const absl::StatusOr<group_member>& joined) {
-      if (joined.ok()) has_left_ = false;
+    const bool is_forever = as.stays == group_membership::always;
+    const auto id = as.id.empty() ? std::nullopt : std::optional{as.id};
+    const auto stays = is_forever ? std::chrono::milliseconds{} : as.stays;
+    auto expected = command<group_proto::Join>(id, as.data, stays, is_forever, 0);
+    expected.gives<group_proto::Joined>([data = as.data](const group_proto::Joined& r) {
+      return text_of_all(r.member(), data, r.joined(), false);
+    });
+    expected.from(it().join(std::move(as)), [this](const absl::StatusOr<group_member>& joined) {
+      if (!joined.ok()) return;
+      member_ = {joined->id, joined->data};
+      joined_ = joined->joined;
     });
   }
-  // A member that has left gets no more messages.
+
   void leave() {
-    wait_for(it().leave(), [this](const absl::StatusOr<bool>& left) {
-      if (left.ok()) has_left_ = true;
+    command<group_proto::Leave, group_proto::Answer>().from(it().leave(), [this](const auto& left) {
+      if (certainty_of(left.status()) != certainty::not_done) member_.reset();
     });
   }
-  [[nodiscard]] static std::string draw_id(prng& chance) { return absl::StrCat(chance.below(4)); }
-  [[nodiscard]] group_membership draw_membership(prng& chance, const std::string& id) {
+
+  void update(const std::string& data) {
+    command<group_proto::Update, group_proto::Answer>(data).from(
+        it().update(data), [this, data](const absl::StatusOr<bool>& updated) {
+          if (member_ && updated.value_or(false)) member_->second = data;
+        });
+  }
+
+  // By an event, or because the cluster has refused to take it back.
+  void on_removed(const std::string& id) {
+    const bool has_cause = std::exchange(removed_, "") == id || by().is_without_session()
+                           || is_lasting_refusal(monitor()->last_own_reply());
+    if (!has_cause || !member_ || member_->first != id)
+      by().report("group", absl::StrCat("the member ", id, " was reported as removed, but is not"));
+    member_.reset();
+  }
+
+  void read(prng& chance, const std::string& id) {
+    const freshness level = draw_level(chance);
+    const auto one = [id](const group_proto::Members& reply) {
+      const auto found = std::ranges::find(reply.members(), id, &group_proto::Member::member);
+      return found == reply.members().end() ? "nil" : as_text(*found);
+    };
+    switch (chance.below(3)) {
+      case 0:
+        return query<group_proto::GetMembers, group_proto::Members>(level).from(
+            it().members(level));
+      case 1:
+        return query<group_proto::GetMembers>(level).gives<group_proto::Members>(one).from(
+            it().member(id, level));
+      default:
+        return query<group_proto::GetTerm, group_proto::Term>(level).from(it().leader(level));
+    }
+  }
+
+  void send(prng& chance, const group& with, const std::string& id, const std::string& text) {
+    const auto check = [this, text](const absl::StatusOr<group_reply>& reply) {
+      if (reply.ok()) check_answer(*reply, text);
+    };
+    switch (chance.below(4)) {
+      case 0:
+        return command<group_proto::Send>("news", text, group_proto::ALL, "")
+            .gives<group_proto::Sent>([](const auto& r) { return as_text(r.receivers()); })
+            .from(with.post("news", text));
+      case 1:
+        return message_to(group_proto::NEXT, "", text).from(with.send_to_next("work", text), check);
+      case 2:
+        return message_to(group_proto::MEMBER, id, text)
+            .from(with.send_to(id, "work", text), check);
+      default:
+        return message_to(group_proto::ALL, "", text)
+            .from(with.send("work", text), [this, text](const auto& all) {
+              for (const group_reply& each : all.value_or(std::vector<group_reply>{}))
+                check_answer(each, text);
+            });
+    }
+  }
+
+  [[nodiscard]] expected_call message_to(
+      group_proto::Receivers to, const std::string& id, const std::string& text) const {
+    const bool is_for_all = to == group_proto::ALL;
+    const std::string nobody = is_for_all ? "[]" : as_text(absl::NotFoundError("no member"));
+    return command<group_proto::Send>("work", text, to, id)
+        .gives<group_proto::Sent>(
+            [nobody](const auto& r) { return r.receivers() == 0 ? nobody : ""; })
+        .or_ends_with([is_for_all](std::uint64_t message, const any_message& event) -> std::string {
+          const std::vector<group_reply> all = answers_in(message, event);
+          if (all.empty()) return {};
+          return is_for_all ? as_text(all) : as_text(all.front());
+        });
+  }
+
+  // What a member has answered, or that it left or takes no messages.
+  void check_answer(const group_reply& reply, const std::string& text) {
+    const std::string error{reply.content.status().message()};
+    const bool fits = reply.content.ok()
+                          ? *reply.content == absl::StrCat(reply.member, " saw ", text)
+                          : error == "not now" || error.starts_with("The member ");
+    if (!fits) by().report("group", as_text(text) + " was answered with " + as_text(reply) + error);
+  }
+
+  [[nodiscard]] absl::StatusOr<std::string> answer(const group_message& m, bool refuses) {
+    const std::string id = member_ ? member_->first : "";
+    if (!member_) by().report("group", "a message came to a member that has left");
+    const std::string got = text_of_all(m.number, id, m.topic, m.content);
+    if (got != message_)
+      by().report("group", absl::StrCat("a member got the message ", got, ", not ", message_));
+    if (refuses) return absl::UnavailableError("not now");
+    return absl::StrCat(id, " saw ", m.content);
+  }
+
+  [[nodiscard]] group_membership draw_membership(
+      prng& chance, const std::string& id, const std::string& data) {
     group_membership as;
     if (chance.chance(3, 4)) as.id = id;
-    as.data = parts().client;
-    // Not for ever: senders wait for members that are away.
-    if (has_everything() && chance.chance(1, 2))
-      as.stays = std::chrono::milliseconds{chance.below(2'000)};
+    as.data = data;
+    if (has_everything() && chance.chance(1, 2)) as.stays = draw_patience(chance, 2'000);
+    // Senders would wait for ever for such a member, so it has an id that the cluster refuses.
+    if (has_everything() && chance.chance(1, 16)) {
+      as.stays = group_membership::always;
+      as.id.assign(257, 'x');
+    }
     const bool refuses = chance.chance(1, 4);
-    as.on_message = [this, refuses](const group_message& m) -> absl::StatusOr<std::string> {
-      if (has_left_) by().report("group", "a message came to a member that has left");
-      if (refuses) return absl::UnavailableError("not now");
-      return "seen " + m.content;
-    };
+    if (chance.chance(7, 8))
+      as.on_message = [this, refuses](const group_message& m) {
+        return answer(m, refuses);
+      };
     return as;
   }
 
-  bool has_left_ = false;
+  std::optional<std::pair<std::string, std::string>> member_;  // id and data, as the handle told
+  index_t joined_;
+  listening removals_;
+  // Of the last events of the session:
+  std::string removed_;
+  std::string message_;
 };
 
 }  // namespace

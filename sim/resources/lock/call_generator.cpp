@@ -1,18 +1,76 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/exclusive_holders.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/lock/lock.hpp"
+#include "resources/lock/machine.hpp"
 
 #include <chrono>
+
+namespace atomix {
+
+inline std::string fields_of(const lock_grant& grant) {
+  return sim::as_text(grant.token);
+}
+inline std::string fields_of(const lock_state& state) {
+  return sim::text_of_all(state.holder, state.token, state.waiting);
+}
+
+}  // namespace atomix
 
 namespace atomix::sim {
 namespace {
 
-/// All clients contend for it. Two that are connected never hold it both; tokens only grow.
-class contended_lock final : public calls_of<lock> {
+namespace lock_proto = resources::lock::proto;
+
+std::string granted_at_once(const lock_proto::Asked& reply) {
+  if (reply.token() != 0) return as_text(reply.token());
+  return reply.request() == 0 ? "nil" : "";
+}
+
+std::string granted_later(std::uint64_t request, const any_message& event) {
+  if (const auto* e = message_as<lock_proto::Granted>(event); e && e->request() == request)
+    return as_text(e->token());
+  if (const auto* e = message_as<lock_proto::TimedOut>(event); e && e->request() == request)
+    return "nil";
+  if (const auto* e = message_as<lock_proto::Withdrawn>(event); e && e->request() == request)
+    return as_text(absl::CancelledError());
+  if (const auto* e = message_as<lock_proto::Deleted>(event); e && e->request() == request)
+    return as_text(absl::AbortedError("deleted"));
+  return {};
+}
+
+/// The calls of both repertoires.
+class lock_calls : public calls_of<lock, resources::lock::machine> {
  public:
-  explicit contended_lock(const generator_parts& p) : calls_of(p), grant_(parts()) {}
+  using calls_of::calls_of;
+
+  // In the end nobody holds it: not even a session that its client has given up.
+  void look() override {
+    look_at(it().state(consistency::atomic), "the lock is held still", [](const lock_state& now) {
+      return now.holder.is_none() && now.waiting == 0;
+    });
+  }
+
+ protected:
+  using patience = std::chrono::milliseconds;
+
+  /// Without a limit it waits for ever.
+  [[nodiscard]] expected_call request(std::optional<patience> limit) const {
+    return command<lock_proto::Acquire>(limit.value_or(patience{}), !limit)
+        .gives<lock_proto::Asked>(granted_at_once)
+        .or_ends_with(granted_later);
+  }
+  [[nodiscard]] expected_call release_of(std::optional<index_t> token) const {
+    return command<lock_proto::Release, lock_proto::Answer>(token);
+  }
+};
+
+/// All clients contend for it. Two that are connected never hold it both; tokens only grow.
+class contended_lock final : public lock_calls {
+ public:
+  explicit contended_lock(const generator_parts& p) : lock_calls(p), grant_(parts()) {}
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
@@ -36,26 +94,20 @@ class contended_lock final : public calls_of<lock> {
       if (chance.chance(1, 8)) return release_older();
       return chance.chance(1, 4) ? check() : release();
     }
-    const std::chrono::milliseconds patience{chance.below(800)};
+    const patience limit = draw_patience(chance, 800);
     switch (chance.below(3)) {
       case 0:
-        return ask(it().acquire());
+        return ask(request(std::nullopt).checked(it().acquire()));
       case 1:
-        return ask(it().try_acquire());
+        return ask(request(patience{}).checked(it().try_acquire()));
       default:
-        return ask(it().try_acquire(patience));
+        return ask(request(limit).checked(it().try_acquire(limit)));
     }
   }
   bool let_go() override {
     if (!grant_.token()) return false;
     release();
     return true;
-  }
-  // In the end nobody holds it: not even a session that its client has given up.
-  void look() override {
-    look_at(it().state(), "the lock is held still", [](const lock_state& now) {
-      return now.holder.is_none() && now.waiting == 0;
-    });
   }
 
  private:
@@ -76,27 +128,29 @@ class contended_lock final : public calls_of<lock> {
   }
 
   void check() {
-    wait_for(
-        it().check(*grant_.token()), [this, g = generation_](const absl::StatusOr<bool>& holds) {
+    const index_t token = *grant_.token();
+    query<lock_proto::Check, lock_proto::Answer>(consistency::atomic, token)
+        .from(it().check(token), [this, g = generation_](const absl::StatusOr<bool>& holds) {
           if (holds.ok() && !*holds && grant_.token() && g == generation_) report_loss();
         });
   }
   void release() {
     const lock_grant held{*grant_.token()};
     parts().holders.given_up(parts().client);
-    wait_for(it().release(held), [this, g = generation_](const absl::StatusOr<bool>& released) {
-      if (released.ok() && !*released && g == generation_) report_loss();
-      if (released.ok() && g == generation_) grant_.give_up();
-    });
+    release_of(held.token)
+        .from(it().release(held), [this, g = generation_](const absl::StatusOr<bool>& released) {
+          if (released.ok() && !*released && g == generation_) report_loss();
+          if (released.ok() && g == generation_) grant_.give_up();
+        });
   }
   void report_loss() {
     if (grant_.is_sure()) by().report("lock", "lost while the session is open");
   }
   // As a client does that is late; the present grant stays.
   void release_older() {
-    wait_for(
-        it().release({grant_.token()->previous()}),
-        [this, g = generation_](const absl::StatusOr<bool>& released) {
+    const index_t older = grant_.token()->previous();
+    release_of(older).from(
+        it().release({older}), [this, g = generation_](const absl::StatusOr<bool>& released) {
           if (released.ok() && *released && g == generation_)
             by().report("lock", "released with the token of an older grant");
         });
@@ -109,53 +163,122 @@ class contended_lock final : public calls_of<lock> {
 
 /// It is deleted under its holders, and used by several handles of a session: one is gone before
 /// its answer comes, another releases what the first one was given.
-class shared_lock final : public calls_of<lock> {
+class shared_lock final : public lock_calls {
  public:
-  using calls_of::calls_of;
+  using lock_calls::lock_calls;
 
   void bind(const std::shared_ptr<invoker>& session) override {
+    hold_.reset();
     calls_of::bind(session);
     next_session();
   }
+  void unbind() override {
+    hold_.reset();
+    calls_of::unbind();
+  }
+  void session_changed(session_state state) override {
+    if (state == session_state::expired) is_lost_ = true;
+  }
   void next_session() override {
+    check_hold();
+    hold_.reset();
     may_hold_ = false;
     ++generation_;
   }
   void session_left() override { may_hold_ = false; }
 
   void call(prng& chance) override {
+    if (chance.chance(1, 8)) return read_state(draw_level(chance));
+    if (hold_) return end_hold(chance.chance(1, 2));
     if (may_hold_) return release(chance.chance(1, 4) ? another() : it());
     if (chance.chance(1, 3)) return ask_and_withdraw(chance);
-    const std::chrono::milliseconds patience{chance.below(500)};
-    ask(chance.chance(1, 4) ? another() : it(), patience);
+    const patience limit = draw_patience(chance, 500);
+    if (chance.chance(1, 4)) return ask(another(), limit, false);
+    ask(it(), limit, chance.chance(2, 3));
   }
+
   bool let_go() override {
     if (!may_hold_) return false;
-    release(it());
+    hold_ ? end_hold(true) : release(it());
     return true;
   }
-  void look() override { wait_for(it().state()); }
 
  private:
-  void ask(const lock& with, std::chrono::milliseconds patience) {
-    is_asking_ = true;
-    wait_for(
-        with.try_acquire(patience),
-        [this, g = generation_](const absl::StatusOr<std::optional<lock_grant>>& got) {
-          is_asking_ = false;
-          if (g == generation_ && (!got.ok() || got->has_value())) may_hold_ = true;
-        });
-  }
-  // The wait ends by the lock, by its patience, or by a change of mind a moment later.
-  void ask_and_withdraw(prng& chance) {
-    ask(it(), std::chrono::milliseconds{2'000});
-    by().after(chance.below(800) * millisecond, [this] {
-      if (is_asking_ && is_bound()) wait_for(it().cancel());
+  using optional_grant = std::optional<lock_grant>;
+
+  [[nodiscard]] listening observe_events() override {
+    return monitor()->observe([this](index_t /*at*/, const any_message& event) {
+      const auto* e = message_as<lock_proto::Deleted>(event);
+      if (e != nullptr && hold_ && index_t{e->token()} == hold_->token()) is_lost_ = true;
     });
   }
+
+  void read_state(freshness level) {
+    query<lock_proto::GetState, lock_proto::State>(level).from(it().state(level));
+  }
+
+  void ask(const lock& with, patience limit, bool makes_hold) {
+    is_asking_ = true;
+    // A release that a hold repeats may come behind this call.
+    const bool is_free = !monitor()->has_own_calls();
+    const auto inspect = [=, this, g = generation_](const absl::StatusOr<optional_grant>& got) {
+      is_asking_ = false;
+      if (g != generation_) return;
+      may_hold_ = !got.ok() || got->has_value();
+      if (by().is_without_session()) return;
+      if (is_free && absl::IsFailedPrecondition(got.status()))
+        by().report("lock", "refused for no reason: " + got.status().ToString());
+      if (got.ok() && makes_hold) make_hold(*got, limit);
+    };
+    request(limit).from(with.try_acquire(limit), inspect);
+  }
+
+  // `hold` blocks, so it gets at once the answer for which `try_acquire` has waited.
+  void make_hold(const optional_grant& grant, patience limit) {
+    const bool has_limit = !grant || noise().chance(1, 2);
+    lock_proto::Asked answer;
+    if (grant) answer.set_token(grant->token.value());
+    monitor()->answer_next({{}, answer.SerializeAsString()});
+    absl::StatusOr<lock_hold> made = request(has_limit ? std::optional{limit} : std::nullopt)
+                                         .made(has_limit ? it().hold(limit) : it().hold());
+    const std::string got = made.ok() ? as_text(made->token()) : as_text(made.status());
+    const std::string expected = grant ? as_text(*grant) : as_text(absl::DeadlineExceededError(""));
+    if (got != expected) by().report("lock", "hold returned " + got + ", not " + expected);
+    if (!made.ok()) return;
+    is_lost_ = was_told_ = false;
+    hold_.emplace(*std::move(made)).on_lost([this] { was_told_ = true; });
+    check_hold();
+  }
+
+  void check_hold() {
+    if (!hold_ || (hold_->is_held() != is_lost_ && was_told_ == is_lost_)) return;
+    by().report(
+        "lock", is_lost_ ? "a hold was not told of its loss" : "a hold ended for no reason");
+  }
+
+  // Either way the lock is released, and the client does nothing more for that.
+  void end_hold(bool by_destructor) {
+    check_hold();
+    std::optional<lock_hold> ended = std::exchange(hold_, std::nullopt);
+    may_hold_ = false;
+    if (ended && !by_destructor)
+      return release_of(ended->token()).with_retry().from(ended->release());
+    ended.reset();
+    read_state({});
+  }
+
+  // The wait ends by the lock, by its patience, or by a change of mind a moment later.
+  void ask_and_withdraw(prng& chance) {
+    ask(it(), patience{2'000}, false);
+    by().after(chance.below(800) * millisecond, [this] {
+      if (is_asking_ && is_bound())
+        command<lock_proto::Withdraw, lock_proto::Answer>().from(it().cancel());
+    });
+  }
+
   void release(const lock& with) {
     may_hold_ = false;
-    wait_for(with.release(), [this, g = generation_](const absl::StatusOr<bool>& released) {
+    release_of(std::nullopt).from(with.release(), [this, g = generation_](const auto& released) {
       if (!released.ok() && g == generation_) may_hold_ = true;
     });
   }
@@ -163,6 +286,9 @@ class shared_lock final : public calls_of<lock> {
   bool is_asking_ = false;
   bool may_hold_ = false;
   std::uint64_t generation_ = 0;  // of the session
+  std::optional<lock_hold> hold_;
+  bool is_lost_ = false;   // the lock of the hold, with the session or the resource
+  bool was_told_ = false;  // by the hold
 };
 
 }  // namespace

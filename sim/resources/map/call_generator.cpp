@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/map/machine.hpp"
 #include "resources/map/map.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -10,125 +12,229 @@
 namespace atomix::sim {
 namespace {
 
+namespace map_proto = resources::map::proto;
 using text_map = map<std::string, std::string>;
+using optional_text = std::optional<std::string>;
 
-class map_calls final : public calls_of<text_map> {
+std::string scanned_entries(const map_proto::Scanned& reply) {
+  text_map::entry_list all;
+  for (int i = 0; i < reply.keys_size() && i < reply.values_size(); ++i)
+    all.emplace_back(reply.keys(i), reply.values(i));
+  return as_text(all);
+}
+
+optional_text new_value_of(const map_proto::Changed& e) {
+  return e.has_new_value() ? optional_text{e.new_value()} : std::nullopt;
+}
+
+std::string map_change_of(
+    const any_message& event, const optional_text& key, std::optional<map_change> only) {
+  using enum map_change;
+  if (message_as<map_proto::Cleared>(event) && listens_to(only, removed))
+    return text_of_all(cleared, std::nullopt, std::nullopt, std::nullopt, false);
+  const auto* e = message_as<map_proto::Changed>(event);
+  if (e == nullptr || key.value_or(e->key()) != e->key()) return {};
+  map_change kind = e->has_old_value() ? updated : added;
+  if (!e->has_new_value()) kind = removed;
+  if (!listens_to(only, kind)) return {};
+  const auto old_value = e->has_old_value() ? optional_text{e->old_value()} : std::nullopt;
+  return text_of_all(kind, e->key(), old_value, new_value_of(*e), e->expired());
+}
+
+class map_calls final : public calls_of<text_map, resources::map::machine> {
  public:
   using calls_of::calls_of;
 
   void call(prng& chance) override {
     if (chance.chance(1, 2'000)) return use_long_value(chance);
     const std::string key = draw_key(chance);
-    if (chance.chance(1, 2)) return has_everything() ? look_around(chance, key) : get(chance, key);
+    if (chance.chance(1, 2))
+      return has_everything() ? look_around(chance, key) : get(key, draw_level(chance));
     const std::string content = draw_content(chance);
     const auto ttl = draw_time_to_live(chance);
-    if (has_everything() && chance.chance(3, 4)) return change(chance, key, content, ttl);
-    if (chance.chance(1, 6)) return wait_for(it().remove(key));
-    // The second one also answers with the value before, as of the moment of the write.
-    return chance.chance(1, 2) ? wait_for(it().set(key, content, ttl))
-                               : wait_for(it().put(key, content, ttl));
+    if (has_everything() && chance.chance(1, 2)) return change(chance, key, content, ttl);
+    if (chance.chance(1, 6)) return command<map_proto::Remove, found>(key).from(it().remove(key));
+    if (chance.chance(1, 2)) return set(key, content, ttl);
+    command<map_proto::Put, found>(key, content, ttl, true).from(it().put(key, content, ttl));
   }
+
   void bind(const std::shared_ptr<invoker>& session) override {
-    cache_.reset();
+    drop_cache();
     calls_of::bind(session);
   }
   void unbind() override {
-    cache_.reset();
+    drop_cache();
     calls_of::unbind();
   }
+  // Some caches are created during an outage.
+  void next_session() override {
+    if (has_everything() && noise().chance(1, 2)) static_cast<void>(make_cache());
+  }
+
   // In the end a cache shows what is there.
   void look() override {
-    if (!cache_) return wait_for(it().get("a"));
-    look_at(it().entries(), "the cache is behind", [this](const text_map::entry_list& now) {
+    if (!cache_ || monitor()->registered().has_refusal()) return get("a", consistency::atomic);
+    look_at(it().entries(consistency::atomic), "the cache is behind", [this](const auto& now) {
       if (!cache_) return true;
       const auto cached = cache_->entries();
-      return cached.ok() && now == *cached;
+      return cached.ok() && now == *cached && cache_->ready().is_ready();
     });
   }
-  [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
-    const auto listener = [this, hear = std::move(hear)](const text_map::event& change) {
-      if (hear(change.index)) static_cast<void>(it().entries(consistency::sequential));
+
+  [[nodiscard]] subscription listen(
+      prng& chance, const std::shared_ptr<listener_check>& check) override {
+    constexpr map_change kinds[] = {map_change::added, map_change::updated, map_change::removed};
+    const auto key = chance.chance(1, 2) ? optional_text{draw_key(chance)} : std::nullopt;
+    const auto only = chance.chance(1, 2) ? std::optional{kinds[chance.below(3)]} : std::nullopt;
+    check->expect(monitor(), [=](const any_message& e) { return map_change_of(e, key, only); });
+    const text_map::listener listener = [this, check](const text_map::event& e) {
+      const std::string text = text_of_all(e.kind, e.key, e.old_value, e.new_value, e.expired);
+      if (check->hear(e.index, text, e.status))
+        static_cast<void>(it().entries(consistency::sequential));
     };
-    const std::string key = draw_key(chance);
-    const bool one = chance.chance(1, 2);
-    switch (chance.below(6)) {
-      case 0:
-        return one ? it().on_add(key, listener) : it().on_add(listener);
-      case 1:
-        return one ? it().on_update(key, listener) : it().on_update(listener);
-      case 2:
-        return one ? it().on_remove(key, listener) : it().on_remove(listener);
-      default:
-        return one ? it().on_change(key, listener) : it().on_change(listener);
-    }
+    return command<map_proto::Listen>(key).made(subscribe(key, only, listener));
   }
 
  private:
+  using found = map_proto::Found;
+  using answer = map_proto::Answer;
+
+  [[nodiscard]] subscription subscribe(
+      const optional_text& key, std::optional<map_change> only, const text_map::listener& l) const {
+    if (!only) return key ? it().on_change(*key, l) : it().on_change(l);
+    if (only == map_change::added) return key ? it().on_add(*key, l) : it().on_add(l);
+    if (only == map_change::updated) return key ? it().on_update(*key, l) : it().on_update(l);
+    return key ? it().on_remove(*key, l) : it().on_remove(l);
+  }
+
   [[nodiscard]] static std::string draw_key(prng& chance) {
     return std::string(1, static_cast<char>('a' + chance.below(4)));
   }
+
   // Now and then it is longer than a page of a log, or than a segment.
   [[nodiscard]] std::string draw_content(prng& chance) {
     std::string text = draw_text(chance);
     if (chance.chance(1, 24)) text.append(chance.below(6'000), '.');
     return text;
   }
+
   // Once in many runs it is longer than what is read at once: under a key of its own, as every read
   // of it takes as much memory.
   void use_long_value(prng& chance) {
     const std::string key = absl::StrCat("long value of ", parts().client);
-    if (chance.chance(1, 2)) return wait_for(it().get(key));
-    wait_for(it().set(key, std::string((1U << 20U) + chance.below(1'000), '.')));
+    if (chance.chance(1, 2)) return get(key, {});
+    set(key, std::string((1U << 20U) + chance.below(1'000), '.'), {});
   }
-  void get(prng& chance, const std::string& key) { wait_for(it().get(key, draw_level(chance))); }
+
+  void get(const std::string& key, freshness level) {
+    query<map_proto::Get, found>(level, key).from(it().get(key, level));
+  }
+
+  void set(const std::string& key, const std::string& content, time_to_live ttl) {
+    command<map_proto::Put>(key, content, ttl, false).from(it().set(key, content, ttl));
+  }
 
   void change(prng& chance, const std::string& key, const std::string& content, time_to_live ttl) {
     const std::string to = draw_text(chance);
-    switch (chance.below(6)) {
+    switch (chance.below(5)) {
       case 0:
-        return wait_for(it().put_if_absent(key, content, ttl));
+        return command<map_proto::PutIfAbsent, found>(key, content, ttl)
+            .from(it().put_if_absent(key, content, ttl));
       case 1:
-        return wait_for(it().remove(key, content));
+        return command<map_proto::RemoveIf, answer>(key, content).from(it().remove(key, content));
       case 2:
-        return wait_for(it().replace(key, content, ttl));
+        return command<map_proto::Replace, found>(key, content, ttl)
+            .from(it().replace(key, content, ttl));
       case 3:
-        return wait_for(it().replace(key, content, to, ttl));
-      case 4:
-        return wait_for(it().remove(key));
+        return command<map_proto::ReplaceIf, answer>(key, content, to, ttl)
+            .from(it().replace(key, content, to, ttl));
       default:
-        return wait_for(it().clear());
+        return command<map_proto::Clear>().from(it().clear());
     }
-  }
-
-  void use_cache() {
-    cache_.emplace(it().cache());
-    wait_for(cache_->ready(), [this](const absl::Status& filled) {
-      if (!filled.ok()) cache_.reset();  // the cluster was out of reach
-    });
   }
 
   void look_around(prng& chance, const std::string& key) {
     const std::string content = draw_text(chance);
-    const consistency level = draw_level(chance);
-    switch (chance.below(7)) {
-      case 6:
-        return use_cache();
+    const freshness level = draw_level(chance);
+    switch (chance.below(11)) {
       case 0:
-        return wait_for(it().contains_key(key, level));
+        return query<map_proto::ContainsKey, answer>(level, key)
+            .from(it().contains_key(key, level));
       case 1:
-        return wait_for(it().contains_value(content, level));
+        return query<map_proto::ContainsValue, answer>(level, content)
+            .from(it().contains_value(content, level));
       case 2:
-        return wait_for(it().is_empty(level));
+        return query<map_proto::GetSize>(level)
+            .gives<map_proto::Size>([](const auto& r) { return as_text(r.entries() == 0); })
+            .from(it().is_empty(level));
       case 3:
-        return wait_for(it().entries_after(key, 1, level));
+        return query<map_proto::GetSize, map_proto::Size>(level).from(it().size(level));
       case 4:
-        return wait_for(it().entries(level));
+        return query<map_proto::Get>(level, key)
+            .gives<found>([](const found& r) { return as_text(r.has_value() ? r.value() : "-"); })
+            .from(it().get_or_default(key, "-", level));
+      case 5:
+        return get(key, level);
+      case 6:
+      case 7:
+        return wait_for(make_cache());
       default:
-        return wait_for(it().get(key, level));
+        return scan(chance, key, level);
     }
   }
 
+  void scan(prng& chance, const std::string& key, freshness level) {
+    const auto after = chance.chance(3, 4) ? optional_text{key} : std::nullopt;
+    const std::size_t count = chance.below(3);
+    switch (chance.below(4)) {
+      case 0:
+        return query<map_proto::Scan>(level, true, false, std::nullopt, 0)
+            .gives<map_proto::Scanned>([](const auto& r) { return as_text(r.keys()); })
+            .from(it().keys(level));
+      case 1:
+        return query<map_proto::Scan>(level, false, true, std::nullopt, 0)
+            .gives<map_proto::Scanned>([](const auto& r) { return as_text(r.values()); })
+            .from(it().values(level));
+      case 2:
+        return query<map_proto::Scan>(level, true, true, std::nullopt, 0)
+            .gives<map_proto::Scanned>(scanned_entries)
+            .from(it().entries(level));
+      default:
+        return query<map_proto::Scan>(level, true, true, after, count)
+            .gives<map_proto::Scanned>(scanned_entries)
+            .from(it().entries_after(after, count, level));
+    }
+  }
+
+  /// Returns when it is filled.
+  [[nodiscard]] future<void> make_cache() {
+    drop_cache();
+    const auto& cache = cache_.emplace(command<map_proto::Follow>().made(it().cache()));
+    cache_events_ = monitor()->observe([this](index_t, const any_message& e) { check_cache(e); });
+    return cache.ready();
+  }
+
+  void drop_cache() {
+    cache_events_.cancel();
+    cache_.reset();
+  }
+
+  // A cache that is filled shows each change as soon as its event has come.
+  void check_cache(const any_message& event) {
+    if (!cache_) return;
+    if (const auto* e = message_as<map_proto::Changed>(event)) {
+      const auto cached = cache_->get(e->key());
+      if (cached.ok() && *cached != new_value_of(*e))
+        by().report(
+            "handles", absl::StrCat("a cache has ", as_text(cached), " after ", as_text(*e)));
+    }
+    if (!message_as<map_proto::Cleared>(event)) return;
+    if (const auto all = cache_->entries(); all.ok() && !all->empty())
+      by().report("handles", absl::StrCat("a cache has ", as_text(all), " after a clear"));
+  }
+
   std::optional<map_cache<std::string, std::string>> cache_;
+  listening cache_events_;
 };
 
 }  // namespace

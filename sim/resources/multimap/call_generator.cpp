@@ -1,58 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/multimap/machine.hpp"
 #include "resources/multimap/multimap.hpp"
 
 #include <absl/strings/str_cat.h>
 
+namespace atomix {
+
+inline std::string fields_of(const multimap_config& config) {
+  return sim::as_text(config.order);
+}
+
+}  // namespace atomix
+
 namespace atomix::sim {
 namespace {
 
+namespace multimap_proto = resources::multimap::proto;
 using text_multimap = multimap<std::string, std::string>;
 
-class multimap_calls final : public calls_of<text_multimap> {
+std::string multimap_change_of(const any_message& event) {
+  using enum multimap_change;
+  if (const auto* e = message_as<multimap_proto::Added>(event))
+    return text_of_all(added, *e, false);
+  if (const auto* e = message_as<multimap_proto::Removed>(event))
+    return text_of_all(removed, std::pair{e->key(), e->value()}, e->expired());
+  return text_of_all(cleared, std::nullopt, false);
+}
+
+class multimap_calls final : public calls_of<text_multimap, resources::multimap::machine> {
  public:
   using calls_of::calls_of;
 
   void call(prng& chance) override {
     const std::string key = absl::StrCat(chance.below(3));
     const std::string value = draw_text(chance);
+    if (chance.chance(1, 2)) return read(chance, key, value);
     const auto ttl = draw_time_to_live(chance);
-    const consistency level = draw_level(chance);
-    switch (chance.below(16)) {
+    const auto order = chance.chance(1, 2) ? value_order::natural : value_order::insertion;
+    switch (chance.below(10)) {
       case 0:
-        return wait_for(it().remove(key));
+        return command<multimap_proto::RemoveKey, multimap_proto::Values>(key).from(
+            it().remove(key));
       case 1:
-        return wait_for(it().remove(key, value));
+        return command<multimap_proto::RemoveEntry, answer>(key, value)
+            .from(it().remove(key, value));
       case 2:
-        return wait_for(it().remove_value(value));
+        return command<multimap_proto::RemoveValue, multimap_proto::Size>(value).from(
+            it().remove_value(value));
       case 3:
-        return wait_for(it().clear());
+        return command<multimap_proto::Clear>().from(it().clear());
       case 4:
-        return wait_for(it().contains_key(key, level));
-      case 5:
-        return wait_for(it().contains_entry(key, value, level));
-      case 6:
-        return wait_for(it().contains_value(value, level));
-      case 7:
-        return wait_for(it().count(key, level));
-      case 8:
-        return wait_for(it().entries(text_multimap::entry{key, value}, chance.below(3), level));
-      case 9:
-      case 10:
-        return wait_for(it().get(key, level));
-      case 11:
-        return wait_for(
-            it().configure({chance.chance(1, 2) ? value_order::natural : value_order::insertion}));
+        return command<multimap_proto::Configure, multimap_proto::Configuration>(order).from(
+            it().configure({order}));
       default:
-        return wait_for(it().put(key, value, ttl));
+        return command<multimap_proto::Put, answer>(key, value, ttl)
+            .from(it().put(key, value, ttl));
     }
   }
-  void look() override { wait_for(it().entries()); }
-  [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().on_change([this, hear = std::move(hear)](const text_multimap::event& change) {
-      if (hear(change.index)) static_cast<void>(it().entries({}, 0, consistency::sequential));
-    });
+
+  void look() override { wait_for(it().entries({}, 0, consistency::atomic)); }
+
+  [[nodiscard]] subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+    check->expect(monitor(), multimap_change_of);
+    const auto listener = [this, check](const text_multimap::event& e) {
+      if (check->hear(e.index, text_of_all(e.kind, e.entry, e.expired), e.status))
+        static_cast<void>(it().entries({}, 0, consistency::sequential));
+    };
+    return command<multimap_proto::Listen>().made(it().on_change(listener));
+  }
+
+ private:
+  using answer = multimap_proto::Answer;
+
+  void read(prng& chance, const std::string& key, const std::string& value) {
+    const freshness level = draw_level(chance);
+    const std::size_t count = chance.below(3);
+    switch (chance.below(10)) {
+      case 0:
+        return query<multimap_proto::ContainsKey, answer>(level, key)
+            .from(it().contains_key(key, level));
+      case 1:
+        return query<multimap_proto::ContainsEntry, answer>(level, key, value)
+            .from(it().contains_entry(key, value, level));
+      case 2:
+        return query<multimap_proto::ContainsValue, answer>(level, value)
+            .from(it().contains_value(value, level));
+      case 3:
+        return query<multimap_proto::GetSize, multimap_proto::Size>(level, key)
+            .from(it().count(key, level));
+      case 4:
+        return query<multimap_proto::GetSize, multimap_proto::Size>(level, std::nullopt)
+            .from(it().size(level));
+      case 5:
+        return query<multimap_proto::GetSize>(level, std::nullopt)
+            .gives<multimap_proto::Size>([](const auto& r) { return as_text(r.entries() == 0); })
+            .from(it().is_empty(level));
+      case 6:
+        return query<multimap_proto::Scan, multimap_proto::Scanned>(level, key, value, count)
+            .from(it().entries(text_multimap::entry{key, value}, count, level));
+      case 7:
+        return query<multimap_proto::Scan, multimap_proto::Scanned>(level, std::nullopt, "", count)
+            .from(it().entries({}, count, level));
+      default:
+        return query<multimap_proto::Get, multimap_proto::Values>(level, key)
+            .from(it().get(key, level));
+    }
   }
 };
 

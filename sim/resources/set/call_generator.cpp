@@ -1,44 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/set/machine.hpp"
 #include "resources/set/set.hpp"
 
 namespace atomix::sim {
 namespace {
 
-class set_calls final : public calls_of<set<std::string>> {
+namespace set_proto = resources::set::proto;
+
+std::string set_change_of(const any_message& event, std::optional<set_change> only) {
+  using enum set_change;
+  if (const auto* e = message_as<set_proto::Added>(event))
+    return listens_to(only, added) ? text_of_all(added, e->element(), false) : "";
+  if (!listens_to(only, removed)) return {};
+  if (const auto* e = message_as<set_proto::Removed>(event))
+    return text_of_all(removed, e->element(), e->expired());
+  return text_of_all(cleared, std::nullopt, false);
+}
+
+class set_calls final : public calls_of<set<std::string>, resources::set::machine> {
  public:
   using calls_of::calls_of;
 
   void call(prng& chance) override {
     const std::string element = draw_text(chance);
     const auto ttl = draw_time_to_live(chance);
-    const consistency level = draw_level(chance);
-    switch (chance.below(10)) {
-      case 0:
-      case 1:
-      case 2:
-        return wait_for(it().add(element, ttl));
-      case 3:
-      case 4:
-        return wait_for(it().remove(element));
-      case 5:
-        return wait_for(it().contains(element, level));
-      case 6:
-        return wait_for(it().values(level));
-      case 7:
-        return wait_for(it().values_after(element, 2, level));
-      case 8:
-        return wait_for(it().clear());
-      default:
-        return wait_for(it().size(level));
-    }
+    if (chance.chance(2, 5)) return read(chance, element);
+    if (chance.chance(1, 6)) return command<set_proto::Clear>().from(it().clear());
+    if (chance.chance(2, 5))
+      return command<set_proto::Remove, set_proto::Answer>(element).from(it().remove(element));
+    command<set_proto::Add, set_proto::Answer>(element, ttl).from(it().add(element, ttl));
   }
-  void look() override { wait_for(it().values()); }
-  [[nodiscard]] subscription listen(prng& chance, change_listener hear) override {
-    return listen_to_some(chance, [this, hear = std::move(hear)](const auto& change) {
-      if (hear(change.index)) static_cast<void>(it().values(consistency::sequential));
-    });
+
+  void look() override { wait_for(it().values(consistency::atomic)); }
+
+  [[nodiscard]] subscription listen(
+      prng& chance, const std::shared_ptr<listener_check>& check) override {
+    const auto only = draw_kind<set_change>(chance);
+    check->expect(monitor(), [only](const any_message& e) { return set_change_of(e, only); });
+    const auto listener = [this, check](const set_event<std::string>& e) {
+      if (check->hear(e.index, text_of_all(e.kind, e.element, e.expired), e.status))
+        static_cast<void>(it().values(consistency::sequential));
+    };
+    return command<set_proto::Listen>().made(listen_to(only, listener));
+  }
+
+ private:
+  void read(prng& chance, const std::string& element) {
+    const freshness level = draw_level(chance);
+    const auto after = draw_optional_text(chance);
+    const std::size_t count = chance.below(3);
+    switch (chance.below(5)) {
+      case 0:
+        return query<set_proto::Contains, set_proto::Answer>(level, element)
+            .from(it().contains(element, level));
+      case 1:
+        return query<set_proto::Scan, set_proto::Scanned>(level, std::nullopt, 0)
+            .from(it().values(level));
+      case 2:
+        return query<set_proto::Scan, set_proto::Scanned>(level, after, count)
+            .from(it().values_after(after, count, level));
+      case 3:
+        return query<set_proto::GetSize, set_proto::Size>(level).from(it().size(level));
+      default:
+        return query<set_proto::GetSize>(level)
+            .gives<set_proto::Size>([](const auto& r) { return as_text(r.elements() == 0); })
+            .from(it().is_empty(level));
+    }
   }
 };
 

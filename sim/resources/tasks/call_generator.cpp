@@ -1,27 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <map>
 #include <memory>
+#include <stdexcept>
+
+namespace atomix {
+
+inline std::string fields_of(const tasks_config& config) {
+  return sim::as_text(config.tries_max);
+}
+inline std::string fields_of(const task_counts& c) {
+  return sim::text_of_all(c.waiting, c.assigned, c.failed, c.workers);
+}
+inline std::string fields_of(const failed_task<std::string>& task) {
+  return sim::text_of_all(task.number, task.content, task.tries, task.reason);
+}
+
+}  // namespace atomix
 
 namespace atomix::sim {
 namespace {
 
+namespace tasks_proto = resources::tasks::proto;
+
 using text_tasks = tasks<std::string>;
+
+std::string end_of_task(std::uint64_t task, const any_message& event) {
+  const auto* e = message_as<tasks_proto::Ended>(event);
+  if (e == nullptr || e->task() != task) return {};
+  return as_text(e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
+}
 
 /// Every client submits tasks and does them. No task that the cluster has accepted may be lost: in
 /// the end a worker has done it, or it is in the list of failed tasks.
-class tasks_calls final : public calls_of<text_tasks> {
+class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine> {
  public:
   using calls_of::calls_of;
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
     start_working();
+  }
+  // Some workers are created during an outage.
+  void next_session() override {
+    if (noise().chance(1, 2)) start_working();
   }
   void unbind() override {
     worker_.stop();
@@ -30,22 +59,24 @@ class tasks_calls final : public calls_of<text_tasks> {
 
   void call(prng& chance) override {
     const std::string task = absl::StrCat(parts().client, " ", ++submitted_);
-    const consistency level = draw_level(chance);
+    const freshness level = draw_level(chance);
+    const auto number = chance.chance(1, 2) ? std::optional{failed_} : std::nullopt;
     switch (chance.below(has_everything() ? 12 : 8)) {
       case 0:
       case 1:
       case 2:
-        return run(task);
+        // The wait goes on if the handle is destroyed.
+        return run(chance.chance(1, 4) ? another() : it(), task);
       case 3:
-        return wait_for(it().counts(level));
+        return query<tasks_proto::GetCounts, tasks_proto::Counts>(level).from(it().counts(level));
       case 4:
-        return wait_for(it().failed({}, chance.below(3), level));
+        return read_failed(number.value_or(index_t{}), chance.below(3), level);
       case 8:
-        return wait_for(it().retry());
+        return command<tasks_proto::Retry, tasks_proto::Count>(number).from(it().retry(number));
       case 9:
-        return wait_for(it().discard());
+        return command<tasks_proto::Discard, tasks_proto::Count>(number).from(it().discard(number));
       case 10:
-        return wait_for(it().configure({chance.between(1, 4)}));
+        return configure(chance.below(4));
       case 11:
         start_working();
         return wait_for(worker_.ready());
@@ -53,40 +84,99 @@ class tasks_calls final : public calls_of<text_tasks> {
         return submit(task);
     }
   }
+
   void look() override {
-    if (has_everything()) return wait_for(it().counts());
+    if (has_everything()) {
+      return look_at(it().counts(consistency::atomic), "tasks are left", [](const auto& now) {
+        return now.waiting + now.assigned == 0 || now.workers == 0;
+      });
+    }
     by().call_began();
     it().failed().then([this](const auto& failed) { check(failed); });
   }
 
  private:
-  void submit(const std::string& task) {
-    wait_for(it().submit(task), [this, task](const absl::StatusOr<index_t>& accepted) {
-      if (accepted.ok()) accepted_.insert(task);
+  using assignment = assigned_task<std::string>;
+
+  [[nodiscard]] listening observe_events() override {
+    return monitor()->observe([this](index_t /*at*/, const any_message& event) {
+      if (message_as<tasks_proto::Assigned>(event)) assigned_ = as_text(event);
     });
   }
-  void run(const std::string& task) {
-    wait_for(it().run(task), [this, task](const absl::Status& done) {
+
+  void submit(const std::string& task) {
+    command<tasks_proto::Submit, tasks_proto::Submitted>(task, false)
+        .from(it().submit(task), [this, task](const absl::StatusOr<index_t>& accepted) {
+          if (accepted.ok()) accepted_.insert(task);
+        });
+  }
+
+  void run(const text_tasks& with, const std::string& task) {
+    const auto inspect = [this, task](const absl::Status& done) {
       if (done.ok() && !parts().notes.contains(task))
         by().report("tasks", "the task \"" + task + "\" is reported as done, but no worker did it");
-    });
+    };
+    command<tasks_proto::Submit>(task, true)
+        .gives<tasks_proto::Submitted>([](const auto&) { return std::string{}; })
+        .or_ends_with(end_of_task)
+        .from(with.run(task), inspect);
   }
-  // Takes some time, and fails at times.
+
+  void configure(std::uint64_t tries_max) {
+    command<tasks_proto::Configure, tasks_proto::Configuration>(tries_max)
+        .invalid_if(tries_max == 0)
+        .from(it().configure({tries_max}));
+  }
+
+  void read_failed(index_t after, std::size_t count, freshness level) {
+    query<tasks_proto::GetFailed, tasks_proto::Failed>(level, after, count)
+        .from(it().failed(after, count, level), [this](const auto& some) {
+          if (some.ok() && !some->empty()) failed_ = some->front().number;
+        });
+  }
+
+  // Most workers take some time. The others return at once, and some of their failures are thrown.
   void start_working() {
-    worker_ = it().work([this](const assigned_task<std::string>& task) {
+    const std::uint64_t worker = ++workers_;
+    const auto at_once = [this, worker](const assignment& task) {
+      check_assignment(worker, task);
+      absl::Status how = work_on(task);
+      if (!how.ok() && task.tries == 1) throw std::runtime_error{"not now"};
+      return how;
+    };
+    const auto later = [this, worker, of = std::weak_ptr{monitor()}](const assignment& task) {
+      check_assignment(worker, task);
       const std::uint64_t number = ++begun_;
       const auto takes = (task.number.value() % 8) * 40 * millisecond;
-      by().after(takes, [this, number, task] { end(number, task); });
+      by().after(takes, [this, number, task, of] { end(number, task, of.lock() == monitor()); });
       return at_work_[number].get_future();
-    });
+    };
+    worker_ = command<tasks_proto::Work>().made(
+        noise().chance(1, 4) ? it().work(at_once) : it().work(later));
   }
-  void end(std::uint64_t number, const assigned_task<std::string>& task) {
-    const auto ended = at_work_.extract(number);
-    if (task.tries < 3 && task.number.value() % 5 == 0)
-      return ended.mapped().set(absl::UnavailableError("not now"));
+
+  void check_assignment(std::uint64_t worker, const assignment& task) {
+    if (worker != workers_) by().report("tasks", "a worker that was stopped got a task");
+    const std::string got = text_of_all(task.number, task.tries, task.content);
+    if (got != assigned_)
+      by().report("tasks", absl::StrCat("a worker got the task ", got, ", not ", assigned_));
+  }
+
+  [[nodiscard]] absl::Status work_on(const assignment& task) {
+    if (task.tries < 3 && task.number.value() % 5 == 0) return absl::UnavailableError("not now");
     parts().notes.insert(task.content);
-    ended.mapped().set(absl::OkStatus());
+    return absl::OkStatus();
   }
+
+  void end(std::uint64_t number, const assignment& task, bool is_of_this_handle) {
+    const auto ended = at_work_.extract(number);
+    const absl::Status how = work_on(task);
+    if (!is_of_this_handle) return ended.mapped().set(how);
+    auto finish = command<tasks_proto::Finish>(task.number, !how.ok(), std::string{how.message()});
+    ended.mapped().set(how);
+    finish.was_sent();
+  }
+
   void check(const absl::StatusOr<std::vector<failed_task<std::string>>>& failed) {
     if (!failed.ok()) return by().call_ended(failed.status());
     std::set<std::string> known = parts().notes;
@@ -102,6 +192,9 @@ class tasks_calls final : public calls_of<text_tasks> {
   std::map<std::uint64_t, promise<void>> at_work_;  // goes after the worker
   std::uint64_t begun_ = 0;
   task_worker worker_;
+  std::uint64_t workers_ = 0;  // so far; only the last one is not stopped
+  std::string assigned_;       // by the last such event of the session
+  index_t failed_{1};          // the number of a task that has failed, once there is one
   std::uint64_t submitted_ = 0;
   std::set<std::string> accepted_;
 };

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/topic/machine.hpp"
 #include "resources/topic/topic.hpp"
 
 namespace atomix::sim {
 namespace {
 
-class topic_calls final : public calls_of<topic<std::string>> {
+namespace topic_proto = resources::topic::proto;
+
+class topic_calls final : public calls_of<topic<std::string>, resources::topic::machine> {
  public:
   using calls_of::calls_of;
 
@@ -14,18 +18,34 @@ class topic_calls final : public calls_of<topic<std::string>> {
     const std::string text = draw_text(chance);
     switch (chance.below(4)) {
       case 0:
-        return wait_for(it().subscribers(draw_level(chance)));
+        return count_subscribers(draw_level(chance));
       case 1:
-        return wait_for(it().publish_and_wait(text));
+        return publication(text).after_events_are_handled().from(it().publish_and_wait(text));
       default:
-        return wait_for(it().publish(text));
+        return publication(text).from(it().publish(text));
     }
   }
-  void look() override { wait_for(it().subscribers()); }
-  [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().subscribe([this, hear = std::move(hear)](const topic_message<std::string>& m) {
-      if (hear(m.number)) static_cast<void>(it().subscribers(consistency::sequential));
-    });
+
+  void look() override { count_subscribers(consistency::atomic); }
+
+  [[nodiscard]] subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+    check->expect(monitor(), text_of_message);
+    const auto listener = [this, check](const topic_message<std::string>& m) {
+      if (check->hear(m.number, as_text(m.content)))
+        static_cast<void>(it().subscribers(consistency::sequential));
+    };
+    return command<topic_proto::Listen>().made(it().subscribe(listener));
+  }
+
+ private:
+  [[nodiscard]] expected_call publication(const std::string& text) const {
+    return command<topic_proto::Publish, topic_proto::Subscribers>(text);
+  }
+
+  void count_subscribers(freshness level) {
+    query<topic_proto::GetSubscribers, topic_proto::Subscribers>(level).from(
+        it().subscribers(level));
   }
 };
 

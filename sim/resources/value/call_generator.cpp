@@ -1,13 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/value/machine.hpp"
 #include "resources/value/value.hpp"
+
+namespace atomix {
+
+inline std::string fields_of(const versioned<std::string>& read) {
+  return sim::text_of_all(read.value, read.version);
+}
+
+}  // namespace atomix
 
 namespace atomix::sim {
 namespace {
 
-// Whatever a call takes is drawn before it: the order of arguments is the compiler's.
-class value_calls final : public calls_of<value<std::string>> {
+namespace value_proto = resources::value::proto;
+
+std::string value_without_version(const value_proto::Current& reply) {
+  return reply.has_value() ? as_text(reply.value()) : "nil";
+}
+
+class value_calls final : public calls_of<value<std::string>, resources::value::machine> {
  public:
   using calls_of::calls_of;
 
@@ -16,28 +31,45 @@ class value_calls final : public calls_of<value<std::string>> {
     const auto to = draw_optional_text(chance);
     const auto expect = draw_optional_text(chance);
     const auto ttl = draw_time_to_live(chance);
-    const consistency level = draw_level(chance);
+    const freshness level = draw_level(chance);
+    const std::string text = to.value_or("a");
     switch (kind) {
       case 0:
       case 1:
-        return wait_for(it().set(to.value_or("a"), ttl));
+        return command<value_proto::Set>(text, ttl).from(it().set(text, ttl));
       case 2:
-        return wait_for(it().compare_and_set(expect, to, ttl));
+        return command<value_proto::CompareAndSet, value_proto::Swapped>(expect, to, ttl)
+            .from(it().compare_and_set(expect, to, ttl));
       case 3:
-        return wait_for(it().unset());
+        return command<value_proto::Set>(std::nullopt, 0).from(it().unset());
       case 4:
-        return wait_for(it().get_versioned(level));
+        return query<value_proto::Get, value_proto::Current>(level).from(it().get_versioned(level));
       case 5:
-        return wait_for(it().get());
+        return get(has_everything() ? level : std::nullopt);
       default:
-        return wait_for(it().get_and_set(to, ttl));
+        return command<value_proto::GetAndSet>(to, ttl)
+            .gives<value_proto::Current>(value_without_version)
+            .from(it().get_and_set(to, ttl));
     }
   }
-  void look() override { wait_for(it().get()); }
-  [[nodiscard]] subscription listen(prng& /*chance*/, change_listener hear) override {
-    return it().on_change([this, hear = std::move(hear)](const auto& change) {
-      if (hear(change.index)) static_cast<void>(it().get(consistency::sequential));
-    });
+
+  void look() override { get(consistency::atomic); }
+
+  [[nodiscard]] subscription listen(
+      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+    check->expect(monitor(), text_of_message);
+    const auto listener = [this, check](const value_change<std::string>& e) {
+      if (check->hear(e.index, text_of_all(e.old_value, e.new_value), e.status))
+        static_cast<void>(it().get(consistency::sequential));
+    };
+    return command<value_proto::Listen>().made(it().on_change(listener));
+  }
+
+ private:
+  void get(freshness level) {
+    query<value_proto::Get>(level)
+        .gives<value_proto::Current>(value_without_version)
+        .from(it().get(level));
   }
 };
 

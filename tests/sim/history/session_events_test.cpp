@@ -75,6 +75,19 @@ TEST_F(judged_history, an_event_that_nobody_published_is_found) {
   EXPECT_EQ(found.front(), "events");
 }
 
+TEST_F(judged_history, events_that_are_reported_as_handled_before_they_came_are_found) {
+  book.add_return(call_listen(), outcome{commit_listen(1), ""});
+  const auto add = call_add(5);
+  const index_t at = commit_add(5, 2);
+  answer_add(add, at, 0, 5);
+  const std::size_t other = book.add_session(0);
+  book.add_barrier(other, at.previous(), at);
+  EXPECT_TRUE(history_violations().empty());
+  book.add_barrier(other, at, at);
+  book.add_event(0, {at, "n", changed(0, 5)});
+  EXPECT_EQ(history_violations(), std::vector<std::string>{"events"});
+}
+
 // Right by the log: the handle that listened has asked for the wrong one to be taken back.
 TEST_F(judged_history, an_event_that_nobody_wants_any_more_is_found) {
   book.add_return(call_listen(), outcome{commit_listen(1), ""});

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/call_monitor.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+absl::Status busy_client() {
+  return too_many_at_once(absl::ResourceExhaustedError("other threads have too many calls"));
+}
+
+}  // namespace
+
+call_monitor::call_monitor(
+    std::shared_ptr<invoker> session,
+    resource_name resource,
+    const machine_messages& messages,
+    std::uint64_t seed)
+    : session_(std::move(session)),
+      resource_(std::move(resource)),
+      messages_(messages),
+      noise_(seed),
+      is_busy_(noise_.chance(1, 2)) {}
+
+void call_monitor::start() {
+  const auto on_state = [weak = weak_from_this()](session_state state) {
+    const auto self = weak.lock();
+    if (self && state == session_state::expired) self->registered_.on_session_ended();
+  };
+  states_ = {session_, session_->watch_state(on_state)};
+}
+
+void call_monitor::command(const resource_name& resource, std::string operation, completion done) {
+  ++calls_;
+  registration_step step = registration_step::of(messages_.commands, operation);
+  const bool is_own = !captured_ || step.listener != 0;
+  if (captured_) done = capture({resource, std::nullopt, operation}, std::move(done));
+  if (auto reply = std::exchange(prepared_, std::nullopt)) return done(*std::move(reply));
+  if (is_own) done = track(std::move(step), std::move(done));
+  if (is_own && refuses()) return done(busy_client());
+  session_->command(resource, std::move(operation), std::move(done));
+}
+
+void call_monitor::query(
+    const resource_name& resource, std::string operation, consistency level, completion done) {
+  ++calls_;
+  // Handles read by themselves at this level only.
+  if (!captured_ && level == consistency::sequential && refuses()) return done(busy_client());
+  if (captured_) done = capture({resource, level, operation}, std::move(done));
+  if (operation != until_events_are_handled)
+    return session_->query(resource, std::move(operation), level, std::move(done));
+  auto note = [weak = weak_from_this(), sent = calls_, done = std::move(done)](
+                  absl::StatusOr<outcome> reply) {
+    if (const auto self = weak.lock(); self && reply.ok()) self->barrier_ = sent;
+    done(std::move(reply));
+  };
+  session_->query(resource, std::move(operation), level, std::move(note));
+}
+
+completion call_monitor::capture(captured_call call, completion done) {
+  const auto shared = std::make_shared<captured_call>(std::move(call));
+  if (captured_) captured_->push_back(shared);
+  return [weak = weak_from_this(), shared, done = std::move(done)](absl::StatusOr<outcome> reply) {
+    shared->reply = reply;
+    if (const auto self = weak.lock()) shared->replied_at = self->calls_;
+    done(std::move(reply));
+  };
+}
+
+completion call_monitor::track(registration_step step, completion done) {
+  ++own_calls_;
+  registered_.on_sent(step);
+  return [weak = weak_from_this(), step = std::move(step), done = std::move(done)](
+             absl::StatusOr<outcome> reply) {
+    const auto self = weak.lock();
+    if (!self) return done(std::move(reply));
+    --self->own_calls_;
+    self->last_own_reply_ = reply.status();
+    self->registered_.on_reply(step, reply.status());
+    done(std::move(reply));
+    self->registered_.after_reply(step);
+  };
+}
+
+std::vector<std::shared_ptr<captured_call>> call_monitor::end_capture() {
+  auto calls = std::exchange(captured_, std::nullopt);
+  prepared_.reset();
+  if (!calls) return {};
+  return *std::move(calls);
+}
+
+listener_id call_monitor::listen(const std::string& resource, event_listener listener) {
+  return session_->listen(
+      resource,
+      [weak = weak_from_this(), listener = std::move(listener)](index_t at, std::string_view e) {
+        if (const auto self = weak.lock()) self->on_event(at, e);
+        listener(at, e);
+      });
+}
+
+void call_monitor::on_event(index_t at, std::string_view event) {
+  registered_.on_event(registration_step::of(messages_.events, event));
+  std::erase_if(first_observers_, [](const auto& each) { return each.expired(); });
+  const auto decoded = first_observers_.empty() ? nullptr : messages_.events.decode(event);
+  if (decoded == nullptr) return;
+  for (const auto& each : first_observers_)
+    (*each.lock())(at, *decoded);
+}
+
+listener_id call_monitor::watch_state(state_listener listener) {
+  return session_->watch_state(std::move(listener));
+}
+
+void call_monitor::forget(listener_id listener) {
+  registered_.on_forgotten(listener.value());
+  session_->forget(listener);
+}
+
+void call_monitor::when_there_is_room(std::function<void(const absl::Status&)> then) {
+  ++own_calls_;
+  // The history does not show refusals from here. While an `Unlisten` waits, events are expected.
+  const auto expected = std::make_shared<listening>(observe([](index_t, const any_message&) {}));
+  session_->when_there_is_room(
+      [weak = weak_from_this(), expected, then = std::move(then)](const absl::Status& room) {
+        if (const auto self = weak.lock()) --self->own_calls_;
+        then(room);
+        expected->cancel();
+      });
+}
+
+listening call_monitor::observe(event_observer observer) {
+  auto decode = [&events = messages_.events, observer = std::move(observer)](
+                    index_t at, std::string_view event) {
+    if (const auto decoded = events.decode(event)) observer(at, *decoded);
+  };
+  return {session_, session_->listen(resource_.name, std::move(decode))};
+}
+
+void call_monitor::observe_first(std::weak_ptr<event_observer> observer) {
+  first_observers_.push_back(std::move(observer));
+}
+
+absl::Status call_monitor::check_registrations() const {
+  const absl::Status all = registered_.check();
+  if (all.ok()) return absl::OkStatus();
+  return absl::UnavailableError(absl::StrCat(resource_.name, ": ", all.message()));
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/resources/listener_check.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <utility>
+
+namespace atomix::sim {
+
+// The listener of the handle comes right behind this observer.
+void listener_check::expect(const std::shared_ptr<call_monitor>& monitor, meaning of_event) {
+  monitor_ = monitor;
+  events_ = monitor->observe(
+      [weak = weak_from_this(), of_event = std::move(of_event)](index_t at, const any_message& e) {
+        const auto self = weak.lock();
+        if (!self) return;
+        self->check_delivered();
+        self->due_at_ = at;
+        self->due_ = of_event(e);
+      });
+}
+
+void listener_check::watch(const subscription& made) {
+  const std::weak_ptr<listener_check> weak = weak_from_this();
+  ready_ = made.ready();
+  listener_ = monitor_->registered().newest();
+  const auto on_state = [weak](session_state state) {
+    if (const auto self = weak.lock(); self && state == session_state::expired)
+      self->has_gap_ = true;
+  };
+  states_ = {monitor_, monitor_->watch_state(on_state)};
+  made.on_missed([weak] {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->has_gap_ = false;
+    if (!self->monitor_->registered().is_registered(self->listener_))
+      self->report_listener("got on_missed before it was registered again");
+  });
+  monitor_->registered().when_registered(listener_, [weak] {
+    if (const auto self = weak.lock(); self && self->has_gap_ && !self->has_ended_)
+      self->report_listener("got no on_missed after its session had expired");
+  });
+}
+
+void listener_check::wait_until_ready() const {
+  if (!ready_) return;
+  wait_for_call(by_, *ready_, [self = shared_from_this()](const absl::Status& how) {
+    if (how.ok() && !self->monitor_->registered().is_registered(self->listener_))
+      self->report_listener("was ready before it was registered");
+    if (is_too_many_at_once(how)) self->report_listener("gave up because its client was busy");
+  });
+}
+
+bool listener_check::hear(index_t at, const std::string& text, const absl::Status& status) {
+  if (has_ended_) by_.report("events", "event delivered after its subscription ended");
+  if (at.is_none() || at < last_) by_.report("events", "events delivered out of order");
+  last_ = at;
+  const std::string due = std::exchange(due_, {});
+  if (!status.ok()) report_listener("got an event with the status " + status.ToString());
+  if (text != due || at != due_at_) {
+    report_listener(absl::StrCat(
+        "got ",
+        text,
+        " at index ",
+        at.value(),
+        ", not ",
+        due.empty() ? "nothing" : due,
+        " at index ",
+        due_at_.value()));
+  }
+  return reads_ && !has_ended_;
+}
+
+void listener_check::end() {
+  check_delivered();
+  has_ended_ = true;
+  events_.cancel();
+  states_.cancel();
+}
+
+void listener_check::check_delivered() {
+  if (!due_.empty())
+    report_listener(absl::StrCat("did not get ", due_, " at index ", due_at_.value()));
+}
+
+void listener_check::report_listener(const std::string& sentence) const {
+  by_.report("handles", absl::StrCat("a listener of ", monitor_->resource().name, " ", sentence));
+}
+
+}  // namespace atomix::sim

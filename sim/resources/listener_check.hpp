@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The check of one subscription: its listener gets exactly the events of the session that it
+/// asked for, decoded, in order, and none after its end. It learns of each gap by `on_missed`.
+#pragma once
+
+#include "sim/resources/call_generator.hpp"
+#include "sim/resources/call_monitor.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace atomix::sim {
+
+/// Requires: owned by a shared pointer; `expect`, the subscription and `watch` follow each other.
+class listener_check : public std::enable_shared_from_this<listener_check> {
+ public:
+  /// What the listener must get for an event of the session, as text. Empty: nothing.
+  using meaning = std::function<std::string(const any_message&)>;
+
+  listener_check(calling_client& by, bool reads) : by_(by), reads_(reads) {}
+
+  void expect(const std::shared_ptr<call_monitor>& monitor, meaning of_event);
+  void watch(const subscription& made);
+  /// The client waits for `ready` of the subscription.
+  void wait_until_ready() const;
+  /// The listener got an event. Returns whether it reads the resource now; such a read must include
+  /// the change.
+  [[nodiscard]] bool hear(index_t at, const std::string& text, const absl::Status& status = {});
+  /// The subscription was cancelled.
+  void end();
+
+ private:
+  void check_delivered();
+  void report_listener(const std::string& sentence) const;
+
+  calling_client& by_;
+  bool reads_;
+  std::shared_ptr<call_monitor> monitor_;
+  listening events_;
+  listening states_;
+  std::uint64_t listener_ = 0;
+  std::optional<future<void>> ready_;
+  index_t due_at_;
+  std::string due_;  // empty: nothing is due
+  index_t last_;
+  bool has_gap_ = false;  // that `on_missed` has not reported yet
+  bool has_ended_ = false;
+};
+
+}  // namespace atomix::sim
