@@ -102,6 +102,7 @@ void session_lifecycle::take_calls(std::uint64_t now) {
 
 void session_lifecycle::begin_close(std::uint64_t now) {
   if (!live_) return stop(session_state::closed);
+  sometimes(probe::session_close_begins);
   take_calls(now);  // they came before
   live_->begin_close(now);
 }
@@ -123,8 +124,9 @@ std::uint64_t session_lifecycle::calls_since_ms() const {
 }
 
 void session_lifecycle::attach(std::uint64_t now) {
-  if (live_) return live_->reattach(now);
-  request_session(now);
+  if (!live_) return request_session(now);
+  sometimes(probe::session_reattaches);
+  live_->reattach(now);
 }
 
 void session_lifecycle::request_session(std::uint64_t now) {
@@ -137,6 +139,7 @@ void session_lifecycle::request_session(std::uint64_t now) {
     token_.assign(reinterpret_cast<const char*>(halves.data()), sizeof halves);
     token_sent_ms_ = now;
   }
+  sometimes(probe::session_requested);
   link_.attach(now);
   request_sent_ms_ = now;
   log::Entry entry;
@@ -152,6 +155,7 @@ void session_lifecycle::on_session_opened(const wire::SessionOpened& opened, std
   token_.clear();
   const session_lease lease{token_sent_ms_, opened.timeout_ms()};
   if (now >= lease.expiry_ms()) return request_session(now);
+  sometimes(probe::session_confirmed);
   is_reopening_ = false;
   live_ = std::make_unique<live_session>(session_id{opened.session()}, lease, link_, mailbox_);
   link_.on_session_confirmed();

@@ -27,6 +27,7 @@ void request_snapshot(snapshots_self self, index_t at_least) {
   // An entry that may never come must not hold up a snapshot that needs less.
   const bool needs_less = s.taking == stage::encoding && at_least < s.awaited;
   if (s.taking != stage::idle && !needs_less) return;
+  sometimes(probe::snapshot_begun);
   s.taking = stage::encoding;
   s.awaited = at_least;
   self->send(s.actors.applier, encode_state{at_least});

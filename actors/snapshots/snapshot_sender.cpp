@@ -3,6 +3,7 @@
 
 #include "raft/base/check.hpp"
 #include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -159,6 +160,7 @@ void snapshot_sender::read(const part_wanted& what, upload& up) {
   }
   up.is_idle = false;
   if (!what.without_data && !std::exchange(up.has_begun, true)) {
+    sometimes(probe::snapshot_sent);
     port_.log(
         severity::info,
         absl::StrCat("sending snapshot ", up.last.index.value(), " to ", up.name, "."));

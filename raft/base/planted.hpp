@@ -42,6 +42,7 @@ enum class bug : std::uint8_t {
   changes_overlap,
   change_before_own_commit,
   removed_leader_counts_itself,
+  new_majority_commits,
   sessions_not_in_snapshot,
   queue_not_in_snapshot,
   stale_configuration,

@@ -26,16 +26,24 @@
   X(election_undecided, "a candidate gets neither enough votes nor refusals in time") \
   X(leader_timed_out, "a follower's election timeout expires") \
   X(lone_voter, "a node whose own vote is enough elects itself") \
+  X(election_won, "a candidate becomes the leader") \
   X(leader_deposed, "a leader learns of a later term") \
   X(leader_ends_with_open_entries, "a leader steps down with uncommitted entries") \
   X(leader_ends_with_open_reads, "a leader steps down with unconfirmed reads") \
   X(candidate_meets_leader, "a candidate learns of a leader") \
   X(leader_begins_with_open_entries, "a leader begins with entries of earlier terms that it does not know to be committed") \
   X(leader_connection_lost, "a follower loses the connection to its leader") \
+  X(transfer_begins, "a leader begins to hand over") \
+  X(timeout_now_sent, "a leader tells its successor to start an election") \
   X(leadership_taken_over, "a follower starts an election because its leader asked for it") \
   X(transfer_failed, "a leadership transfer fails, and the leader continues") \
+  X(cluster_founded, "a member appends the first entry of a new cluster") \
   X(vote_asked_of_newcomer, "a node that does not know the members yet gets a vote request") \
   X(change_needs_others, "too few members are reachable for a change of members") \
+  X(configuration_appended, "a leader appends a configuration that is not joint") \
+  X(configuration_committed, "a leader commits a configuration that is not joint") \
+  X(joint_appended, "a leader appends a joint configuration") \
+  X(joint_committed, "a leader commits a joint configuration") \
   X(learner_becomes_voter, "a new member has caught up") \
   X(learner_replaces_voter, "a replacement has caught up, and takes the place of a voter") \
   X(acknowledged_entries_missing, "a follower notices that it lacks entries that it acknowledged") \
@@ -68,6 +76,10 @@
   X(committed_before_own_save, "an entry is committed before the leader has it on disk") \
   X(old_entries_committed, "entries of earlier terms are committed along with one of this term") \
   X(refusal_outdated, "a refusal arrives after later answers") \
+  X(session_requested, "a client asks for a session") \
+  X(session_confirmed, "a client learns that its session is open") \
+  X(session_reattaches, "a client attaches its session on another connection") \
+  X(session_close_begins, "a client begins to close its session") \
   X(session_expired, "a session expires") \
   X(session_let_go, "a session is ended because it does not acknowledge its events") \
   X(overdue_session_closed, "a leader closes a session that only leader changes kept alive") \
@@ -75,13 +87,16 @@
   X(session_opened_again, "a request to open a session is repeated") \
   X(command_answered_again, "a repeated command is answered from the reply cache") \
   X(command_repeated_early, "a command is repeated before its first copy is done") \
+  X(event_published, "a resource publishes an event to a session") \
   X(event_seen_already, "a lagging replica publishes an event that its client has seen") \
   X(session_end_concerns_many, "the end of a session concerns several resources") \
   X(resource_deleted, "a resource is deleted") \
+  X(snapshot_begun, "a replica begins to encode a snapshot") \
   X(snapshot_taken, "a replica writes a snapshot of its state") \
   X(saved_before_change, "a snapshot saves a resource just before it changes") \
   X(snapshot_pauses_applier, "commands wait while a large state is encoded") \
   X(snapshot_not_written, "a snapshot cannot be written") \
+  X(snapshot_sent, "a replica begins to send a snapshot") \
   X(snapshot_fetched, "a replica gets the snapshot of another one") \
   X(snapshot_installed, "a lagging replica installs a snapshot") \
   X(snapshot_loaded, "a replica starts from a snapshot") \
@@ -156,7 +171,19 @@ inline constexpr std::size_t probes = static_cast<std::size_t>(probe::count);
 
 using probe_counts = std::array<std::uint64_t, probes>;
 
-/// Counts this situation, for this thread.
+class probe_listener {
+ public:
+  probe_listener() = default;
+  probe_listener(const probe_listener&) = delete;
+  probe_listener& operator=(const probe_listener&) = delete;
+  virtual ~probe_listener() = default;
+  /// Changes nothing that the caller can see: what it decides happens after the present step.
+  virtual void reached(probe what) = 0;
+};
+/// For this thread. Returns the listener before; null: none.
+probe_listener* listen_to_probes(probe_listener* listener);
+
+/// Counts this situation, for this thread, and tells the listener.
 void sometimes(probe what);
 /// Since the last call, on this thread.
 [[nodiscard]] probe_counts take_probes();
@@ -174,6 +201,7 @@ class uncounted {
 
  private:
   probe_counts before_;
+  probe_listener* listener_;
 };
 
 #else

@@ -180,6 +180,7 @@ void core::state::follow_nobody(term_t term) {
 }
 
 void core::state::become_leader() {
+  sometimes(probe::election_won);
   raft::leader l;
   if (commit < log.last().index) sometimes(probe::leader_begins_with_open_entries);
   l.first_of_term = log.last().index.next();

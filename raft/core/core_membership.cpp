@@ -29,6 +29,7 @@ void complete_facts(configuration& next, const configuration& before) {
 
 void core::state::on(const raft::found& in) {
   if (!log.last().index.is_none() || !active().voters.empty()) return;
+  sometimes(probe::cluster_founded);
   const term_t first{1};
   if (hard.term < first) hard = {first, node_id{}};
   append({{first, index_t{1}}, entry_kind::configuration, log_time{}, in.configuration});
@@ -59,6 +60,7 @@ configuration core::state::first_step_to(configuration target) const {
 }
 
 void core::state::append_configuration(const configuration& next) {
+  sometimes(next.outgoing.empty() ? probe::configuration_appended : probe::joint_appended);
   append_own(entry_kind::configuration, shared_bytes{encode(next)});
   replicate_to_all();
   advance_commit();  // fewer may be a majority now

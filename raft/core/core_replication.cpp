@@ -247,6 +247,11 @@ void core::state::advance_commit() {
     counted.voters.insert(options.self);
     held = quorum_index(counted, held_by);
   }
+  if (planted(bug::new_majority_commits)) {
+    configuration counted = active();
+    counted.outgoing.clear();
+    held = quorum_index(counted, held_by);
+  }
   // Only entries of our own term are committed by counting copies; older ones follow along (thesis
   // 3.6.2). Otherwise a later leader could overwrite an entry that was on a majority – paper figure
   // 8, tests/scripts/raft/old_term_is_not_counted.txt.
@@ -260,6 +265,7 @@ void core::state::advance_commit() {
   commit = held;
   change_is_due = true;
   if (changed) {
+    sometimes(active().outgoing.empty() ? probe::configuration_committed : probe::joint_committed);
     add_members(
         commit);  // an entry that they certainly lack, so that they are asked where they are
     replicate_to_all();

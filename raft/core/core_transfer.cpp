@@ -13,6 +13,7 @@ void core::state::on(const raft::transfer& in) {
   if (l == nullptr || l->transfer) return;
   const node_id to = in.to.is_none() ? best_successor() : in.to;
   if (to.is_none() || !can_take_over(to)) return;
+  sometimes(probe::transfer_begins);
   l->transfer = handing_over{to, l->ticks, false, {}};
   continue_transfer();
 }
@@ -45,6 +46,7 @@ void core::state::continue_transfer() {
   const auto peer = l.peers.find(l.transfer->to);
   if (peer == l.peers.end()) return end_transfer();
   if (peer->second.match() < log.last().index) return;
+  sometimes(probe::timeout_now_sent);
   l.transfer->asked = true;
   send(l.transfer->to, timeout_now{hard.term});
 }

@@ -211,6 +211,7 @@ bool session_table::publish(session_id to, index_t index, std::string resource, 
     note_overflow(to, *s);
     return false;
   }
+  sometimes(probe::event_published);
   s->events_bytes += event.size();
   const auto later_than = [](index_t i, const reply_slot& slot) {
     return i < slot.reply.index;

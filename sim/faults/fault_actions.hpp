@@ -35,6 +35,8 @@ class fault_actions {
   void crash_at_point(const fault& f, std::size_t replica, std::string_view point);
   void pause(const fault& f);
   void pause_client(const fault& f);
+  /// Whether a fault of the kind `client_paused` held that client at that time.
+  [[nodiscard]] bool was_client_paused(std::size_t client, sim_time at) const;
   void change_clock(const fault& f);
   void slow_disk(const fault& f) { slow_disks(f, {replica_of(f)}, 4 + f.detail * f.detail / 4); }
   void slow_disks(const fault& f, const std::vector<std::size_t>& replicas, std::uint64_t slower);
@@ -79,6 +81,7 @@ class fault_actions {
   fault_effects effects_;
   std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
   host_pairs blocked_;                      // once for each partition that blocks a pair
+  std::vector<fault> client_pauses_;        // as they happened
   std::uint64_t core_ = 0;
   bool is_healed_ = false;
 };

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_injector.hpp"
 
+#include "raft/base/probe.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -22,24 +24,55 @@ fault_injector::~fault_injector() {
 }
 
 void fault_injector::play(const fault_plan& plan) {
-  const auto start = [this](const fault& planned) {
-    if (actions_.is_healed()) return;
-    const fault f = planned.lasting ? aimed(planned) : planned;
-    world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-      return absl::StrCat(std::string{to_string(f.kind)}, " target=", f.target, " group=", f.group);
+  for (const fault& f : plan.faults) {
+    world_.at(f.start, process_id{}, [this, f] {
+      f.trigger ? triggers_.wait_for(f) : start(f, std::nullopt);
     });
-    begin(f);
-  };
-  for (const fault& planned : plan.faults)
-    world_.at(planned.start, process_id{}, [start, planned] { start(planned); });
+  }
 }
 
-// Half of the lasting faults hit the leader.
-fault fault_injector::aimed(fault f) const {
-  const auto leader = cluster_.leader();
-  if (f.detail % 2 == 0 || !leader) return f;
-  f.target = *leader;
-  f.group = std::uint64_t{1} << *leader;
+void fault_injector::start(const fault& planned, std::optional<host_id> source) {
+  if (actions_.is_healed()) return;
+  const fault f = aimed(planned, source);
+  world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
+    return absl::StrCat(
+        std::string{to_string(f.kind)},
+        " target=",
+        f.target,
+        " group=",
+        f.group,
+        f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "");
+  });
+  begin(f);
+}
+
+std::optional<std::size_t> fault_injector::replica_for(
+    fault_aim aim, std::optional<host_id> source) const {
+  if (aim == fault_aim::target) return std::nullopt;
+  if (aim == fault_aim::source && source && *source < cluster_.replicas()) return *source;
+  if (aim == fault_aim::source || aim == fault_aim::leader) return cluster_.leader();
+  const node_id wanted = aim == fault_aim::successor ? successor_ : learner_;
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
+    if (cluster_.number_of(i) == wanted) return i;
+  }
+  return std::nullopt;
+}
+
+fault fault_injector::aimed(fault f, std::optional<host_id> source) const {
+  if (aims_at_client(f.kind)) {
+    if (f.aim == fault_aim::source && source && *source >= cluster_.replicas())
+      f.target = *source - cluster_.replicas();
+    return f;
+  }
+  // Half of the lasting faults hit the leader.
+  const auto replica =
+      replica_for(f.lasting && f.detail % 2 == 1 ? fault_aim::leader : f.aim, source);
+  if (!replica) return f;
+  f.target = *replica;
+  // The group of other kinds is a side of a partition, or unused.
+  const bool hits_group = f.kind == fault_kind::killed || f.kind == fault_kind::power_loss
+                          || f.kind == fault_kind::partial;
+  if (hits_group || f.lasting) f.group = std::uint64_t{1} << *replica;
   return f;
 }
 
@@ -122,6 +155,8 @@ void fault_injector::crash_group(const fault& f, std::uint64_t group, ending how
 void fault_injector::stepped(const raft::status& now, const raft::effects& out) {
   operator_.stepped(now, out);
   if (now.role == raft::role_name::follower) return;
+  if (now.role == raft::role_name::learner) learner_ = now.self;
+  if (!now.successor.is_none()) successor_ = now.successor;
   const std::size_t replica = cluster_.replica_of(now.self);
   actions_.note_active(replica);
   hunts_.remove_if([this](const leader_hunt& h) { return h.is_over() || actions_.is_healed(); });

@@ -2,6 +2,7 @@
 /// \file Carries out a fault plan: begins each fault at its time, or at the step that it waits for.
 #pragma once
 
+#include "sim/faults/fault_triggers.hpp"
 #include "sim/faults/leader_hunt.hpp"
 #include "sim/faults/member_faults.hpp"
 
@@ -10,6 +11,7 @@
 #include <cstdint>
 #include <list>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,7 +47,11 @@ class fault_injector final : public fault_point_listener, public step_watcher {
     std::uint64_t passed = 0;  // fault points since
   };
 
-  [[nodiscard]] fault aimed(fault f) const;
+  /// `source` has reached the probe that the fault waited for.
+  void start(const fault& planned, std::optional<host_id> source);
+  [[nodiscard]] std::optional<std::size_t> replica_for(
+      fault_aim aim, std::optional<host_id> source) const;
+  [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
   void begin(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
   void hunt(const fault& f) { hunts_.emplace_back(world_, cluster_, actions_, f); }
@@ -57,6 +63,11 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_operator& operator_;
   member_faults members_{world_, cluster_, actions_};
   std::list<leader_hunt> hunts_;
+  fault_triggers triggers_{world_, cluster_, [this](const fault& f, host_id source) {
+                             start(f, source);
+                           }};
+  node_id successor_;  // see `fault_aim`
+  node_id learner_;
   fault_point_listener* listener_before_;
   std::vector<passed_point> points_;    // a dozen, reached a thousand times a second
   std::map<std::size_t, armed> armed_;  // replicas that will crash at a fault point

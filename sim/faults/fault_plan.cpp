@@ -3,6 +3,8 @@
 
 #include "sim/engine/random_delay.hpp"
 
+#include "raft/base/probe.hpp"
+
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -146,17 +148,19 @@ std::optional<fault> draw_newcomers(prng chance, const plan_limits& limits) {
   return f;
 }
 
-fault draw_fault(prng& chance, fault_kind kind, sim_time at, const plan_limits& limits) {
-  fault f;
-  f.kind = kind;
-  f.start = at;
-  f.duration = std::min(draw_duration(chance, f.kind), limits.duration - at);
-  f.target = chance.below(limits.replicas * (limits.clients + 1));
-  f.group = f.kind == fault_kind::halves || f.kind == fault_kind::bridge
-                ? chance.next() & ((std::uint64_t{1} << (limits.replicas + limits.clients)) - 1)
-                : draw_group(chance, limits.replicas);
-  f.detail = chance.below(64);
-  return f;
+/// " aim=source at=joint-appended ...": empty for a fault at a fixed time and target.
+std::string aim_text(const fault& f) {
+  std::string text;
+  if (f.aim != fault_aim::target)
+    text = " aim=" + fault_aim_names()[static_cast<std::size_t>(f.aim)];
+  if (!f.trigger) return text;
+  return absl::StrFormat(
+      "%s at=%s skip=%d delay=%s length=%s",
+      text,
+      probe_name(static_cast<std::size_t>(f.trigger->at)),
+      f.trigger->skip,
+      show_time(f.trigger->delay),
+      show_time(f.trigger->length));
 }
 
 void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
@@ -235,6 +239,11 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
   return chosen;
 }
 
+const std::vector<std::string>& fault_aim_names() {
+  static const std::vector<std::string> all{"target", "leader", "source", "successor", "learner"};
+  return all;
+}
+
 bool fault_plan::bends_clocks() const {
   return std::any_of(faults.begin(), faults.end(), [](const fault& f) {
     return f.kind == fault_kind::clock_jump || f.kind == fault_kind::clock_rate;
@@ -255,14 +264,15 @@ std::string fault_plan::to_string() const {
   for (const fault& f : faults) {
     absl::StrAppendFormat(
         &text,
-        "%s for %s  %-15s target=%d group=%x detail=%d%s\n",
+        "%s for %s  %-15s target=%d group=%x detail=%d%s%s\n",
         show_time(f.start),
         show_time(f.duration),
         text_of(sim::to_string(f.kind)),
         f.target,
         f.group,
         f.detail,
-        f.lasting ? " lasting" : "");
+        f.lasting ? " lasting" : "",
+        aim_text(f));
   }
   return text.empty() ? "no faults\n" : text;
 }
@@ -280,6 +290,19 @@ bool spares_majority(const fault& f, std::size_t replicas) {
     default:
       return false;
   }
+}
+
+fault draw_fault(prng& chance, fault_kind kind, sim_time at, const plan_limits& limits) {
+  fault f;
+  f.kind = kind;
+  f.start = at;
+  f.duration = std::min(draw_duration(chance, f.kind), limits.duration - at);
+  f.target = chance.below(limits.replicas * (limits.clients + 1));
+  f.group = f.kind == fault_kind::halves || f.kind == fault_kind::bridge
+                ? chance.next() & ((std::uint64_t{1} << (limits.replicas + limits.clients)) - 1)
+                : draw_group(chance, limits.replicas);
+  f.detail = chance.below(64);
+  return f;
 }
 
 std::optional<fault> draw_lasting_fault(prng chance, const plan_limits& limits, sim_time start) {

@@ -6,6 +6,7 @@
 #include "sim/engine/time.hpp"
 
 #include "raft/base/prng.hpp"
+#include "raft/base/probe.hpp"
 
 #include <absl/status/statusor.h>
 
@@ -99,6 +100,26 @@ enum class fault_kind : std::uint8_t {
 /// "all", "none", or names separated by commas. Errors: invalid_argument, with the names there are.
 [[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text);
 
+/// Which host a fault hits. It is `fault::target` if there is no such host when the fault begins.
+enum class fault_aim : std::uint8_t {
+  target,
+  leader,
+  source,     ///< the one that reached the probe; the leader, if a client cannot have this fault
+  successor,  ///< the replica that a leader last began to hand over to
+  learner,    ///< the replica that was last seen without a vote
+};
+/// In the order of `fault_aim`.
+[[nodiscard]] const std::vector<std::string>& fault_aim_names();
+
+/// The moment that a fault waits for.
+struct fault_trigger {
+  probe at = {};
+  std::uint64_t skip = 0;   ///< how often the probe is reached before that moment
+  sim_duration delay = 0;   ///< from that moment to the fault
+  sim_duration length = 0;  ///< of the fault, at most
+  friend bool operator==(const fault_trigger&, const fault_trigger&) = default;
+};
+
 struct fault {
   fault_kind kind = fault_kind::halves;
   sim_time start = 0;
@@ -107,8 +128,11 @@ struct fault {
   std::uint64_t group = 0;   ///< bits: who is in (hosts of a partition, replicas that crash)
   std::uint64_t detail = 0;  ///< what else was drawn: strength, direction, steps before a crash
   bool lasting = false;      ///< it never ends, and hits only a minority
+  fault_aim aim = fault_aim::target;
+  /// With a trigger, `start` and `duration` are the window in which it waits, happens and ends.
+  std::optional<fault_trigger> trigger = {};
   [[nodiscard]] fault with_duration(sim_duration other) const {
-    return {kind, start, other, target, group, detail, lasting};
+    return {kind, start, other, target, group, detail, lasting, aim, trigger};
   }
   friend bool operator==(const fault&, const fault&) = default;
 };
@@ -133,6 +157,10 @@ struct plan_limits {
 /// Whether a majority of the replicas is not hindered by `f`, in nothing among themselves and with
 /// clients.
 [[nodiscard]] bool spares_majority(const fault& f, std::size_t replicas);
+
+/// One of this kind that starts `at`. Requires: that is within the limits.
+[[nodiscard]] fault draw_fault(
+    prng& chance, fault_kind kind, sim_time at, const plan_limits& limits);
 
 /// One that hinders a minority from `start` on until the end. None if no such kind is allowed, or
 /// there is no minority.

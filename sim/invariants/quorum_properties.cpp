@@ -88,6 +88,7 @@ void quorum_properties::stepped(
     node.confirmed.clear();
     node.refused.clear();
     node.held.clear();
+    node.joint_at = {};
     node.round = 0;
     check_elected(node);
   }
@@ -95,6 +96,7 @@ void quorum_properties::stepped(
   follow_way_back(node, out);
   check_reads(now.self, in, out, committed);
   check_prompt(node, now, in);
+  check_joint_commit(node, now);
   if (const auto* passed = std::get_if<raft::tick>(&in)) check_majority(now.self, passed->count);
 }
 
@@ -313,6 +315,32 @@ void quorum_properties::check_prompt(
           common.value(),
           now.commit.value()),
       leader);
+}
+
+/// Thesis 4.3. Counts by itself, so that it also finds a fault in `raft/core/quorum.cpp`.
+void quorum_properties::check_joint_commit(node_facts& leader, const raft::status& now) {
+  const index_t at = leader.joint_at;
+  const auto is_held_by = [&](const std::set<node_id>& half) {
+    const auto holders =
+        std::count_if(half.begin(), half.end(), [&](node_id id) { return leader.held[id] >= at; });
+    return 2 * static_cast<std::size_t>(holders) > half.size();
+  };
+  if (!at.is_none() && at <= now.commit) {
+    leader.joint_at = {};
+    if (!is_held_by(leader.joint.voters) || !is_held_by(leader.joint.outgoing)) {
+      add("joint consensus",
+          absl::StrFormat(
+              "commits the joint configuration at index %d without a majority of both %s and %s",
+              at.value(),
+              "(" + names_of(leader.joint.outgoing) + ")",
+              "(" + names_of(leader.joint.voters) + ")"),
+          leader);
+    }
+  }
+  const index_t newest = leader.configured_by.index;
+  if (leader.members.outgoing.empty() || newest <= now.commit || newest == leader.joint_at) return;
+  leader.joint_at = newest;
+  leader.joint = leader.members;
 }
 
 bool quorum_properties::could_win(const node_facts& candidate) const {

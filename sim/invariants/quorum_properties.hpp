@@ -99,6 +99,8 @@ class quorum_properties {
     std::map<node_id, waking> heard;             // when it did
     std::map<node_id, way_back> refused;         // by those whose logs are not found to match yet
     std::map<node_id, index_t> held;             // what each has on its disk, as it was told
+    index_t joint_at;  // of its joint configuration, until that is committed
+    raft::configuration joint;
     [[nodiscard]] raft::entry_id last() const {
       return {log.empty() ? term_t{} : log.back(), index_t{log.size()}};
     }
@@ -129,6 +131,7 @@ class quorum_properties {
   void check_read(node_id self, const node_facts& node, const asked_read& asked, index_t granted);
   void check_majority(node_id self, std::uint64_t ticks);
   void check_prompt(node_facts& leader, const raft::status& now, const raft::input& in);
+  void check_joint_commit(node_facts& leader, const raft::status& now);
   [[nodiscard]] bool could_win(const node_facts& candidate) const;
   static void follow_members(node_facts& node, const raft::core& after);
   /// How many of others a node must have on its side.

@@ -54,6 +54,7 @@ constexpr zoo_entry zoo_entries[] = {
     {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
     {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
     {"M46", bug::removal_trusts_old_answers, 3, "removal-trusts-old-answers", "a removal counts on a member that has just stopped", "etcd #3543", {}},
+    {"M67", bug::new_majority_commits, 3, "new-majority-commits", "during a joint change the new majority alone commits", "thesis 4.3", {}},
 };
 // clang-format on
 

@@ -138,8 +138,9 @@ class simulation {
         .now = world_.now(),
         .frames = kept ? frame_order::kept : frame_order::may_break,
         .clocks_trusted = !scenario_.faults.bends_clocks(),
-        .stood_still =
-            [this](std::size_t client, sim_time at) { return scenario_.pauses_client(client, at); },
+        .stood_still = [this](
+                           std::size_t client,
+                           sim_time at) { return faults_.was_client_paused(client, at); },
         .quiet = scenario_.fault_free_window_until(world_.now()),
         .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm)};
   }
@@ -348,7 +349,8 @@ scenario scenario_of(const run_options& options) {
        options.clients,
        options.faults,
        options.disks_lie,
-       options.about == nullptr ? 0 : options.about->programs.size()});
+       options.about == nullptr ? 0 : options.about->programs.size(),
+       options.focus});
 }
 
 run_report run(const run_options& options) {

@@ -31,6 +31,7 @@ struct run_options {
   std::size_t nodes = 5;            ///< [1, 9]; 0: drawn
   std::size_t clients = 3;          ///< [1, 9]; 0: drawn
   std::set<fault_kind> faults{all_fault_kinds().begin(), all_fault_kinds().end()};
+  std::optional<run_focus> focus = run_focus::none;  ///< empty: drawn
   /// After the faults the clients must come to an end within this time.
   sim_duration calm_limit = 30 * second;
   /// Without, a run ends with its faults: only what is found while they are on is found.

@@ -58,7 +58,12 @@ std::uint64_t draw_untold(prng chance, const scenario& s) {
   const auto& faults = s.faults.faults;
   const bool some_are_lost = std::any_of(
       faults.begin(), faults.end(), [](const fault& f) { return costs_replicas(f.kind); });
-  if (some_are_lost || chance.chance(1, 2)) return 0;
+  // With a focus, a member may move before any client has reached it.
+  const bool some_move_early =
+      s.focus != run_focus::none && std::any_of(faults.begin(), faults.end(), [](const fault& f) {
+        return f.kind == fault_kind::moved_member;
+      });
+  if (some_are_lost || some_move_early || chance.chance(1, 2)) return 0;
   const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
   // As often as not of a single one.
   const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
@@ -79,9 +84,14 @@ std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t coun
 }
 
 /// All calls until `end` of the client and program that `call` names.
-void add_calls(std::vector<planned_call>& calls, planned_call call, prng chance, sim_time end) {
+void add_calls(
+    std::vector<planned_call>& calls,
+    planned_call call,
+    prng chance,
+    sim_duration pause,
+    sim_time end) {
   for (;;) {
-    call.at += pause_between_calls / 4 + draw_exponential(chance, pause_between_calls * 3 / 4);
+    call.at += pause / 4 + draw_exponential(chance, pause * 3 / 4);
     if (call.at >= end) return;
     call.word = chance.next();
     calls.push_back(call);
@@ -90,12 +100,16 @@ void add_calls(std::vector<planned_call>& calls, planned_call call, prng chance,
 
 std::vector<planned_call> draw_calls(const world& w, const scenario_limits& limits) {
   std::vector<planned_call> calls;
-  const auto programs =
-      draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
+  auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
+  sim_duration pause = pause_between_calls;
+  if (limits.focus == run_focus::one_type) {
+    programs = {w.chance_for("one type").below(limits.programs)};
+    pause /= 5;  // as many calls as five programs make
+  }
   for (std::size_t client = 0; client < limits.clients; ++client) {
     for (const std::size_t program : programs) {
       const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
-      add_calls(calls, {0, client, program, 0}, chance, limits.time);
+      add_calls(calls, {0, client, program, 0}, chance, pause, limits.time);
     }
   }
   std::sort(calls.begin(), calls.end(), [](const auto& a, const auto& b) {
@@ -131,6 +145,33 @@ bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chanc
   // Then sessions outlive it, whichever process is struck.
   if (chance.chance(1, 2)) drawn.cluster.session_timeout_ms = 10'000;
   return true;
+}
+
+/// What disks and programs the replicas begin with.
+void draw_beginning(const world& w, bool may_be_old, scenario& drawn) {
+  if (drawn.cluster.before.term != 0) drawn.cluster.format_1 = w.chance_for("format").below(2);
+  // All must meet to form a cluster. Then nobody is left out in the end.
+  const bool all_come_back = drawn.faults.end().has_value();
+  if (drawn.focus == run_focus::forming || (all_come_back && w.chance_for("blank").chance(1, 6))) {
+    drawn.cluster.blank = 1;
+    drawn.cluster.before = {};
+    drawn.cluster.format_1 = 0;
+    drawn.core = ~std::uint64_t{0};
+  }
+  // What all programs must have before it is used; until then calls to it are refused.
+  prng programs = w.chance_for("older programs");
+  if (all_come_back && may_be_old && programs.chance(1, 6)) {
+    drawn.cluster.older_programs =
+        programs.between(1, (std::uint64_t{1} << drawn.cluster.replicas) - 1);
+    drawn.core = ~std::uint64_t{0};
+  }
+}
+
+/// Runs with a fault-free window get no focus: its faults would fill the window.
+run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet) {
+  if (limits.focus) return *limits.focus;
+  const bool has_all_kinds = limits.kinds.size() == all_fault_kinds().size();
+  return has_all_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
 }
 
 /// Fills in what the limits leave open.
@@ -173,13 +214,6 @@ bool scenario::keeps_frames_in_order() const {
   });
 }
 
-bool scenario::pauses_client(std::size_t client, sim_time at) const {
-  return std::any_of(faults.faults.begin(), faults.faults.end(), [&](const fault& f) {
-    return f.kind == fault_kind::client_paused && f.target % cluster.clients == client
-           && f.start <= at && at <= f.start + f.duration;
-  });
-}
-
 fault_free_window scenario::fault_free_window_until(sim_time now) const {
   const std::optional<sim_time> over = faults.end();
   if (!over || network.lost_ppm != 0 || network.corrupt_ppm != 0) return {};
@@ -199,8 +233,13 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
 scenario draw_scenario(scenario_limits limits) {
   const world w{limits.seed};
   const bool own_programs = limits.programs != 0;
-  complete(limits, w.chance_for("size"));
+  // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
+  prng lulls = w.chance_for("quiet");
+  const bool may_be_quiet = lulls.chance(1, 6);
   scenario drawn;
+  limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
+  draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
+  complete(limits, w.chance_for("size"));
   drawn.seed = limits.seed;
   drawn.time = limits.time;
   drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
@@ -216,12 +255,15 @@ scenario draw_scenario(scenario_limits limits) {
   if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
-  // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
-  prng lulls = w.chance_for("quiet");
-  const bool quiet = lulls.chance(1, 6);
-  const sim_duration hindered = quiet ? limits.time / 4 : limits.time;
-  drawn.faults = draw_fault_plan(
-      w.chance_for("faults"), {hindered, limits.nodes, limits.clients, limits.kinds});
+  draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
+  const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
+  const plan_limits plan{
+      quiet ? limits.time / 4 : limits.time, limits.nodes, limits.clients, limits.kinds};
+  drawn.faults = draw_focus_faults(
+      w.chance_for("focus faults"),
+      drawn.focus,
+      plan,
+      draw_fault_plan(w.chance_for("faults"), plan));
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   const auto& faults = drawn.faults.faults;
@@ -234,21 +276,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (std::any_of(
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
-  if (drawn.cluster.before.term != 0) drawn.cluster.format_1 = w.chance_for("format").below(2);
-  // All must meet to form a cluster. Then nobody is left out in the end.
-  const bool all_come_back = drawn.faults.end().has_value();
-  if (all_come_back && w.chance_for("blank").chance(1, 6)) {
-    drawn.cluster.blank = 1;
-    drawn.cluster.before = {};
-    drawn.cluster.format_1 = 0;
-    drawn.core = ~std::uint64_t{0};
-  }
-  // What all programs must have before it is used; until then calls to it are refused.
-  prng programs = w.chance_for("older programs");
-  if (all_come_back && !quiet && !own_programs && programs.chance(1, 6)) {
-    drawn.cluster.older_programs = programs.between(1, (std::uint64_t{1} << limits.nodes) - 1);
-    drawn.core = ~std::uint64_t{0};
-  }
+  draw_beginning(w, !quiet && !own_programs, drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))

@@ -10,9 +10,11 @@
 #include "sim/faults/fault_plan.hpp"
 #include "sim/history/fault_free_window.hpp"
 #include "sim/network/links.hpp"
+#include "sim/scenario/focus.hpp"
 #include "sim/workload/planned_call.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,14 +33,14 @@ struct scenario {
   std::uint64_t core = ~std::uint64_t{0};
   fault_plan faults;
   std::vector<planned_call> calls;  ///< by time
+  /// What it was drawn with. For summaries only: a run does not need it, and files lack it.
+  run_focus focus = run_focus::none;
 
   /// "5 replicas, 1 client, 3 faults, 40 calls"
   [[nodiscard]] std::string size_text() const;
   /// Whether every connection is like one of TCP: whole and in order until it ends, unless a
   /// partition swallows a part and it goes on (`network::has_gaps`).
   [[nodiscard]] bool keeps_frames_in_order() const;
-  /// Whether a fault makes that client stand still at that time.
-  [[nodiscard]] bool pauses_client(std::size_t client, sim_time at) const;
   /// Between its faults and the calm end, or `now`; but for one that lasts and spares a majority.
   /// None on a network that loses or alters frames.
   [[nodiscard]] fault_free_window fault_free_window_until(sim_time now) const;
@@ -53,6 +55,8 @@ struct scenario_limits {
   std::set<fault_kind> kinds;
   bool disks_lie = false;
   std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
+  /// Empty: drawn, if all kinds of faults are allowed.
+  std::optional<run_focus> focus = run_focus::none;
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

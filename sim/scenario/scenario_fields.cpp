@@ -72,6 +72,10 @@ constexpr number_field number_fields[] = {
     {"target", 0, machines_max*(machines_max + 1) - 1, needed},
     {"group", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, needed},
     {"detail", 0, 63, needed},
+    // Of its trigger.
+    {"skip", 0, no_limit, needed},
+    {"after_ns", 0, duration_max, needed},
+    {"length_ns", 0, duration_max, needed},
     // Of a call.
     {"at_ns", 0, duration_max, needed},
     {"client", 0, machines_max - 1, needed},

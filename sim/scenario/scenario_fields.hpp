@@ -43,6 +43,7 @@ class scenario_fields {
   void read(const char* name, bool& into, presence when = presence::needed);
   [[nodiscard]] std::string text(const char* name);
   [[nodiscard]] const nlohmann::json& list(const char* name);
+  [[nodiscard]] bool has(const char* name) const { return object_.contains(name); }
   /// This field may be there, for another reader.
   void pass_over(const char* name) { known_.insert(name); }
   /// Errors: a field that nobody asked for.

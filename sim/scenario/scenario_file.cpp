@@ -4,6 +4,8 @@
 #include "sim/scenario/knobs.hpp"
 #include "sim/scenario/scenario_fields.hpp"
 
+#include "raft/base/probe.hpp"
+
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -64,6 +66,12 @@ ordered_json json_of(const fault& f) {
   j["group"] = f.group;
   j["detail"] = f.detail;
   if (f.lasting) j["lasting"] = true;
+  if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
+  if (!f.trigger) return j;
+  j["probe"] = probe_name(static_cast<std::size_t>(f.trigger->at));
+  j["skip"] = f.trigger->skip;
+  j["after_ns"] = f.trigger->delay;
+  j["length_ns"] = f.trigger->length;
   return j;
 }
 
@@ -78,6 +86,27 @@ ordered_json json_of(const planned_call& c, const topic& about) {
 
 std::string quoted_choices(const std::vector<std::string>& names) {
   return absl::StrCat("one of ", absl::StrJoin(names, ", "));
+}
+
+fault_aim read_aim(scenario_fields& fields) {
+  const std::string name = fields.text("aim");
+  const auto& names = fault_aim_names();
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found == names.end()) fields.refuse("aim", name, quoted_choices(names));
+  return static_cast<fault_aim>(found - names.begin());
+}
+
+fault_trigger read_trigger(scenario_fields& fields) {
+  const std::string name = fields.text("probe");
+  std::size_t index = 0;
+  while (index < probes && probe_name(index) != name)
+    ++index;
+  if (index == probes) fields.refuse("probe", name, "a name that atomix sim --probes prints");
+  fault_trigger trigger{.at = static_cast<probe>(index)};
+  fields.read("skip", trigger.skip);
+  fields.read("after_ns", trigger.delay);
+  fields.read("length_ns", trigger.length);
+  return trigger;
 }
 
 fault read_fault(const json& j, std::string place) {
@@ -98,6 +127,8 @@ fault read_fault(const json& j, std::string place) {
   fields.read("group", f.group);
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
+  if (fields.has("aim")) f.aim = read_aim(fields);
+  if (fields.has("probe")) f.trigger = read_trigger(fields);
   fields.expect_no_others();
   return f;
 }

@@ -20,7 +20,7 @@ add_subdirectory(report)
 set(written_test "${CMAKE_CURRENT_BINARY_DIR}/seed_1_test.cpp")
 add_custom_command(
   OUTPUT "${written_test}"
-  COMMAND sh -c "'$<TARGET_FILE:atomix-sim>' sim --seed 1 --time 20s --bug ack-before-sync --shrink >seed_1.txt 2>&1; test -f seed_1_test.cpp || { cat seed_1.txt; exit 1; }"
+  COMMAND sh -c "'$<TARGET_FILE:atomix-sim>' sim --seed 1 --focus none --time 20s --bug ack-before-sync --shrink >seed_1.txt 2>&1; test -f seed_1_test.cpp || { cat seed_1.txt; exit 1; }"
   WORKING_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}"
   DEPENDS atomix-sim
   COMMENT "Making a planted bug small"
@@ -39,13 +39,13 @@ set_tests_properties(sim.other_build PROPERTIES LABELS "sim;slow" TIMEOUT 3600 P
 
 # The planted bugs that a thousand seeds find; `tools/bug_zoo` hunts all of them. Slow builds leave out the rarest: what
 # they look for is nothing that a bug of the protocol would change.
-set(found_bugs M02,M03,M04,M09,M10,M12,M13,M14,M15,M19,M20,M21,M23,M24,M25,M26,M28,M29,M30,M32,M33,M35,M36,M37,M38,M39,M40,M41,M42,M43,M44,M45,M46)
+set(found_bugs M02,M03,M04,M09,M10,M12,M13,M14,M15,M19,M20,M21,M23,M24,M25,M26,M28,M29,M30,M32,M33,M35,M36,M37,M38,M39,M40,M41,M42,M43,M44,M45,M46,M67)
 set(hunt "${PROJECT_SOURCE_DIR}/tools/bug_zoo" --binary "$<TARGET_FILE:atomix>")
 add_test(NAME sim.bug_zoo COMMAND ${hunt} --only ${found_bugs} --seeds 250)
 set_tests_properties(sim.bug_zoo PROPERTIES LABELS "sim;slow" TIMEOUT 1200 PROCESSORS 2)
 if(NOT ATOMIX_SANITIZER AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   # Begins near a seed that finds it. If the timing of the protocol changes, the search just takes longer.
-  add_test(NAME sim.bug_zoo_rare COMMAND ${hunt} --only M17 --first-seed 95 --seeds 1000)
+  add_test(NAME sim.bug_zoo_rare COMMAND ${hunt} --only M17 --focus none --first-seed 95 --seeds 1000)
   set_tests_properties(sim.bug_zoo_rare PROPERTIES LABELS "sim;slow" TIMEOUT 1200 PROCESSORS 2)
 endif()
 add_subdirectory(testing)

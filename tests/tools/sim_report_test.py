@@ -36,7 +36,7 @@ class Reports(unittest.TestCase):
         return self.runs()[0].removeprefix("seed-")
 
     def test_a_valid_run(self):
-        done = self.sim("--seed", 3, "--time", "20s", code=0)
+        done = self.sim("--seed", 3, "--focus", "none", "--time", "20s", code=0)
         page = self.reports / "atomix-sim" / "seed-3" / "timeline.html"
         self.assertIn(str(page), done.stdout)
         self.assertEqual({p.name for p in page.parent.iterdir()}, FILES)
@@ -45,6 +45,12 @@ class Reports(unittest.TestCase):
         checked = self.atomix("check", page.parent / "history.edn", code=0)
         for model in ("counter", "lock", "election", "map", "cas-register", "machine:set"):
             self.assertIn(f"{model}: valid", checked.stdout)
+
+    def test_a_chosen_focus_is_part_of_the_command_that_repeats_the_run(self):
+        said = self.atomix("sim", "--seed", 1, "--time", "2s", "--focus", "members", code=0).stdout
+        self.assertRegex(said, r"focus +members\n")
+        self.assertIn("atomix sim --seed 1 --time 2s --focus members", said)
+        self.assertIn("one-type", self.atomix("sim", "--focus", "weather", code=254).stderr)
 
     def test_a_crash_names_its_seed(self):
         endless = [SIM, "sim", "--seed", "7", "--time", "240m", "--trace"]
@@ -101,7 +107,7 @@ class Reports(unittest.TestCase):
             run.send_signal(signal.SIGINT)
             said = run.communicate(timeout=100)[0]
         self.assertRegex(said, r"interrupted after \d+ of 30 seeds; the same command continues here")
-        sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|faults|probes) ", line)]
+        sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|focus|faults|probes) ", line)]
         whole = self.atomix(*campaign[:-2], code=1).stdout
         self.assertEqual(sums(self.atomix(*campaign, code=1).stdout), sums(whole))
 

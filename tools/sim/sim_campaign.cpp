@@ -73,7 +73,8 @@ int campaign::carry_out() {
 // What was left out on purpose, or never had the time to happen, says nothing.
 bool campaign::wants_all_probes() const {
   return sums_.runs >= probing_runs && options_.time >= probing_time && flags_.faults == "all"
-         && flags_.nodes == 0 && flags_.clients == 0 && flags_.bug.empty() && !flags_.disks_lie;
+         && !options_.focus && flags_.nodes == 0 && flags_.clients == 0 && flags_.bug.empty()
+         && !flags_.disks_lie;
 }
 
 bool campaign::reached_all_probes() const {

@@ -162,7 +162,10 @@ int sim_command(const sim_flags& flags) {
     return refuse_sim("--clients wants a number from 1 to 9, or 0 for a random one");
   const auto kinds = sim::parse_fault_kinds(flags.faults);
   if (!kinds.ok()) return refuse_sim(std::string{kinds.status().message()});
+  const auto focus = sim::parse_focus(flags.focus);
+  if (!focus.ok()) return refuse_sim(std::string{focus.status().message()});
   options.seed = flags.seed;
+  options.focus = *focus;
   options.faults = *kinds;
   options.nodes = flags.nodes;
   options.clients = flags.clients;
@@ -196,6 +199,12 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_option("--clients", flags->clients, "Clients; 0: random, 1 to 6")
       ->capture_default_str();
   command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
+      ->capture_default_str();
+  command
+      ->add_option(
+          "--focus",
+          flags->focus,
+          "random, none, forming, members, transfers, snapshots, sessions or one-type")
       ->capture_default_str();
   command->add_option("--jobs", flags->jobs, "Threads of a campaign")->capture_default_str();
   command->add_flag("--stop-at-first", flags->stop_at_first, "End a campaign at its first failure");

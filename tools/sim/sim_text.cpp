@@ -30,6 +30,7 @@ std::string settings_text(const sim_flags& flags) {
   if (flags.nodes != 0) absl::StrAppend(&text, " --nodes ", flags.nodes);
   if (flags.clients != 0) absl::StrAppend(&text, " --clients ", flags.clients);
   if (flags.faults != "all") absl::StrAppend(&text, " --faults ", flags.faults);
+  if (flags.focus != "random") absl::StrAppend(&text, " --focus ", flags.focus);
   if (!flags.bug.empty()) absl::StrAppend(&text, " --bug ", flags.bug);
   if (flags.disks_lie) absl::StrAppend(&text, " --lying-disks");
   return text;
@@ -82,10 +83,10 @@ std::string show_faults(
   return text.empty() ? "none" : text;
 }
 
-std::string show_points(const std::map<std::string, std::uint64_t>& points) {
+std::string show_counts(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
-  for (const auto& [point, count] : points)
-    absl::StrAppend(&text, text.empty() ? "" : ", ", count, " ", point);
+  for (const auto& [name, count] : counts)
+    absl::StrAppend(&text, text.empty() ? "" : ", ", count, " ", name);
   return text.empty() ? "none" : text;
 }
 
@@ -94,6 +95,11 @@ std::string show_size(const sim::scenario& s) {
 }
 
 namespace {
+
+std::string focus_line(sim::run_focus focus) {
+  if (focus == sim::run_focus::none) return {};
+  return absl::StrCat("  focus        ", std::string{sim::to_string(focus)}, "\n");
+}
 
 std::string_view verdict_word(const sim::run_report& report) {
   if (!report.ok()) return "VIOLATION";
@@ -115,6 +121,7 @@ std::string show_run(
       "  clients      %d, %d calls: %d done, %d refused, %d unknown; %d sessions\n"
       "  network      %d deliveries, %d writes dropped; "
       "frames: %d lost, %d repeated, %d reordered, %d corrupted\n"
+      "%s"
       "  faults       %s\n"
       "  repeat with  %s\n",
       report.played.seed,
@@ -143,6 +150,7 @@ std::string show_run(
       report.network.frames_repeated,
       report.network.frames_reordered,
       report.network.frames_corrupted,
+      focus_line(report.played.focus),
       show_faults(report.fired, report.mattered),
       repeat);
 }

@@ -20,6 +20,7 @@ struct sim_flags {
   std::size_t nodes = 0;
   std::size_t clients = 0;
   std::string faults = "all";
+  std::string focus = "random";
   unsigned jobs = 1;
   std::uint64_t until = 0;
   std::string out = ".";
@@ -52,7 +53,7 @@ struct sim_flags {
     const std::map<sim::fault_kind, std::uint64_t>& fired,
     const std::map<sim::fault_kind, std::uint64_t>& mattered);
 /// "12 log.before_sync, 3 node.save_ordered".
-[[nodiscard]] std::string show_points(const std::map<std::string, std::uint64_t>& points);
+[[nodiscard]] std::string show_counts(const std::map<std::string, std::uint64_t>& counts);
 [[nodiscard]] std::string show_run(
     const sim::run_report& report, double wall_seconds, const std::string& repeat);
 /// The catalogue of bugs, a line each.

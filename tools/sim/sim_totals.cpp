@@ -59,6 +59,7 @@ campaign_totals read_totals(const json& j) {
   t.fired = by_kind(j.at("fired").get<counts_by_name>());
   t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
   j.at("points").get_to(t.points);
+  t.runs_by_focus = j.value("focus", counts_by_name{});  // earlier releases wrote none
   t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
   return t;
 }
@@ -67,6 +68,7 @@ campaign_totals read_totals(const json& j) {
 
 void campaign_totals::add(const sim::run_report& run, double seconds) {
   ++runs;
+  ++runs_by_focus[std::string{sim::to_string(run.played.focus)}];
   simulated_ms += run.simulated / sim::millisecond;
   speeds.push_back(static_cast<double>(run.simulated) / 1e9 / seconds);
   clients.calls += run.clients.calls;
@@ -93,6 +95,7 @@ std::string campaign_totals::to_json() const {
   j["fired"] = by_name(fired);
   j["mattered"] = by_name(mattered);
   j["points"] = points;
+  j["focus"] = runs_by_focus;
   j["probed_runs"] = probes.runs_by_name();
   j["probed"] = probes.times_by_name();
   return j.dump();
@@ -123,6 +126,7 @@ std::string campaign_totals::text(double seconds) const {
       "%.0f calls a simulated second; peak memory %d MB\n"
       "  clients      %d calls: %d done, %d refused, %d unknown\n"
       "  cluster      %d elections, %d crashes and stops, %d replicas lost\n"
+      "  focus        %s\n"
       "  faults       %s\n"
       "  fault points %s\n"
       "  probes       %s\n",
@@ -143,8 +147,9 @@ std::string campaign_totals::text(double seconds) const {
       elections,
       restarts,
       lost,
+      show_counts(runs_by_focus),
       show_faults(fired, mattered),
-      show_points(points),
+      show_counts(points),
       probes.summary());
 }
 

@@ -27,6 +27,7 @@ struct campaign_totals {
   sim::workload_counts clients;
   std::map<sim::fault_kind, std::uint64_t> fired, mattered;
   std::map<std::string, std::uint64_t> points;
+  std::map<std::string, std::uint64_t> runs_by_focus;
   probe_tally probes;
   std::vector<double> speeds;  ///< simulated seconds in one second; of this process only
 

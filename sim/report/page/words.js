@@ -133,6 +133,8 @@ const CHECK_WORDS = {
     'A leader has all committed entries.'],
   'leader append-only': ['A leader changed its own log.', 'A leader never changes or removes entries of its own log.'],
   'committed entries survive elections': ['An entry was marked as committed, but the next leader may not have it.', 'Committed entries survive elections.'],
+  'joint consensus': ['A leader committed a change of members that one of the two majorities did not have.',
+    'During a change, an entry needs a majority of the old members and a majority of the new ones.'],
   'commits are prompt': ['A majority had an entry, and the leader did not commit it.',
     'An entry is committed as soon as the leader knows that a majority has it.'],
   'committed entries are durable': ['An entry was marked as committed, but a power loss could remove it: too few disks have it.',

@@ -304,7 +304,7 @@ class RealRun(unittest.TestCase):
         cls.addClassCleanup(cls.folder.cleanup)
         cls.report("bad", "--seeds", "1..40", "--time", "20s", "--bug", "retry-applied-twice", code=1)
         cls.bad = cls.first_that_a_client_can_tell("bad")
-        cls.good = cls.report("good", "--seed", "1", "--time", "60s", "--nodes", "5", code=0)
+        cls.good = cls.report("good", "--seed", "1", "--focus", "none", "--time", "60s", "--nodes", "5", code=0)
         cls.browser = Browser()
         cls.addClassCleanup(cls.browser.close)
 
