@@ -62,6 +62,7 @@ constexpr zoo_entry zoo_entries[] = {
     {"M52", bug::send_ends_with_handle, 1, "send-ends-with-handle", "a group's send fails if its handle is destroyed while it waits", "", {}},
     {"M53", bug::listener_ignores_key, 2, "listener-ignores-key", "a listener of one key gets the changes of other keys", "", {}},
     {"M54", bug::events_not_awaited, 2, "events-not-awaited", "publish_and_wait returns before the subscribers have the message", "", {}},
+    {"M67", bug::new_majority_commits, 3, "new-majority-commits", "during a joint change the new majority alone commits", "thesis 4.3", {}},
 };
 // clang-format on
 
