@@ -160,7 +160,7 @@ absl::Status start_hand_over(node_self self, node_id to) {
     return absl::FailedPreconditionError(absl::StrCat(
         old, " runs an older program that cannot hand over leadership: upgrade it first"));
   }
-  step(self, raft::transfer{to});
+  step(self, raft::transfer{planted(bug::transfer_ignores_name) ? node_id{} : to});
   if (!s.core->view().successor.is_none()) return absl::OkStatus();
   return absl::UnavailableError(
       to.is_none() ? "no other member can take over: none is connected"

@@ -55,7 +55,8 @@ std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
   if (!is_leader(self))
     return absl::UnavailableError("the leader has changed meanwhile: ask the new one");
   const bool is_there = is_on_list(s.members->members(*s.core), r.name);
-  if (!is_there && s.core->is_settled()) return absl::OkStatus();
+  const bool is_committed = s.core->is_settled() || planted(bug::removal_answered_early);
+  if (!is_there && is_committed) return absl::OkStatus();
   if (!is_there || !s.core->may_reconfigure()) return std::nullopt;
   if (absl::Status can = s.members->check_removal(*s.core, r.name); !can.ok()) return can;
   return std::nullopt;

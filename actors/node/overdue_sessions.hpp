@@ -16,7 +16,7 @@ namespace atomix::actors {
 /// away right behind it. Or it closes the session already.
 ///
 /// Requires: `overdue` is in order of id, and was true right before `unapplied`, which is the rest
-/// of the log: the commands come right behind it.
+/// of the log and the proposals that the leader holds back: the commands come right behind it.
 [[nodiscard]] std::vector<shared_bytes> closings_of(
     std::vector<session_id> overdue, const std::vector<raft::entry>& unapplied);
 

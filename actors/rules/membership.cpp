@@ -196,6 +196,11 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
     return absl::NotFoundError(
         absl::StrCat("there is no member '", name, "'; there are ", names_of(next)));
   }
+  // A change that has begun cannot be refused: any leader completes it.
+  const bool has_begun = std::none_of(leaving.begin(), leaving.end(), [&](node_id id) {
+    return next.voters.contains(id) || next.learners.contains(id);
+  });
+  if (has_begun && !planted(bug::running_removal_refused)) return absl::OkStatus();
   for (const node_id id : leaving)
     erase_member(next, id);
   if (next.voters.empty()) {

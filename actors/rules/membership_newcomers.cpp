@@ -160,7 +160,8 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
   for (const node_id id : holders)
     if (id != voter || !learns) erase_member(c, id);
   (learns ? c.learners : c.voters).insert(g.id);
-  if (learns && !voter.is_none()) c.successors[g.id] = voter;
+  const bool is_added = place != g.name && planted(bug::replaced_member_stays);
+  if (learns && !voter.is_none() && !is_added) c.successors[g.id] = voter;
   c.members[g.id] = {g.uuid, g.name, g.address};
   return absl::OkStatus();
 }

@@ -80,14 +80,16 @@ void plan_next(snapshots_self self) {
       snapshot_plan{s.bytes_covered + between, std::max<std::uint64_t>(between / 8, 1)});
 }
 
-/// Removes the snapshots that no start will use: those before `older`, and a damaged one.
+/// Removes the snapshots that no start will use: all before `newest` but `older`. One between the
+/// two is damaged, or was fetched while this member took a newer one.
 void remove_unneeded(
-    raft::file_system& files, const std::string& directory, index_t older, index_t damaged) {
+    raft::file_system& files, const std::string& directory, index_t older, index_t newest) {
+  if (planted(bug::old_snapshots_stay)) return;
   const auto names = files.list(directory);
   if (!names.ok()) return;
   // One that stays is removed when this member starts.
   for (const index_t index : raft::snapshots_among(*names)) {
-    if (index < older || index == damaged)
+    if (index < newest && index != older)
       (void)files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
   }
 }
@@ -99,14 +101,9 @@ void adopt(
     std::uint64_t bytes,
     std::shared_ptr<raft::snapshot_reader> state) {
   auto& s = self->state;
-  index_t damaged;
   if (last.index > s.parts.newest.index) {
     // A damaged snapshot cannot be the fallback of the new one.
-    if (s.sender->is_newest_damaged()) {
-      damaged = s.parts.newest.index;
-    } else {
-      s.parts.older = s.parts.newest;
-    }
+    if (!s.sender->is_newest_damaged()) s.parts.older = s.parts.newest;
     s.parts.newest = last;
     s.bytes_covered = s.bytes_due;
     s.failed_attempts = 0;
@@ -117,9 +114,10 @@ void adopt(
   }
   s.world.disk->run(
       disk_lane::snapshots,
-      [files = s.world.files, directory = s.parts.directory, older = s.parts.older, damaged] {
-        remove_unneeded(*files, directory, older.index, damaged);
-      },
+      [files = s.world.files,
+       directory = s.parts.directory,
+       older = s.parts.older.index,
+       newest = s.parts.newest.index] { remove_unneeded(*files, directory, older, newest); },
       [] {});
   const raft::entry_id log_begins = s.sender->cut_point(s.parts.older);
   self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});

@@ -22,6 +22,8 @@ constexpr unsigned member_reads_max = 1024;
 constexpr unsigned client_reads_max = 64;
 // How many snapshots may be taken until the log is cut although a member still fetches an old one.
 constexpr unsigned upload_age_max = 8;
+// The same after the transfer has ended: the member still has to install the file and catch up.
+constexpr unsigned catch_up_age_max = 1;
 // A file is closed after one to two such periods without a request.
 constexpr std::chrono::seconds idle_file_time{30};
 constexpr std::chrono::seconds pause_after_failure{1};
@@ -307,7 +309,11 @@ raft::entry_id snapshot_sender::cut_point(raft::entry_id wanted) {
   for (auto& [to, up] : uploads_) {
     if (to.is_client) continue;
     ++up.age;
-    if (up.last.index < wanted.index) wanted = up.last;
+    const bool is_running = up.has_begun && up.file != nullptr && !up.is_complete && !up.is_damaged;
+    up.age_at_rest = is_running ? 0 : up.age_at_rest + 1;
+    const bool needs_log =
+        up.age_at_rest <= catch_up_age_max || planted(bug::finished_transfer_keeps_log);
+    if (needs_log && up.last.index < wanted.index) wanted = up.last;
   }
   std::erase_if(uploads_, [](const auto& each) { return each.second.age >= upload_age_max; });
   return wanted;

@@ -38,7 +38,7 @@ class snapshot_sender {
 
   [[nodiscard]] bool is_newest_damaged() const;
   /// The log is about to be cut after a new snapshot. Returns `wanted`, or an earlier entry if a
-  /// member that fetches a snapshot needs what follows it.
+  /// member that fetches a snapshot, or has just done so, needs what follows it.
   [[nodiscard]] raft::entry_id cut_point(raft::entry_id wanted);
 
  private:
@@ -54,6 +54,7 @@ class snapshot_sender {
     std::shared_ptr<transferred_file> file;  // null: closed
     net::connection_id connection;           // of a client that uses only this one
     unsigned age = 0;                        // in snapshots that were taken meanwhile
+    unsigned age_at_rest = 0;                // the same, since it was last seen running
     bool can_report = false;                 // older programs do not report damage
     bool has_begun = false;
     bool is_complete = false;

@@ -59,6 +59,14 @@ enum class bug : std::uint8_t {
   unfinished_restore_starts,
   status_ignores_lag,
   removal_trusts_old_answers,
+  finished_transfer_keeps_log,
+  held_proposals_unseen,
+  transfer_ignores_name,
+  running_removal_refused,
+  removal_answered_early,
+  old_snapshots_stay,
+  cache_never_trimmed,
+  replaced_member_stays,
 };
 
 #ifdef ATOMIX_SIMULATION

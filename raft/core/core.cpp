@@ -172,7 +172,7 @@ void core::state::append_proposals(const std::vector<proposal>& proposals) {
 
 void core::state::on(const raft::applied& in) {
   applied = std::max(applied, std::min(in.index, emitted));
-  log.trim(applied, options.cache_bytes_max);
+  if (!planted(bug::cache_never_trimmed)) log.trim(applied, options.cache_bytes_max);
   wanted = in.deadline;
 }
 
@@ -317,10 +317,19 @@ bool core::holds(entry_id id) const {
   return state_->log.holds(id);
 }
 
+index_t core::first_cached() const {
+  return state_->log.first_cached();
+}
+
 std::vector<entry> core::unapplied() const {
   const log_view& log = state_->log;
-  return log.slice(
-      state_->applied.next(), std::numeric_limits<std::size_t>::max(), log.last().index);
+  std::vector<entry> entries =
+      log.slice(state_->applied.next(), std::numeric_limits<std::size_t>::max(), log.last().index);
+  const leader* const l = state_->leading();
+  if (l == nullptr || !l->transfer || planted(bug::held_proposals_unseen)) return entries;
+  for (const proposal& p : l->transfer->held)
+    entries.push_back({{}, p.kind, {}, p.data});
+  return entries;
 }
 
 void merge(effects& first, effects more) {

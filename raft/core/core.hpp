@@ -93,7 +93,10 @@ class core {
   [[nodiscard]] term_t term_at(index_t index) const;
   /// The log holds this very entry, or a snapshot stands for it.
   [[nodiscard]] bool holds(entry_id id) const;
-  /// What the log holds and the host has not applied yet, committed or not.
+  /// The oldest entry that is in memory (for checkers).
+  [[nodiscard]] index_t first_cached() const;
+  /// What the log holds and the host has not applied yet, committed or not. Proposals that wait for
+  /// a transfer of leadership follow, without an id: new proposals are appended behind them.
   [[nodiscard]] std::vector<entry> unapplied() const;
 
  private:

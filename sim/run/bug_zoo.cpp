@@ -54,6 +54,14 @@ constexpr zoo_entry zoo_entries[] = {
     {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
     {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
     {"M46", bug::removal_trusts_old_answers, 3, "removal-trusts-old-answers", "a removal counts on a member that has just stopped", "etcd #3543", {}},
+    {"M55", bug::finished_transfer_keeps_log, 2, "finished-transfer-keeps-log", "a finished snapshot transfer keeps the log from being cut", "", {}},
+    {"M56", bug::held_proposals_unseen, 4, "held-proposals-unseen", "a session is closed right behind a keep-alive that waits for a transfer of leadership", "", {}},
+    {"M57", bug::transfer_ignores_name, 1, "transfer-ignores-name", "leadership goes to another member than the named one", "", {}},
+    {"M58", bug::running_removal_refused, 3, "running-removal-refused", "a removal that is under way is reported as refused", "", {}},
+    {"M59", bug::removal_answered_early, 2, "removal-answered-early", "a removal is reported as done before it is committed", "", {}},
+    {"M60", bug::old_snapshots_stay, 1, "old-snapshots-stay", "old snapshots are not removed", "", {}},
+    {"M61", bug::cache_never_trimmed, 1, "cache-never-trimmed", "applied entries stay in memory", "", {}},
+    {"M62", bug::replaced_member_stays, 2, "replaced-member-stays", "a member keeps its vote beside its replacement of another name", "", {}},
 };
 // clang-format on
 

@@ -71,6 +71,24 @@ TEST_F(snapshot_transfer, copies_the_file_and_keeps_the_log_after_it) {
   EXPECT_EQ(sender.cut_point({term_t{1}, index_t{9}}), last);
 }
 
+TEST_F(snapshot_transfer, a_finished_transfer_keeps_the_log_for_one_more_snapshot_only) {
+  fetch(last.index);
+  const raft::entry_id wanted{term_t{1}, index_t{9}};
+  EXPECT_EQ(sender.cut_point(wanted), last);
+  EXPECT_EQ(sender.cut_point(wanted), wanted);
+}
+
+TEST_F(snapshot_transfer, a_running_transfer_keeps_the_log_for_eight_snapshots) {
+  part_wanted first_part;
+  first_part.by.member = peer;
+  first_part.bytes_max = 100;
+  sender.answer(first_part);
+  const raft::entry_id wanted{term_t{1}, index_t{9}};
+  for (int snapshots = 0; snapshots < 8; ++snapshots)
+    EXPECT_EQ(sender.cut_point(wanted), last);
+  EXPECT_EQ(sender.cut_point(wanted), wanted);
+}
+
 TEST_F(snapshot_transfer, the_sender_requests_a_snapshot_if_its_own_is_too_old) {
   fetch(index_t{6});
   EXPECT_EQ(requested, index_t{6});
