@@ -62,11 +62,6 @@ class running_replica final : public replica_actors {
     if (!all_.node) return done(absl::UnavailableError("this replica has stopped"));
     caf::anon_send(all_.node, actors::hand_over{node_id{}, std::move(done)});
   }
-  void remove_member(
-      const std::string& name, std::function<void(const absl::Status&)> done) override {
-    if (!all_.node) return done(absl::UnavailableError("this replica has stopped"));
-    caf::anon_send(all_.node, removal{name, std::move(done)});
-  }
   void report(const status_scope& scope, std::function<void(member_status)> done) override {
     auto with_acceptor = [level = acceptor_->queue(), done = std::move(done)](member_status found) {
       found.local.queues.push_back(level);

@@ -38,10 +38,6 @@ class replica_actors {
   /// If this replica leads, another one takes over. `done` gets the outcome once, on the actors'
   /// thread; it does not if they end before.
   virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;
-  /// If this replica leads, the member called `name` is removed from the cluster. `done` gets the
-  /// outcome as above.
-  virtual void remove_member(
-      const std::string& name, std::function<void(const absl::Status&)> done) = 0;
   /// `done` gets the status as above.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
   /// For its status.

@@ -86,7 +86,7 @@ raft::log_options cluster::log_options_of(const replica_state& m) const {
   raft::log_options log;
   log.directory = data_directory;
   log.cluster = cluster_name;
-  log.node = m.box.name();
+  log.node = members_[m.box.host()].name;
   log.fresh_uuid = m.uuid;
   log.fresh_format = m.format;
   log.segment_bytes = options_.segment_bytes;
@@ -115,6 +115,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   setup.no_new_cluster = replicas_[replica]->lists_only_itself;
   setup.members = setup.no_new_cluster ? std::vector{members_[replica]} : members_;
   setup.uuid = replicas_[replica]->uuid;
+  setup.replaces = replicas_[replica]->replaces;
   if (replicas_[replica]->is_old) setup.withheld = newest_features();
   if (replicas_[replica]->is_old && options_.format_1 != 0)
     setup.withheld.insert(actors::feature_format_2);
@@ -126,7 +127,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     const bool harmed = replicas_[replica]->harm.current() && absl::IsDataLoss(why);
     // A broken invariant is an exception, and has been found already.
     if (!harmed && !blames_device(why) && findings_.empty())
-      findings_.add("log", absl::StrCat("fails: ", why.ToString()), members_[replica].name);
+      findings_.add("log", absl::StrCat("fails: ", why.ToString()), machine_of(replica).name());
     on_failed(replica);
   };
   return setup;
@@ -153,6 +154,8 @@ void cluster::start(std::size_t replica) {
   interrupt_start(m);
   m.box.start();
   if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.box.id());
+  // Members dial its address under its former name.
+  if (members_[replica].name != m.box.name()) network_.expect_refusals(m.box.id());
   m.worker = std::make_unique<disk_worker>(world_, m.box.id(), *m.media, m.manner);
   m.actor_world = actors::world{
       m.box.port(),

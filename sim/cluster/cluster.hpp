@@ -99,8 +99,18 @@ class cluster {
   void reserve_members(bool is_reserved) { are_members_reserved_ = is_reserved; }
   /// Replaces its disk with an empty one. Requires: not running.
   void empty_disk(std::size_t replica);
-  /// Asks the leader to remove it. `away` after its removal it joins again, with an empty disk.
-  void remove_member(std::size_t replica, sim_duration away);
+  /// The operator asks for its removal. `away` after the removal it joins again, with an empty
+  /// disk; but not before `end_removal`, or a late request could remove it once more.
+  void begin_removal(std::size_t replica, sim_duration away);
+  /// No request for its removal is under way any more. `is_refused`: it must stay a member.
+  void end_removal(std::size_t replica, bool is_refused);
+  /// As `can_spare_one`, and no disk depends on the present names.
+  [[nodiscard]] bool may_rename() const;
+  /// A copy of a disk will be started later, under the present name of its replica.
+  void keep_names() { are_names_kept_ = true; }
+  /// It gets an empty disk and a new name in `members`, and will replace the member that it was.
+  /// Its machine keeps its name. Requires: not running.
+  void rename(std::size_t replica);
   /// A removal was asked for, and may still take effect.
   [[nodiscard]] bool is_leaving(std::size_t replica) const {
     return replicas_[replica]->leaves_cluster;
@@ -122,6 +132,8 @@ class cluster {
   void list_only_itself(std::size_t replica);
   /// Two members that are not connected, "n1 and n3"; empty if there are none.
   [[nodiscard]] std::string disconnected_pair() const;
+  /// All replicas run, and each is connected to all others.
+  [[nodiscard]] bool are_all_linked() const;
 
   // State.
   [[nodiscard]] node_id number_of(std::size_t replica) const { return replicas_[replica]->number; }
@@ -132,6 +144,7 @@ class cluster {
   [[nodiscard]] actors::replica_actors* actors_of(std::size_t replica) const {
     return replicas_[replica]->actors.get();
   }
+  [[nodiscard]] const cluster_options& options() const { return options_; }
   /// The options of a server of this cluster, for any name and address.
   [[nodiscard]] actors::replica_setup setup_for(const actors::member& server) const;
   [[nodiscard]] sim_duration election_timeout() const {
@@ -155,10 +168,12 @@ class cluster {
     disk_manner manner = {};
     disk_damage harm = {};
     bool lost = false;
-    bool leaves_cluster = false;  // the leader was asked to remove it
-    bool joins = false;           // it was removed: the others do not know it any more
-    sim_duration away = 0;        // between its removal and joining
-    bool is_stopping = false;     // its actors were told to end
+    bool leaves_cluster = false;   // the leader was asked to remove it
+    bool is_removal_open = false;  // a request for that may be under way
+    std::string replaces = {};     // its former name
+    bool joins = false;            // it was removed: the others do not know it any more
+    sim_duration away = 0;         // between its removal and joining
+    bool is_stopping = false;      // its actors were told to end
     bool is_old = false;
     bool is_held = false;
     bool lists_only_itself = false;
@@ -201,6 +216,7 @@ class cluster {
   disk_audit audit_;
   bool audit_due_ = false;
   bool are_members_reserved_ = false;
+  bool are_names_kept_ = false;
   std::vector<actors::member> members_;
   std::map<node_id, std::size_t> numbers_;      // all that a replica ever had
   std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks: the audit still reads them

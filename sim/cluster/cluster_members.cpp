@@ -50,7 +50,7 @@ bool cluster::can_spare_one() const {
          && std::all_of(replicas_.begin(), replicas_.end(), [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
               return now.voters.contains(m->number) && knows_it && !m->harm.current() && !m->lost
-                     && !m->leaves_cluster;
+                     && !m->leaves_cluster && !m->is_removal_open;
             });
 }
 
@@ -64,7 +64,21 @@ void cluster::empty_disk(std::size_t replica) {
   m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.box.host());
   m.format = raft::format_with_members;
   m.lists_only_itself = false;
+  m.replaces.clear();
   register_node(m);
+}
+
+/// A directory of format 1 is refused if the list of members has changed.
+bool cluster::may_rename() const {
+  return can_spare_one() && options_.format_1 == 0 && !are_names_kept_;
+}
+
+void cluster::rename(std::size_t replica) {
+  empty_disk(replica);
+  replica_state& m = *replicas_[replica];
+  m.joins = true;
+  m.replaces =
+      std::exchange(members_[replica].name, absl::StrCat(m.box.name(), "-", emptied_.size()));
 }
 
 void cluster::list_only_itself(std::size_t replica) {
@@ -103,23 +117,30 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
   properties_.restarted(number);
 }
 
-void cluster::remove_member(std::size_t replica, sim_duration away) {
-  const auto leading = leader();
-  if (!leading) return;
+void cluster::begin_removal(std::size_t replica, sim_duration away) {
   replica_state& m = *replicas_[replica];
-  m.leaves_cluster = true;
+  m.leaves_cluster = m.is_removal_open = true;
   m.away = away;
-  replicas_[*leading]->actors->remove_member(m.box.name(), [](const absl::Status&) {});
   if (m.format != 1) return;
   if (m.box.is_running()) network_.expect_refusals(m.box.id());
   stop_once_removed(replica, m.number);
+}
+
+void cluster::end_removal(std::size_t replica, bool is_refused) {
+  replica_state& m = *replicas_[replica];
+  m.is_removal_open = false;
+  if (!m.leaves_cluster) {  // it has left already, and waits
+    m.is_held = false;
+    start_after(replica, std::min(m.away, 1 * second));
+  }
+  if (is_refused) m.leaves_cluster = false;
 }
 
 /// A member whose log is still of format 1 looks like an unknown server. It is refused, not told
 /// to stop: the operator stops it.
 void cluster::stop_once_removed(std::size_t replica, node_id number) {
   world_.after(1 * second, process_id{}, [this, replica, number] {
-    if (replicas_[replica]->number != number) return;
+    if (replicas_[replica]->number != number || !is_leaving(replica)) return;
     const raft::configuration& now = properties_.committed_under();
     if (!now.cluster.empty() && !now.members.contains(number) && is_running(replica))
       on_removed(replica);
@@ -135,6 +156,7 @@ void cluster::on_removed(std::size_t replica) {
     empty_disk(replica);
     m.leaves_cluster = false;
     m.joins = true;
+    m.is_held = m.is_held || m.is_removal_open;
     start_after(replica, m.away);
   });
 }
@@ -175,6 +197,14 @@ bool cluster::are_linked(node_id one, node_id other) const {
   const sim_time then = world_.now() - moment;
   return network_.are_linked(here, there, then, other)
          && network_.are_linked(there, here, then, one);
+}
+
+bool cluster::are_all_linked() const {
+  for (const auto& one : replicas_) {
+    for (const auto& other : replicas_)
+      if (one != other && !are_linked(one->number, other->number)) return false;
+  }
+  return true;
 }
 
 std::string cluster::disconnected_pair() const {

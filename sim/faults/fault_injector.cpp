@@ -104,8 +104,6 @@ void fault_injector::begin(const fault& f) {
       return members_.lose_disk(f);
     case fault_kind::emptied_disk:
       return members_.empty_disk(f);
-    case fault_kind::removed_member:
-      return members_.remove_member(f);
     case fault_kind::moved_member:
       return members_.move_member(f);
     default:

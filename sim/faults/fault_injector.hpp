@@ -16,7 +16,7 @@
 
 namespace atomix::sim {
 
-/// Carries out the faults that `needs_operator` names.
+/// Carries out the faults that `needs_operator` names, and removals of members.
 class fault_operator : public step_watcher {
  public:
   virtual void begin(const fault& f) = 0;

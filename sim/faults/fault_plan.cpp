@@ -77,6 +77,10 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::inspection, "inspection", 1, 1},
     {fault_kind::restored_backup, "restored-backup", 1, 1},
     {fault_kind::recovered_disk, "recovered-disk", 1, 1},
+    {fault_kind::transferred_leader, "transferred-leader", 20, 4'000},
+    {fault_kind::replaced_member, "replaced-member", 20, 4'000},
+    {fault_kind::maintenance, "maintenance", 1, 1},
+    {fault_kind::late_keep_alive, "late-keep-alive", 1, 1},
 };
 
 const known_kind& facts_of_kind(fault_kind kind) {

@@ -60,16 +60,20 @@ enum class fault_kind : std::uint8_t {
   removed_member,  ///< one replica is removed from the cluster, and joins again with an empty disk
   moved_member,    ///< one replica comes back at another address
   // The operator's.
-  slow_disks,        ///< all disks take about an election timeout for each sync
-  damaged_snapshot,  ///< a bit flips in the leader's snapshot, and a follower needs it
-  disk_put_back,     ///< a follower's disk is put back to an earlier image
-  emptied_founder,   ///< a replica comes back with an empty disk and a list of itself alone
-  twin,              ///< another server joins with the name of a member
-  wrong_address,     ///< another server joins with an address that does not lead to it
-  cloned_disks,      ///< copies of all disks are started at other addresses
-  inspection,        ///< after the faults: as many members fail as `status` says may
-  restored_backup,   ///< a backup is saved; in the end the cluster is lost, and it is restored
-  recovered_disk,    ///< the same with the disk of one member, and a recovery
+  slow_disks,          ///< all disks take about an election timeout for each sync
+  damaged_snapshot,    ///< a bit flips in the leader's snapshot, and a follower needs it
+  disk_put_back,       ///< a follower's disk is put back to an earlier image
+  emptied_founder,     ///< a replica comes back with an empty disk and a list of itself alone
+  twin,                ///< another server joins with the name of a member
+  wrong_address,       ///< another server joins with an address that does not lead to it
+  cloned_disks,        ///< copies of all disks are started at other addresses
+  inspection,          ///< after the faults: as many members fail as `status` says may
+  restored_backup,     ///< a backup is saved; in the end the cluster is lost, and it is restored
+  recovered_disk,      ///< the same with the disk of one member, and a recovery
+  transferred_leader,  ///< the leader is asked to hand over, again and again while the fault lasts
+  replaced_member,     ///< a server with another name takes the place of a replica
+  maintenance,         ///< after the faults: transfers, removals and replacements must succeed
+  late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
 };
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
 [[nodiscard]] std::string_view to_string(fault_kind kind);
@@ -79,14 +83,16 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::bad_sector || kind == fault_kind::lost_disk;
 }
 
-/// Faults that replace or move members.
+/// Faults that replace or move members, or need all of them.
 [[nodiscard]] constexpr bool changes_members(fault_kind kind) {
   return kind == fault_kind::emptied_disk || kind == fault_kind::removed_member
          || kind == fault_kind::moved_member || kind == fault_kind::damaged_snapshot
          || kind == fault_kind::disk_put_back || kind == fault_kind::emptied_founder
-         || kind == fault_kind::twin || kind == fault_kind::wrong_address;
+         || kind == fault_kind::twin || kind == fault_kind::wrong_address
+         || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
+         || kind == fault_kind::late_keep_alive;
 }
-/// Faults that `cluster_operator` carries out.
+/// Faults that only runs with an operator have.
 [[nodiscard]] constexpr bool needs_operator(fault_kind kind) {
   return kind >= fault_kind::slow_disks;
 }

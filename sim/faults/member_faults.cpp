@@ -64,21 +64,6 @@ void member_faults::empty_disk(const fault& f) {
   actions_.restart(replica, f.duration);
 }
 
-void member_faults::remove_member(const fault& f) {
-  // In half of the cases the leader, which must hand over first.
-  const std::size_t replica = f.detail % 2 == 0 ? cluster_.leader().value_or(actions_.replica_of(f))
-                                                : actions_.replica_of(f);
-  if (!cluster_.is_running(replica) || !cluster_.can_spare_one()) return;
-  actions_.effects().open(f.kind, [this] { return cluster_.can_spare_one(); });
-  actions_.describe(f, replica, "is removed from the cluster, and joins later");
-  cluster_.remove_member(replica, f.duration);
-  if (cluster_.replicas() < 5 || f.detail % 4 < 2) return;
-  // A second one at the same time: its change must wait for the first.
-  const std::size_t next = (replica + 1) % cluster_.replicas();
-  actions_.describe(f, next, "is removed from the cluster, too");
-  cluster_.remove_member(next, f.duration);
-}
-
 void member_faults::move_member(const fault& f) {
   const std::size_t replica = actions_.replica_of(f);
   if (!cluster_.is_running(replica) || !cluster_.may_move(replica)) return;

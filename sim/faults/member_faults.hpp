@@ -15,7 +15,6 @@ class member_faults {
   void damage_log(const fault& f, damage_kind how);
   void lose_disk(const fault& f);
   void empty_disk(const fault& f);
-  void remove_member(const fault& f);
   void move_member(const fault& f);
 
  private:

@@ -96,6 +96,7 @@ void raft_properties::stepped(
   check_one_change(after, now);
   saw_status(now, out);
   if (watcher_ != nullptr) watcher_->stepped(now, out);
+  if (other_check_) other_check_({after, now, in, out});
   promises_.stepped(after, now);
   needless_.stepped(now, in, out);
   times_.stepped(now, in, out);

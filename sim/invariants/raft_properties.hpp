@@ -37,6 +37,14 @@ class step_watcher {
   virtual void stepped(const raft::status& now, const raft::effects& out) = 0;
 };
 
+/// One step of a core, for checks outside this folder.
+struct core_step {
+  const raft::core& after;
+  const raft::status& now;
+  const raft::input& in;
+  const raft::effects& out;
+};
+
 class raft_properties final : public actors::core_observer {
  public:
   explicit raft_properties(findings& f)
@@ -51,6 +59,8 @@ class raft_properties final : public actors::core_observer {
   void audit_by(disk_audit& audit) { audit_ = &audit; }
   /// Null: nobody.
   void watch_by(step_watcher* watcher) { watcher_ = watcher; }
+  /// `check` sees each step. Null: there is none.
+  void also_check(std::function<void(const core_step&)> check) { other_check_ = std::move(check); }
   /// See `quorum_properties`.
   void know_timing(const raft::options& t) {
     quorums_.know_election_ticks(t.election_ticks, t.heartbeat_ticks);
@@ -140,6 +150,7 @@ class raft_properties final : public actors::core_observer {
   leaders_time times_;
   disk_audit* audit_ = nullptr;
   step_watcher* watcher_ = nullptr;
+  std::function<void(const core_step&)> other_check_;
   // How many there were since the media were read for one.
   std::uint64_t acknowledged_ = 0;
   std::uint64_t commits_ = 0;

@@ -73,6 +73,10 @@ class network {
   void watch_server_hellos(std::function<void(host_id, const net::frame&)> watcher) {
     on_server_hello_ = std::move(watcher);
   }
+  /// `watcher` sees each request for a part of a snapshot, and each part, that reaches a member.
+  void watch_snapshots(std::function<void(host_id from, host_id to, const net::frame&)> watcher) {
+    on_snapshot_frame_ = std::move(watcher);
+  }
 
   /// The transport of one process on `host`.
   [[nodiscard]] std::unique_ptr<endpoint> attach(host_id host, process_id process);
@@ -173,6 +177,7 @@ class network {
   std::set<host_id> gaps_;
   std::set<process_id> refusable_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;
+  std::function<void(host_id, host_id, const net::frame&)> on_snapshot_frame_;
   std::map<std::string, listener> listeners_;
   std::uint16_t next_port_ = 40'000;
 };

@@ -216,6 +216,10 @@ void network::hand_over(end_ref to, std::string_view bytes) {
     if (f.type == net::frame_type::refusal) check_refusal(to, f);
     if (f.type == net::frame_type::server_hello && on_server_hello_)
       on_server_hello_(receiver.host, f);
+    const bool is_of_snapshot =
+        f.type == net::frame_type::snapshot_request || f.type == net::frame_type::snapshot_part;
+    if (is_of_snapshot && on_snapshot_frame_)
+      on_snapshot_frame_(find(to.other())->host, receiver.host, f);
   }
   if (!frames.empty()) handler->received(to.id(), std::move(frames));
   if (parsed.ok()) return;

@@ -13,7 +13,7 @@ namespace atomix::sim {
 
 backup_download::backup_download(operator_context& context, std::size_t replica)
     : context_(context),
-      member_(context.cluster.members()[replica].name),
+      member_(context.cluster.machine_of(replica).name()),
       connection_(*context.actor_world().network, context.cluster.members()[replica].address) {
   request_.set_client(context.world.now() | 1U);
   request_.set_at_least(context.cluster.properties().committed().value());

@@ -3,12 +3,43 @@
 
 #include "sim/operator/disaster.hpp"
 #include "sim/operator/drills.hpp"
+#include "sim/operator/late_keep_alive.hpp"
+#include "sim/operator/maintenance.hpp"
 
 namespace atomix::sim {
+
+cluster_operator::cluster_operator(const operator_parts& parts) : context_(parts) {
+  context_.cluster.properties().also_check([this](const core_step& step) {
+    admin_.stepped(step);
+    disk_use_.stepped(step);
+    memory_use_.stepped(step);
+  });
+}
+
+cluster_operator::~cluster_operator() {
+  context_.cluster.properties().also_check(nullptr);
+}
+
+void cluster_operator::monitor() {
+  monitors_ = true;
+  memory_use_.watch_queues();
+}
 
 void cluster_operator::begin(const fault& f) {
   const std::size_t replica = f.target % context_.cluster.replicas();
   switch (f.kind) {
+    case fault_kind::removed_member:
+      return changes_.remove_members(f);
+    case fault_kind::replaced_member:
+      return changes_.replace_member(f);
+    case fault_kind::transferred_leader:
+      return changes_.transfer_leadership(f);
+    case fault_kind::maintenance:
+      maintenance_ = f;
+      return;
+    case fault_kind::late_keep_alive:
+      late_keep_alive_ = f;
+      return;
     case fault_kind::slow_disks:
       has_slowed_disks_ = true;
       return disks_.slow_down_all(f);
@@ -33,6 +64,7 @@ void cluster_operator::begin(const fault& f) {
       disaster_ = f;
       if (f.kind == fault_kind::restored_backup) return save_backup(replica);
       image_ = context_.cluster.disk_of(replica).copy_of_media();
+      context_.cluster.keep_names();
   }
 }
 
@@ -41,22 +73,31 @@ void cluster_operator::save_backup(std::size_t replica) {
 }
 
 void cluster_operator::after_faults() {
-  if (inspection_) inspect(context_, *inspection_);
+  context_.note_end_of_faults();
+  if (inspection_) inspect(context_, admin_, *inspection_);
 }
 
 void cluster_operator::after_calm() {
+  admin_.await_answers();
+  changes_.await_members();
   // If faults interrupted the first download, the operator tries again.
   if (const auto leader = context_.cluster.leader();
       backup_ && backup_->media() == nullptr && leader) {
     save_backup(*leader);
     context_.wait_until([this] { return backup_->media() != nullptr; }, 2 * second);
   }
+  if (maintenance_) do_maintenance(context_, admin_, changes_, *maintenance_);
   if (late_damage_) disks_.damage_snapshot_at_rest(*late_damage_);
   if (has_slowed_disks_) elect_with_slow_disks(context_);
 }
 
 void cluster_operator::after_judgement() {
-  if (!disaster_) return;
+  if (monitors_) {
+    disk_use_.check_at_rest();
+    memory_use_.check_at_rest();
+  }
+  if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
+  if (!disaster_ || context_.world.halted()) return;
   const std::size_t replica = disaster_->target % context_.cluster.replicas();
   if (image_) return recover_after_disaster(context_, *disaster_, replica, *image_);
   if (disk* const backups = backup_->media())

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The simulated operator: makes ordinary mistakes during the faults, and runs drills
-/// after them.
+/// \file The simulated operator: changes members and makes ordinary mistakes during the faults,
+/// runs drills after them, and watches disks and memory.
 #pragma once
 
 #include "sim/faults/fault_injector.hpp"
 #include "sim/operator/backup_download.hpp"
+#include "sim/operator/disk_bounds.hpp"
 #include "sim/operator/disk_mistakes.hpp"
+#include "sim/operator/member_changes.hpp"
+#include "sim/operator/memory_bounds.hpp"
 #include "sim/operator/stray_servers.hpp"
 
 #include <memory>
@@ -15,7 +18,11 @@ namespace atomix::sim {
 
 class cluster_operator final : public fault_operator {
  public:
-  explicit cluster_operator(const operator_parts& parts) : context_(parts) {}
+  explicit cluster_operator(const operator_parts& parts);
+  ~cluster_operator() override;
+
+  /// Also checks the bounds that need requests to the replicas, and machines that have snapshots.
+  void monitor();
 
   void begin(const fault& f) override;
   void stepped(const raft::status& now, const raft::effects& out) override {
@@ -35,8 +42,15 @@ class cluster_operator final : public fault_operator {
   void save_backup(std::size_t replica);
 
   operator_context context_;
+  admin_client admin_{context_};
+  member_changes changes_{context_, admin_};
+  disk_bounds disk_use_{context_};
+  memory_bounds memory_use_{context_};
   disk_mistakes disks_{context_};
-  stray_servers strays_{context_};
+  stray_servers strays_{context_, admin_};
+  bool monitors_ = false;
+  std::optional<fault> maintenance_;
+  std::optional<fault> late_keep_alive_;
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;

@@ -83,7 +83,7 @@ class disaster {
  private:
   [[nodiscard]] extra_server& first() const { return *servers_.front(); }
   void report(const char* check, std::string sentence) const {
-    context_.report(check, std::move(sentence), first().setup().name);
+    context_.report(check, std::move(sentence), cluster_.machine_of(replica_).name());
   }
   [[nodiscard]] sim_duration time_limit() const {
     return 20 * second + 40 * cluster_.election_timeout();
@@ -292,7 +292,7 @@ void restore_after_disaster(operator_context& context, const fault& f, disk& bac
   const actors::member& self = context.cluster.members()[replica];
   const auto saved = actors::inspect_snapshot(backups, backup_path);
   if (!saved.ok())
-    return context.report("backups are complete", saved.status().ToString(), self.name);
+    return context.report("backups are complete", saved.status().ToString(), operator_name);
   const auto restore = [&](disk& media) {
     return actors::restore_snapshot(
         backups,

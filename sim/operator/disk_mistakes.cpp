@@ -46,12 +46,8 @@ void disk_mistakes::slow_down_all(const fault& f) {
       f,
       {{}, absl::StrCat("all disks take ", sync / millisecond, " ms for a sync")},
       [&c, before = c.properties().committed()] { return c.properties().committed() != before; });
-  const auto set = [&c](sim_duration time) {
-    for (std::size_t i = 0; i < c.replicas(); ++i)
-      c.manner_of(i).sync_takes = time;
-  };
-  set(sync);
-  context_.world.after(f.duration, process_id{}, [set] { set(0); });
+  context_.set_sync_time(sync);
+  context_.world.after(f.duration, process_id{}, [this] { context_.set_sync_time(0); });
 }
 
 bool disk_mistakes::can_damage_snapshot() const {
@@ -211,7 +207,8 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
   };
   context_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
     if (founder_->start().ok())
-      context_.report("one cluster", "starts its second cluster again", founder_->setup().name);
+      context_.report(
+          "one cluster", "starts its second cluster again", c.machine_of(replica).name());
     founder_.reset();
     block(to_clients, false);
     c.hold(replica, false);

@@ -4,7 +4,6 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <memory>
 #include <vector>
 
 namespace atomix::sim {
@@ -40,7 +39,7 @@ std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_
 
 /// Only a bare majority runs, and the operator removes one of its members by mistake. The leader
 /// has not yet noticed that the others are down.
-void remove_needed_member(operator_context& context) {
+void remove_needed_member(operator_context& context, admin_client& admin) {
   cluster& c = context.cluster;
   const auto leader = c.leader();
   std::vector<std::size_t> running;
@@ -50,16 +49,13 @@ void remove_needed_member(operator_context& context) {
   context.wait(c.election_timeout() / 2);  // their last answers have arrived
   if (c.leader() != leader) return;
   if (c.properties().committed_under().voters.size() != c.replicas()) return;
-  const auto is_answered = std::make_shared<bool>(false);
-  c.actors_of(*leader)->remove_member(
-      c.members()[running.front()].name,
-      [is_answered](const absl::Status&) { *is_answered = true; });
-  context.wait_until([&] { return *is_answered; }, 4 * c.election_timeout());
+  const admin_request removal{admin_verb::remove, c.members()[running.front()].name};
+  admin.ask_and_wait(*leader, removal, 4 * c.election_timeout());
 }
 
 }  // namespace
 
-void inspect(operator_context& context, const fault& f) {
+void inspect(operator_context& context, admin_client& admin, const fault& f) {
   cluster& c = context.cluster;
   // The leader notices a member that is cut off after an election timeout.
   context.wait(time_to_hand_over + time_to_stop + c.election_timeout());
@@ -81,7 +77,7 @@ void inspect(operator_context& context, const fault& f) {
     c.end(victim, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
   }
   context.announce(f, told, [] { return true; });
-  if (f.detail % 2 == 1) remove_needed_member(context);
+  if (f.detail % 2 == 1) remove_needed_member(context, admin);
   if (!writes_go_on(context, 10 * second + 40 * c.election_timeout())) {
     context.report(
         "status is a promise",
@@ -102,8 +98,7 @@ void elect_with_slow_disks(operator_context& context) {
   const auto leader = c.leader();
   if (!leader) return;
   const sim_duration sync = c.election_timeout() * 7 / 4;
-  for (std::size_t i = 0; i < c.replicas(); ++i)
-    c.manner_of(i).sync_takes = sync;
+  context.set_sync_time(sync);
   c.end(*leader, ending::killed);
   c.start_again(*leader);
   if (!writes_go_on(context, 10 * second + 150 * c.election_timeout())) {
@@ -112,8 +107,7 @@ void elect_with_slow_disks(operator_context& context) {
         absl::StrCat("nothing is committed while syncs take ", sync / millisecond, " ms"),
         "replicas");
   }
-  for (std::size_t i = 0; i < c.replicas(); ++i)
-    c.manner_of(i).sync_takes = 0;
+  context.set_sync_time(0);
 }
 
 }  // namespace atomix::sim

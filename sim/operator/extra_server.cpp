@@ -20,7 +20,7 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   world& where = context_.world;
   const host_id host = context_.network.paths().find(setup_.listen.host);
   const std::string lane =
-      host == context_.host() ? operator_name : context_.cluster.members()[host].name;
+      host == context_.host() ? operator_name : context_.cluster.machine_of(host).name();
   is_alive_ = std::make_shared<bool>(true);
   context_.network.paths().set_power(host, true);
   process_ = std::make_unique<process>(where, lane, local_clock{});
@@ -45,7 +45,9 @@ bool extra_server::start_or_report(actors::core_observer* observer) {
   const absl::Status started = start(observer);
   if (!started.ok()) {
     context_.report(
-        "recovery", "a server of the operator does not start: " + started.ToString(), setup_.name);
+        "recovery",
+        "its server " + setup_.name + " does not start: " + started.ToString(),
+        operator_name);
   }
   return started.ok();
 }

@@ -6,10 +6,15 @@
 #include "sim/recording/recorder.hpp"
 
 #include "net/wire.pb.h"
+#include "resources/session.pb.h"
+
+#include "raft/core/configuration.hpp"
+#include "raft/core/log_view.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -18,6 +23,10 @@ namespace {
 
 constexpr sim_duration poll_interval = 50 * millisecond;
 constexpr std::uint16_t first_operator_port = 6'000;
+/// Disk work and frames that a fault has delayed are done by then.
+constexpr sim_duration aftermath = 5'500 * millisecond;
+/// Below it, one slow sync can cost an election.
+constexpr sim_duration steady_election_timeout = 200 * millisecond;
 
 }  // namespace
 
@@ -75,6 +84,38 @@ void operator_context::report(
   if (!world.halted()) violations.add(check, std::move(sentence), who);
 }
 
+void operator_context::set_sync_time(sim_duration time) const {
+  for (std::size_t i = 0; i < cluster.replicas(); ++i)
+    cluster.manner_of(i).sync_takes = time;
+}
+
+std::unique_ptr<actors::member_connection> operator_context::connect(std::size_t replica) {
+  const host_id here = host();
+  const host_id there = cluster.host_of_replica(replica);
+  links& paths = network.paths();
+  const link_quality whole{paths.normal().base, paths.normal().tail};
+  paths.set_quality(here, there, whole);
+  paths.set_quality(there, here, whole);
+  return std::make_unique<actors::member_connection>(*port_, cluster.members()[replica].address);
+}
+
+raft::configuration operator_context::committed_members() const {
+  const std::vector<committed_entry>& entries = cluster.properties().log();
+  const auto last = std::find_if(entries.rbegin(), entries.rend(), [](const committed_entry& e) {
+    return e.entry.kind == raft::entry_kind::configuration;
+  });
+  if (last == entries.rend()) return {};
+  return raft::decode_configuration(last->entry.data.view()).value_or(raft::configuration{});
+}
+
+std::uint64_t operator_context::log_bytes(index_t after, index_t last) {
+  const std::vector<committed_entry>& entries = cluster.properties().log();
+  for (std::size_t i = log_bytes_upto_.size() - 1; i < entries.size(); ++i)
+    log_bytes_upto_.push_back(log_bytes_upto_.back() + raft::log_view::cost(entries[i].entry));
+  const std::uint64_t end = std::min<std::uint64_t>(last.value(), entries.size());
+  return log_bytes_upto_[end] - log_bytes_upto_[std::min(after.value(), end)];
+}
+
 void operator_context::when(condition holds, sim_time until, std::function<void()> act) {
   if (holds()) return act();
   if (world.now() + poll_interval >= until) return;
@@ -102,6 +143,44 @@ bool operator_context::wait_until(const condition& holds, sim_duration limit) {
 
 void operator_context::wait(sim_duration time) {
   wait_until([] { return false; }, time);
+}
+
+bool operator_context::wait_until_steady(sim_duration limit) {
+  if (cluster.election_timeout() < steady_election_timeout) return false;
+  wait_until([this] { return world.now() >= faults_ended_ + aftermath; }, aftermath);
+  const auto is_steady = [this] {
+    return cluster.leader() && (cluster.replicas() < 3 || is_settled()) && cluster.are_all_linked();
+  };
+  if (!wait_until(is_steady, limit)) return false;
+  wait(cluster.election_timeout());  // the leader has heard from all
+  return wait_until(is_steady, limit);
+}
+
+session_id operator_context::open_session(std::uint64_t timeout_ms) {
+  const auto leader = cluster.leader();
+  if (!leader) return {};
+  log::Entry entry;
+  entry.mutable_open_session()->set_token(new_uuid());
+  entry.mutable_open_session()->set_timeout_ms(timeout_ms);
+  wire::Request request;
+  request.mutable_open_session()->set_token(entry.open_session().token());
+  request.mutable_open_session()->set_entry(entry.SerializeAsString());
+  std::optional<session_id> opened;
+  const auto connection = connect(*leader);
+  connection->ask(std::move(request), [&opened](const absl::StatusOr<wire::Response>& answer) {
+    opened = session_id{answer.ok() ? answer->session_opened().session() : 0};
+  });
+  wait_until([&opened] { return opened.has_value(); }, 500 * millisecond);
+  return opened.value_or(session_id{});
+}
+
+std::optional<member_status> operator_context::status_of(std::size_t replica) {
+  actors::replica_actors* const running = cluster.actors_of(replica);
+  if (running == nullptr) return std::nullopt;
+  const auto given = std::make_shared<std::optional<member_status>>();
+  running->report({}, [given](member_status status) { *given = std::move(status); });
+  wait_until([&given] { return given->has_value(); }, 500 * millisecond);
+  return *given;
 }
 
 actors::member_answers operator_context::ask_all(const std::vector<net::address>& servers) {

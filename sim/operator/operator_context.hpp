@@ -3,11 +3,13 @@
 /// partition cuts off, and ways to wait.
 #pragma once
 
+#include "actors/base/member_question.hpp"
 #include "actors/health/cluster_health.hpp"
 #include "sim/faults/fault_actions.hpp"
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +44,14 @@ class operator_context : public operator_parts {
   void announce(const fault& f, told_fault what, condition mattered) const;
   /// Reports a violation, unless the run has ended.
   void report(const char* check, std::string sentence, const std::string& who) const;
+  /// Of the logs of all replicas. 0: as usual.
+  void set_sync_time(sim_duration time) const;
+  /// To the replica's gateway. As with TCP, frames arrive once and in order.
+  [[nodiscard]] std::unique_ptr<actors::member_connection> connect(std::size_t replica);
+  /// The last configuration in the committed log; an empty one if there is none.
+  [[nodiscard]] raft::configuration committed_members() const;
+  /// What the committed entries behind `after`, up to `last`, count for in limits.
+  [[nodiscard]] std::uint64_t log_bytes(index_t after, index_t last);
 
   // During the faults.
   /// Calls `act` as soon as `holds` is true; never, if that is not so by `until`.
@@ -53,6 +63,14 @@ class operator_context : public operator_parts {
   /// False if `holds` is still false after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit);
   void wait(sim_duration time);
+  void note_end_of_faults() { faults_ended_ = world.now(); }
+  /// Waits until no fault has an effect any more, and all members vote and are connected. False if
+  /// that is not so after `limit`, or elections are so short that they fail by chance.
+  [[nodiscard]] bool wait_until_steady(sim_duration limit);
+  /// Opens a session at the leader, and leaves it without a client. None if that fails.
+  session_id open_session(std::uint64_t timeout_ms);
+  /// As the replica's metrics have it. None if it does not answer.
+  [[nodiscard]] std::optional<member_status> status_of(std::size_t replica);
   /// As `atomix status` does.
   [[nodiscard]] actors::cluster_health health_of(const std::vector<net::address>& servers);
 
@@ -63,6 +81,8 @@ class operator_context : public operator_parts {
   host_id host_ = 0;
   std::uint16_t ports_used_ = 0;
   std::uint64_t drawn_ = 0;  // UUIDs and disks
+  sim_time faults_ended_ = 0;
+  std::vector<std::uint64_t> log_bytes_upto_{0};  // by index
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
   actors::world actor_world_;

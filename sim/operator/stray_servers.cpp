@@ -57,7 +57,9 @@ void stray_servers::remove_newcomer(sim_time until) {
   context_.when(
       [this, &c] { return is_admitted_ && c.leader(); },
       until,
-      [&c] { c.actors_of(*c.leader())->remove_member("stray", [](const absl::Status&) {}); });
+      [this, &c] {
+        admin_.ask(*c.leader(), {admin_verb::remove, "stray"});
+      });
 }
 
 void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
@@ -69,8 +71,8 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
     if (is_named && was_removed_) {
       context_.report(
           "removed members stay out",
-          "is admitted again after its removal",
-          newcomer_->setup().name);
+          "its server " + newcomer_->setup().name + " is admitted again after its removal",
+          operator_name);
     }
     was_removed_ = is_admitted_ && !is_named;
     is_admitted_ = is_admitted_ || is_named;
@@ -135,8 +137,13 @@ void stray_servers::check_clones() {
     if (hosts.empty()) continue;
     context_.report(
         "copies stay apart",
-        absl::StrCat("its clone dials ", *hosts.begin(), ", or sends clients there"),
-        clone->setup().name);
+        absl::StrCat(
+            "the clone of ",
+            clone->setup().name,
+            " dials ",
+            *hosts.begin(),
+            ", or sends clients there"),
+        operator_name);
   }
 }
 

@@ -2,6 +2,7 @@
 /// \file Servers that are started by mistake, or for a test, beside the running cluster.
 #pragma once
 
+#include "sim/operator/admin_client.hpp"
 #include "sim/operator/extra_server.hpp"
 
 #include <memory>
@@ -11,7 +12,8 @@ namespace atomix::sim {
 
 class stray_servers {
  public:
-  explicit stray_servers(operator_context& context) : context_(context) {}
+  stray_servers(operator_context& context, admin_client& admin)
+      : context_(context), admin_(admin) {}
 
   /// A server joins with the name of a member (`twin`), or with a `wrong_address`.
   void start_newcomer(const fault& f);
@@ -29,6 +31,7 @@ class stray_servers {
   void check_clones();
 
   operator_context& context_;
+  admin_client& admin_;
   std::unique_ptr<extra_server> newcomer_;  // one at a time
   node_id newcomer_id_;
   bool is_twin_ = false;

@@ -87,6 +87,7 @@ class simulation {
     report.played = scenario_;
     faults_.set_core(scenario_.core);
     injector_.play(scenario_.faults);
+    if (options_.about == nullptr) operator_.monitor();
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
     if (options_.calm_end) {

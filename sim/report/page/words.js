@@ -75,6 +75,10 @@ const FAULT_WORDS = {
   'inspection': 'as many members fail as status says the cluster survives',
   'restored-backup': 'the cluster is lost, and a backup is restored',
   'recovered-disk': 'the cluster is lost, and the disk of one member is recovered',
+  'transferred-leader': 'the leader is asked to hand leadership over',
+  'replaced-member': 'a server with another name takes the place of one member',
+  'maintenance': 'transfers, removals and replacements while no fault prevents them',
+  'late-keep-alive': 'a keep-alive arrives when its session is just overdue',
   'left-out': 'the others must do without it from now on',
 };
 // Each resource may have an order of its calls that explains them, and all of them together none.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M46.
+// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M46
+// and M55 to M62.
 
 #include <cstdint>
 
@@ -43,6 +44,41 @@ TEST(cluster_operator, a_report_changes_nothing) {
     options.record = true;
     EXPECT_EQ(clean_run(options).trace_hash, hash);
   }
+}
+
+/// Three replicas, one client that only keeps its session alive, and this fault.
+scenario scenario_with(const fault& f) {
+  scenario s;
+  s.time = 3 * second;
+  s.cluster.replicas = 3;
+  s.cluster.clients = 1;
+  s.faults.faults = {f};
+  return s;
+}
+
+TEST(cluster_operator, leaders_and_followers_are_removed_and_replaced) {
+  for (const fault_kind kind : {fault_kind::removed_member, fault_kind::replaced_member}) {
+    for (std::size_t target = 0; target < 3; ++target) {
+      const fault f{kind, 2 * second, 100 * millisecond, target, 0, 1};
+      EXPECT_EQ(clean_run(scenario_with(f)).mattered[kind], 1U) << to_string(kind) << target;
+    }
+  }
+}
+
+// The leader held the keep-alive back for a transfer, and closed the session right behind it.
+TEST(regression, a_held_keep_alive_keeps_an_overdue_session) {
+  const fault f{.kind = fault_kind::late_keep_alive, .detail = 2};
+  run_report report = clean_run(scenario_with(f));
+  EXPECT_EQ(report.mattered[f.kind], 1U);
+}
+
+// The next leader had no acknowledgement yet, refused the repeated request, and then completed the
+// removal.
+TEST(regression, a_removal_that_is_under_way_is_not_refused) {
+  const fault removal{fault_kind::removed_member, 2 * second, 100 * millisecond};
+  scenario s = scenario_with({fault_kind::slow_disks, 1'900 * millisecond, 1'100 * millisecond});
+  s.faults.faults.push_back(removal);
+  EXPECT_EQ(clean_run(s).mattered[removal.kind], 1U);
 }
 
 // The connection for a member's old number was taken for one to its replacement.

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Whether the answer to a transfer or a removal is true, judged by the states that the asked
+/// server went through between request and answer.
+#pragma once
+
+#include <absl/status/status.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix::sim {
+
+enum class admin_verb : std::uint8_t { transfer, remove };
+
+struct admin_request {
+  admin_verb verb = admin_verb::transfer;
+  std::string name;  ///< of a member; a transfer may name none
+  /// "the removal of n2"
+  [[nodiscard]] std::string words() const;
+};
+
+struct admin_answer {
+  absl::Status status;
+  std::string leader = {};  ///< after a transfer
+};
+
+/// Of the member that a request names, in a configuration.
+enum class member_standing : std::uint8_t {
+  unknown,  ///< a log of format 1 has no names
+  absent,
+  member,
+  leaving,  ///< only the old half of a joint configuration has it
+};
+
+struct server_state {
+  bool leads = false;
+  std::optional<std::string> leader = {};     ///< empty: its name is not known there
+  std::optional<std::string> successor = {};  ///< to which it hands over
+  member_standing named = member_standing::unknown;
+  friend bool operator==(const server_state&, const server_state&) = default;
+};
+
+/// Why the answer is false; empty if it is true. `committed`: the standing of the named member in
+/// the committed configuration, when the answer has arrived.
+[[nodiscard]] std::string fault_of_answer(
+    const admin_request& request,
+    const admin_answer& answer,
+    const std::vector<server_state>& states,
+    member_standing committed);
+
+}  // namespace atomix::sim
