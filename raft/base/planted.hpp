@@ -68,6 +68,14 @@ enum class bug : std::uint8_t {
   send_ends_with_handle,
   listener_ignores_key,
   events_not_awaited,
+  finished_transfer_keeps_log,
+  held_proposals_unseen,
+  transfer_ignores_name,
+  running_removal_refused,
+  removal_answered_early,
+  old_snapshots_stay,
+  cache_never_trimmed,
+  replaced_member_stays,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -62,6 +62,14 @@ constexpr zoo_entry zoo_entries[] = {
     {"M52", bug::send_ends_with_handle, 1, "send-ends-with-handle", "a group's send fails if its handle is destroyed while it waits", "", {}},
     {"M53", bug::listener_ignores_key, 2, "listener-ignores-key", "a listener of one key gets the changes of other keys", "", {}},
     {"M54", bug::events_not_awaited, 2, "events-not-awaited", "publish_and_wait returns before the subscribers have the message", "", {}},
+    {"M55", bug::finished_transfer_keeps_log, 2, "finished-transfer-keeps-log", "a finished snapshot transfer keeps the log from being cut", "", {}},
+    {"M56", bug::held_proposals_unseen, 4, "held-proposals-unseen", "a session is closed right behind a keep-alive that waits for a transfer of leadership", "", {}},
+    {"M57", bug::transfer_ignores_name, 1, "transfer-ignores-name", "leadership goes to another member than the named one", "", {}},
+    {"M58", bug::running_removal_refused, 3, "running-removal-refused", "a removal that is under way is reported as refused", "", {}},
+    {"M59", bug::removal_answered_early, 2, "removal-answered-early", "a removal is reported as done before it is committed", "", {}},
+    {"M60", bug::old_snapshots_stay, 1, "old-snapshots-stay", "old snapshots are not removed", "", {}},
+    {"M61", bug::cache_never_trimmed, 1, "cache-never-trimmed", "applied entries stay in memory", "", {}},
+    {"M62", bug::replaced_member_stays, 2, "replaced-member-stays", "a member keeps its vote beside its replacement of another name", "", {}},
     {"M67", bug::new_majority_commits, 3, "new-majority-commits", "during a joint change the new majority alone commits", "thesis 4.3", {}},
 };
 // clang-format on
