@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/invariants/disk_audit.hpp"
 
-#include "raft/core/quorum.hpp"
+#include "sim/invariants/majorities.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -89,7 +89,7 @@ void disk_audit::check_majority(
   const auto holds_it = [&holding](node_id id) {
     return holding.contains(id);
   };
-  if (members.voters.empty() || raft::has_quorum(members, holds_it)) return;
+  if (members.voters.empty() || is_majority(members, holds_it)) return;
   findings_.add(
       "committed entries are durable",
       absl::StrFormat(

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // How leaders are held on to (thesis 4.2.3, 9.6): by those who follow, who vote, and who lead.
+#include "sim/invariants/majorities.hpp"
 #include "sim/invariants/quorum_properties.hpp"
 #include "sim/recording/wire_words.hpp"
-
-#include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -75,8 +74,8 @@ void quorum_properties::check_campaign(
     handed_over_.emplace(now.state.term, now.self);
     return;
   }
-  const bool could = raft::has_quorum(
-      node.members, [&](node_id id) { return id == now.self || allowed.contains(id); });
+  const bool could =
+      is_majority(node.members, [&](node_id id) { return id == now.self || allowed.contains(id); });
   if (now.role != raft::role_name::candidate || could) return;
   add("pre-vote before elections",
       absl::StrFormat(
@@ -125,7 +124,7 @@ void quorum_properties::check_stepped_down(
     const auto since = node.heard.find(id);
     return id == now.self || (since != node.heard.end() && has_just_heard(now.self, since->second));
   };
-  if (!raft::has_quorum(node.members, is_heard)) return;
+  if (!is_majority(node.members, is_heard)) return;
   const auto heard = std::count_if(
       node.heard.begin(), node.heard.end(), [&](const auto& each) { return is_heard(each.first); });
   add("leader stickiness",

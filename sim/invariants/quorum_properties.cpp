@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/invariants/quorum_properties.hpp"
 
+#include "sim/invariants/majorities.hpp"
 #include "sim/recording/wire_words.hpp"
-
-#include "raft/core/quorum.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -207,7 +206,7 @@ void quorum_properties::check_elected(const node_facts& leader) {
   const auto voted = [&leader](node_id id) {
     return leader.ballots.contains(id);
   };
-  if (raft::has_quorum(leader.members, voted)) return;
+  if (is_majority(leader.members, voted)) return;
   add("elected by a majority",
       absl::StrFormat(
           "leads term %d with %d of %d votes (%s), but needs %d",
@@ -250,7 +249,7 @@ void quorum_properties::check_read(
     const auto last = node.confirmed.find(id);
     return id == self || (last != node.confirmed.end() && last->second > asked.rounds_begun);
   };
-  if (raft::has_quorum(node.members, has_confirmed)) return;
+  if (is_majority(node.members, has_confirmed)) return;
   const auto others =
       std::count_if(node.confirmed.begin(), node.confirmed.end(), [&](const auto& each) {
         return has_confirmed(each.first);
@@ -274,7 +273,7 @@ void quorum_properties::check_majority(node_id self, std::uint64_t ticks) {
   const auto is_heard = [&](node_id id) {
     return id == self || leader.silence[id] <= election_ticks_ + 1;
   };
-  if (raft::has_quorum(leader.members, is_heard)) return;
+  if (is_majority(leader.members, is_heard)) return;
   std::set<node_id> heard;
   for (const auto& [id, since] : leader.silence)
     if (&nodes_[id] != &leader && since <= election_ticks_ + 1) heard.insert(id);
@@ -303,12 +302,12 @@ void quorum_properties::check_prompt(
   } else {
     return;
   }
-  const index_t common = raft::quorum_index(leader.members, [&](node_id id) {
-    const auto held = leader.held.find(id);
-    return held == leader.held.end() ? index_t{} : held->second;
-  });
-  const bool counts = !common.is_none() && leader.log[common.value() - 1] == leader.term;
-  if (!counts || common <= now.commit) return;
+  index_t common = now.commit;
+  for (const auto& each : leader.held) {
+    const index_t upto = each.second;
+    if (upto > common && is_held_by_majority(leader.members, leader.held, upto)) common = upto;
+  }
+  if (common == now.commit || leader.log[common.value() - 1] != leader.term) return;
   add("commits are prompt",
       absl::StrFormat(
           "knows that a majority has index %d of its term, but has committed up to %d only",
@@ -317,17 +316,12 @@ void quorum_properties::check_prompt(
       leader);
 }
 
-/// Thesis 4.3. Counts by itself, so that it also finds a fault in `raft/core/quorum.cpp`.
+/// Thesis 4.3.
 void quorum_properties::check_joint_commit(node_facts& leader, const raft::status& now) {
   const index_t at = leader.joint_at;
-  const auto is_held_by = [&](const std::set<node_id>& half) {
-    const auto holders =
-        std::count_if(half.begin(), half.end(), [&](node_id id) { return leader.held[id] >= at; });
-    return 2 * static_cast<std::size_t>(holders) > half.size();
-  };
   if (!at.is_none() && at <= now.commit) {
     leader.joint_at = {};
-    if (!is_held_by(leader.joint.voters) || !is_held_by(leader.joint.outgoing)) {
+    if (!is_held_by_majority(leader.joint, leader.held, at)) {
       add("joint consensus",
           absl::StrFormat(
               "commits the joint configuration at index %d without a majority of both %s and %s",
@@ -344,7 +338,7 @@ void quorum_properties::check_joint_commit(node_facts& leader, const raft::statu
 }
 
 bool quorum_properties::could_win(const node_facts& candidate) const {
-  return !candidate.gone && raft::has_quorum(candidate.members, [&](node_id id) {
+  return !candidate.gone && is_majority(candidate.members, [&](node_id id) {
     const auto voter = nodes_.find(id);
     return voter != nodes_.end() && !voter->second.gone && !voter->second.members.voters.empty()
            && candidate.last() >= voter->second.last();
