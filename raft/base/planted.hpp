@@ -59,6 +59,10 @@ enum class bug : std::uint8_t {
   unfinished_restore_starts,
   status_ignores_lag,
   removal_trusts_old_answers,
+  log_restart_unmarked,
+  removal_before_directory_sync,
+  log_cut_to_newest_snapshot,
+  queue_bytes_not_restored,
 };
 
 #ifdef ATOMIX_SIMULATION

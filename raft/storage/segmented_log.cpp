@@ -3,6 +3,7 @@
 
 #include "raft/base/check.hpp"
 #include "raft/base/fault_point.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/record.hpp"
 
@@ -31,6 +32,7 @@ segmented_log::segmented_log(file_system& files, const log_options& options, par
       next_batch_(p.scanned.next_batch),
       state_(p.scanned.recovered.state),
       position_(p.scanned.position),
+      last_written_(p.scanned.index.last()),
       is_format_1_(p.owner.format == 1),
       is_outdated_(p.scanned.is_outdated),
       owner_(std::move(p.owner)),
@@ -64,6 +66,17 @@ absl::Status segmented_log::append_anew(
 
 absl::Status segmented_log::begin_behind(index_t index) {
   if (auto s = begin_format_3(); !s.ok()) return s;
+  // A recovery sees a new beginning only if the header does not continue the log. If the old log
+  // ends at `index`, a segment without entries ends it earlier first.
+  if (index == last_written_ && !planted(bug::log_restart_unmarked)) {
+    const save_batch vote_only{true, state_, {}, {}};
+    if (auto s = restart_behind(index.previous()); !s.ok()) return s;
+    if (auto s = append_records({&vote_only, 1}); !s.ok()) return s;
+  }
+  return restart_behind(index);
+}
+
+absl::Status segmented_log::restart_behind(index_t index) {
   // Records of the old log and of the new one are in different segments: their headers say where
   // each begins.
   if (position_ != 0) {
@@ -216,6 +229,7 @@ void segmented_log::publish() {
     if (index_.place(placed.index, placed.location)) ++replacements_;
   }
   published_ = position_;
+  last_written_ = index_.last();
 }
 
 /// After a failed write or sync nobody knows what is on the media: the first error is the last

@@ -56,6 +56,7 @@ class segmented_log final : public log {
   absl::Status switch_segment(std::uint64_t size);
   absl::Status begin_format_2(absl::Span<const save_batch> batches);
   absl::Status begin_format_3();
+  absl::Status restart_behind(index_t index);
   absl::Status append_records(absl::Span<const save_batch> batches);
   absl::Status append_anew(absl::Span<const save_batch> batches, std::size_t beginning);
   absl::Status note_prepared();
@@ -82,6 +83,7 @@ class segmented_log final : public log {
   std::uint64_t next_batch_;
   hard_state state_;
   std::uint64_t position_;
+  index_t last_written_;  // where a recovery would find the end of the log
   bool is_format_1_;
   const bool is_outdated_;
 

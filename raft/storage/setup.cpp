@@ -3,6 +3,7 @@
 #include "raft/storage/setup.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/log.hpp"
@@ -94,25 +95,28 @@ absl::Status release_segments(
 }
 
 /// What a snapshot stands for, and what an interrupted write has left.
-absl::Status remove_leftovers(
-    file_system& files,
-    const std::string& directory,
-    const identity& owner,
-    const found_snapshots& snapshots) {
-  const auto names = files.list(directory);
-  if (!names.ok()) return names.status();
-  for (const std::string& name : *names) {
+std::vector<std::string> leftovers_among(
+    const std::vector<std::string>& names, const identity& owner, index_t older_snapshot) {
+  std::vector<std::string> found;
+  for (const std::string& name : names) {
     const auto sequence = sequence_of(name);
-    const bool is_gone = (sequence && *sequence < owner.first) || name.ends_with(".snapshot.new");
-    if (!is_gone) continue;
-    if (auto s = files.remove(absl::StrCat(directory, "/", name)); !s.ok()) return s;
+    if ((sequence && *sequence < owner.first) || name.ends_with(".snapshot.new"))
+      found.push_back(name);
   }
-  const index_t oldest = snapshots.older.id.index;
-  for (const index_t index : snapshots_among(*names)) {
-    if (oldest.is_none() || index >= oldest) continue;
-    if (auto s = files.remove(absl::StrCat(directory, "/", snapshot_name(index))); !s.ok())
-      return s;
+  for (const index_t index : snapshots_among(names))
+    if (index < older_snapshot) found.push_back(snapshot_name(index));
+  return found;
+}
+
+absl::Status remove_leftovers(
+    file_system& files, const log_options& o, const std::vector<std::string>& leftovers) {
+  // The last process may have ended between the rename that made them needless and its sync.
+  const bool needs_sync = !leftovers.empty() && o.level == durability::disk;
+  if (needs_sync && !planted(bug::removal_before_directory_sync)) {
+    if (auto s = files.sync_directory(o.directory); !s.ok()) return s;
   }
+  for (const std::string& name : leftovers)
+    if (auto s = files.remove(absl::StrCat(o.directory, "/", name)); !s.ok()) return s;
   return absl::OkStatus();
 }
 
@@ -206,8 +210,8 @@ absl::StatusOr<std::unique_ptr<log>> log::open(
 
   const bool durable = options.level == durability::disk;
   scanned_log* const scanned = &contents->log;
-  if (auto s = remove_leftovers(files, options.directory, owner, contents->snapshots); !s.ok())
-    return s;
+  const auto leftovers = leftovers_among(*names, owner, contents->snapshots.older.id.index);
+  if (auto s = remove_leftovers(files, options, leftovers); !s.ok()) return s;
   if (auto s = check_members(files, options, owner, scanned->recovered); !s.ok()) return s;
   if (auto s = release_segments(files, options, owner, *scanned); !s.ok()) return s;
   if (auto s = settle_log(files, options.directory, *scanned, durable); !s.ok()) return s;

@@ -104,6 +104,7 @@ std::uint64_t disk::used_bytes() const {
 std::unique_ptr<disk> disk::copy_of_media() const {
   auto copy = std::make_unique<disk>(prng{0});
   copy->directories_ = directories_;
+  copy->was_altered_ = was_altered_;
   for (const auto& [path, file] : durable_) {
     auto same = std::make_shared<inode>();
     same->cache = same->media = file->media;  // shares the pages
@@ -112,11 +113,36 @@ std::unique_ptr<disk> disk::copy_of_media() const {
   return copy;
 }
 
+std::unique_ptr<disk> disk::copy_after_crash(prng chance) const {
+  auto copy = std::make_unique<disk>(chance);
+  copy->directories_ = directories_;
+  copy->was_altered_ = was_altered_;
+  copy->durable_ = durable_;
+  copy->unsynced_names_ = unsynced_names_;
+  copy->in_flight_ = in_flight_;
+  std::map<const inode*, inode_ref> twins;  // only looked up: the order does not matter
+  const auto use_twin = [&twins](inode_ref& file) {
+    if (file == nullptr) return;
+    inode_ref& twin = twins[file.get()];
+    if (twin == nullptr) twin = std::make_shared<inode>(*file);
+    file = twin;
+  };
+  for (auto& [path, file] : copy->durable_)
+    use_twin(file);
+  for (operation& each : copy->unsynced_names_)
+    use_twin(each.target);
+  for (operation& each : copy->in_flight_)
+    use_twin(each.target);
+  copy->crash();
+  return copy;
+}
+
 std::string disk::media_of(const std::string& path, std::uint64_t offset, std::size_t size) const {
   return durable_.at(path)->media.read(offset, size);
 }
 
 void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes) {
+  was_altered_ = true;
   inode& file = *durable_.at(path);
   file.media.write(offset, bytes);
   file.cache.write(offset, bytes);

@@ -64,6 +64,8 @@ class disk final : public raft::file_system {
   [[nodiscard]] std::uint64_t used_bytes() const;
   /// A disk that holds what these media hold for certain, whatever happens: all that was synced.
   [[nodiscard]] std::unique_ptr<disk> copy_of_media() const;
+  /// A disk that holds what `crash` could leave of this one now.
+  [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng chance) const;
   /// Whether the media hold a file of that name.
   [[nodiscard]] bool has_durable(const std::string& path) const { return durable_.contains(path); }
   /// What the media hold there. Requires: the file's name is durable.
@@ -72,6 +74,8 @@ class disk final : public raft::file_system {
   /// Bytes turn into others by themselves, on the media and in the cache. Requires: the file's name
   /// is durable, and nobody is writing these bytes.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
+  /// Whether that has happened to this disk, or to the one that it is a copy of.
+  [[nodiscard]] bool was_altered() const { return was_altered_; }
   /// The sector there cannot be read any more, until `find_sectors`. A copy of the media can.
   void lose_sector(const std::string& path, std::uint64_t offset) { lost_.insert({path, offset}); }
   void find_sectors() { lost_.clear(); }
@@ -120,6 +124,7 @@ class disk final : public raft::file_system {
   prng chance_;   // how much of a failing write is written
   prng crashes_;  // a generator for each
   disk_counts counts_;
+  bool was_altered_ = false;
   std::uint64_t life_ = 0;  // which process may use its files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};
   planned_fault sync_fault_;

@@ -171,6 +171,38 @@ TEST(logs, begin_anew_behind_a_snapshot_that_they_do_not_reach_or_contradict) {
   }
 }
 
+// The header of the new segment looked as if it continued the old log.
+TEST(logs, keep_the_entries_after_a_snapshot_that_contradicts_their_last_entry) {
+  const auto d = disk_with_log();
+  const save_batch later = entries_of(2, 41, 42);
+  {
+    const opened o = open_log(*d);
+    ASSERT_TRUE(take(*d, start_at(40, 2), {"state"}).ok());
+    save_batch anew = later;
+    anew.begins_behind = index_t{40};
+    ASSERT_TRUE(append_one(**o.writer, anew).ok());
+  }
+  const opened o = open_log(*d);
+  ASSERT_TRUE(o.writer.ok()) << o.writer.status();
+  EXPECT_EQ(o.found.recovered.entries, later.entries);
+}
+
+TEST(logs, remove_old_segments_at_a_start_only_when_the_cut_is_durable) {
+  const auto d = disk_with_log();
+  ASSERT_TRUE(take(*d, start_at(30), {"state"}).ok());
+  {
+    const opened o = open_log(*d);
+    d->fail_next_sync(absl::InternalError("of the directory"), 1);
+    ASSERT_FALSE((*o.writer)->cut(start_at(20).id, start_at(30).id).ok());
+  }
+  d->complete_syncs();
+  ASSERT_TRUE(open_log(*d).writer.ok());
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const auto left = d->copy_after_crash(prng{seed});
+    ASSERT_EQ(open_log(*left).writer.status(), absl::OkStatus());
+  }
+}
+
 TEST(logs, begin_anew_while_they_are_in_use) {
   sim::disk d(prng(1));
   {
