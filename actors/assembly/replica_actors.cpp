@@ -30,7 +30,15 @@
 namespace atomix::actors {
 namespace {
 
-constexpr std::size_t part_bytes_min = 4U << 10U;  // of a snapshot
+std::size_t part_bytes_of(const replica_setup& setup) {
+  constexpr std::size_t part_bytes_min = 4U << 10U;
+  return setup.part_bytes != 0 ? setup.part_bytes : std::max(setup.frame_bytes_max, part_bytes_min);
+}
+
+std::size_t slice_bytes_of(const replica_setup& setup) {
+  if (setup.slice_bytes != 0) return setup.slice_bytes;
+  return std::clamp<std::size_t>(setup.snapshot_bytes / 32, 32, slice_bytes_max);
+}
 
 std::string name_in(const replica_view& view, node_id id) {
   const auto known = view.names.find(id);
@@ -208,7 +216,7 @@ snapshot_keeper_parts running_replica::parts_of_keeper(const raft::opened_log& f
   parts.directory = setup_.directory;
   parts.durable = setup_.durability == raft::durability::disk;
   parts.log_bytes = setup_.snapshot_bytes;
-  parts.part_bytes = std::max(setup_.frame_bytes_max, part_bytes_min);
+  parts.part_bytes = part_bytes_of(setup_);
   parts.newest = found.recovered.start.id;
   parts.newest_bytes = found.snapshot_bytes;
   parts.older = found.older_snapshot;
@@ -284,7 +292,7 @@ absl::Status running_replica::start(caf::actor_system& system) {
           *std::move(snapshot),
           setup_.tls.has_value(),
           recovered->entries.empty() ? recovered->start.id : recovered->entries.back().id,
-          std::clamp<std::size_t>(setup_.snapshot_bytes / 32, 32, slice_bytes_max)});
+          slice_bytes_of(setup_)});
   all_.snapshots = system.spawn(snapshot_keeper, world_, keeper);
   all_.node = system.spawn(node, parts, std::move(recovered));
   acceptor_ = std::make_unique<acceptor>(system, all_.peers, all_.gateway, world_);

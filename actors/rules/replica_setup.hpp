@@ -67,7 +67,9 @@ struct replica_setup {
   raft::options timing;                  ///< `self`, `initial` and `seed` are filled in
   /// A snapshot is taken once the log has grown by so much, and by as much as the last one has.
   std::uint64_t snapshot_bytes = 64U << 20U;
-  std::optional<tls_mode> tls;                ///< of the transport; none: it has no TLS
+  std::size_t slice_bytes = 0;  ///< of a snapshot, encoded at once; 0: follows `snapshot_bytes`
+  std::size_t part_bytes = 0;   ///< of a snapshot, in one frame; 0: follows `frame_bytes_max`
+  std::optional<tls_mode> tls;  ///< of the transport; none: it has no TLS
   std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
   /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
   /// unknown – an exception; others – its disk failed.

@@ -4,6 +4,7 @@
 #include "resources/state/state.hpp"
 
 #include "raft/base/fault_point.hpp"
+#include "raft/base/limit.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/text_file.hpp"
 
@@ -168,7 +169,7 @@ absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
     if (!writer.ok()) return writer.status();
     writer_ = *std::move(writer);
   }
-  for (std::size_t budget = bytes_at_once; !state_.parts.empty();) {
+  for (std::size_t budget = step_limit(bytes_at_once); !state_.parts.empty();) {
     if (budget == 0) return false;
     if (auto s = write_piece(budget); !s.ok()) return s;
   }

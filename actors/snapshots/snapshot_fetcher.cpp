@@ -5,6 +5,7 @@
 
 #include "raft/base/check.hpp"
 #include "raft/base/fault_point.hpp"
+#include "raft/base/limit.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/text_file.hpp"
@@ -48,7 +49,7 @@ absl::Status write_to_draft(
   if (auto s = to.data->write(offset, data); !s.ok()) return s;
   to.unsynced += data.size();
   // Frequent syncs are short, so they do not hold up the log.
-  if (to.unsynced < sync_distance || !in.durable) return absl::OkStatus();
+  if (to.unsynced < step_limit(sync_distance) || !in.durable) return absl::OkStatus();
   to.unsynced = 0;
   return to.data->sync();
 }

@@ -121,7 +121,8 @@ void adopt(
         remove_unneeded(*files, directory, older.index, damaged);
       },
       [] {});
-  const raft::entry_id log_begins = s.sender->cut_point(s.parts.older);
+  const raft::entry_id log_begins =
+      s.sender->cut_point(planted(bug::log_cut_to_newest_snapshot) ? last : s.parts.older);
   self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
   s.sender->on_snapshot(last.index, s.parts.newest);
 }

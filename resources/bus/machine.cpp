@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/bus/machine.hpp"
 
+#include "raft/base/limit.hpp"
 #include "raft/base/utf8.hpp"
 
 #include <absl/status/status.h>
@@ -25,7 +26,7 @@ void machine::apply(commit_context& c, const proto::Consume& op) {
     return each.second.session == c.session() && each.second.listener == op.listener();
   });
   if (is_there) return;
-  if (consumers_.size() >= consumers_max) {
+  if (consumers_.size() >= count_limit(consumers_max)) {
     return c.fail(absl::ResourceExhaustedError(
         "The bus has " + std::to_string(consumers_max) + " consumers: no more are taken."));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/machine.hpp"
 
+#include "raft/base/limit.hpp"
 #include "raft/base/utf8.hpp"
 
 #include <absl/status/status.h>
@@ -70,7 +71,7 @@ void machine::apply(commit_context& c, const proto::Join& op) {
         "The group has a member '" + id
         + "' whose session is open. If it has crashed, it leaves when its session times out."));
   }
-  if (members_bytes_ + id.size() + op.data().size() > members_bytes_max)
+  if (members_bytes_ + id.size() + op.data().size() > bytes_limit(members_bytes_max))
     return c.fail(too_much_data());
   if (known != members_.end()) {
     c.cancel(known->second.joined.value());
@@ -122,7 +123,7 @@ void machine::apply(commit_context& c, const proto::Remove& op) {
 
 void machine::apply(commit_context& c, const proto::Update& op) {
   const auto one = own(c, op.handle());
-  if (one != members_.end() && members_bytes_ + op.data().size() > members_bytes_max)
+  if (one != members_.end() && members_bytes_ + op.data().size() > bytes_limit(members_bytes_max))
     return c.fail(too_much_data());
   c.reply(answer(one != members_.end()));
   if (one == members_.end()) return;
@@ -197,7 +198,8 @@ std::set<std::string> machine::receivers(const proto::Send& op) {
 
 void machine::apply(commit_context& c, const proto::Send& op) {
   const std::size_t bytes = op.topic().size() + op.content().size();
-  if (messages_.size() >= messages_max || message_bytes_ + bytes > message_bytes_max)
+  if (messages_.size() >= count_limit(messages_max)
+      || message_bytes_ + bytes > bytes_limit(message_bytes_max))
     return c.fail(too_many_messages());
   const std::set<std::string> to = receivers(op);
   proto::Sent reply;
@@ -238,7 +240,7 @@ void machine::apply(commit_context& c, const proto::Reply& op) {
   const bool is_awaited = found != messages_.end() && one != members_.end()
                           && one->second.session == c.session()
                           && found->second.waits_for.contains(op.member());
-  if (is_awaited && message_bytes_ + op.content().size() > message_bytes_max)
+  if (is_awaited && message_bytes_ + op.content().size() > bytes_limit(message_bytes_max))
     return c.fail(too_many_messages());
   c.reply(answer(is_awaited));
   if (!is_awaited) return;

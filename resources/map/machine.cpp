@@ -2,6 +2,7 @@
 #include "resources/map/machine.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/limit.hpp"
 #include "raft/base/probe.hpp"
 
 #include <iterator>
@@ -116,7 +117,7 @@ void machine::query(query_context& c, const proto::Scan& op) const {
     if (op.limit() != 0 && count == op.limit()) break;
     if (op.keys()) bytes += at->first.size();
     if (op.values()) bytes += at->second.value.size();
-    if (bytes > answer_bytes_max) return c.fail(answer_too_large());
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     if (op.keys()) reply.add_keys(at->first);
     if (op.values()) reply.add_values(at->second.value);
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/multimap/machine.hpp"
 
+#include "raft/base/limit.hpp"
+
 #include <algorithm>
 #include <vector>
 
@@ -54,7 +56,7 @@ bool machine::erase(commit_context& c, const std::string& key, const std::string
 void machine::apply(commit_context& c, const proto::RemoveKey& op) {
   const values* const all = values_of(op.key());
   const proto::Values removed = all == nullptr ? proto::Values{} : in_order(*all);
-  if (removed.ByteSizeLong() > answer_bytes_max) return c.fail(answer_too_large());
+  if (removed.ByteSizeLong() > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
   c.reply(removed);
   for (const std::string& value : removed.values()) {
     erase(c, op.key(), value);
@@ -151,7 +153,7 @@ void machine::query(query_context& c, const proto::Scan& op) const {
     entry.set_key(key);
     entry.set_value(value);
     const auto count = static_cast<std::uint64_t>(reply.entries_size());
-    return bytes <= answer_bytes_max && (op.limit() == 0 || count < op.limit());
+    return bytes <= bytes_limit(answer_bytes_max) && (op.limit() == 0 || count < op.limit());
   };
   for (auto at = op.has_after_key() ? keys_.lower_bound(op.after_key()) : keys_.begin();
        at != keys_.end();
@@ -162,7 +164,7 @@ void machine::query(query_context& c, const proto::Scan& op) const {
       ++value;
     if (value != at->second.end()) break;
   }
-  if (bytes > answer_bytes_max) return c.fail(answer_too_large());
+  if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
   c.reply(reply);
 }
 

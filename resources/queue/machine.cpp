@@ -2,6 +2,8 @@
 #include "resources/queue/machine.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/limit.hpp"
+#include "raft/base/planted.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -15,7 +17,8 @@ constexpr auto answer = yes_or_no_reply<proto::Answer>;
 
 void machine::apply(commit_context& c, const proto::Offer& op) {
   const std::uint64_t most = elements_max_ == 0 ? backlog_items_max : elements_max_;
-  if (elements_.size() >= most || bytes_ + op.value().size() > backlog_bytes_max)
+  if (elements_.size() >= count_limit(most)
+      || bytes_ + op.value().size() > bytes_limit(backlog_bytes_max))
     return c.fail(backlog_is_full("The queue has", most));
   bytes_ += op.value().size();
   const auto added = elements_.insert(elements_.end(), {c.index(), op.value()});
@@ -53,7 +56,7 @@ void machine::apply(commit_context& c, const proto::Take& op) {
   if (!elements_.empty()) {
     reply.set_value(take_out(c, elements_.begin()));
   } else if (op.wait_forever() || op.wait_ms() != 0) {
-    if (waiting_.size() >= requests_max) {
+    if (waiting_.size() >= count_limit(requests_max)) {
       return c.fail(absl::ResourceExhaustedError(
           "Too many requests wait for an element of this queue already."));
     }
@@ -116,7 +119,7 @@ void machine::query(query_context& c, const proto::Scan& op) const {
   for (auto at = elements_.upper_bound(index_t{op.after()}); at != elements_.end(); ++at) {
     if (op.limit() != 0 && count++ == op.limit()) break;
     bytes += at->second.size();
-    if (bytes > answer_bytes_max) return c.fail(answer_too_large());
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& element = *reply.add_elements();
     element.set_place(at->first.value());
     element.set_value(at->second);
@@ -156,6 +159,7 @@ void machine::on_timer(commit_context& c, timer_key key) {
 
 void machine::on_loaded() {
   bytes_ = 0;
+  if (planted(bug::queue_bytes_not_restored)) return;
   for (const auto& [place, value] : elements_)
     bytes_ += value.size();
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/set/machine.hpp"
 
+#include "raft/base/limit.hpp"
+
 namespace atomix::resources::set {
 namespace {
 
@@ -58,7 +60,7 @@ void machine::query(query_context& c, const proto::Scan& op) const {
   for (std::uint64_t count = 0; at != elements_.end(); ++at, ++count) {
     if (op.limit() != 0 && count == op.limit()) break;
     bytes += at->first.size();
-    if (bytes > answer_bytes_max) return c.fail(answer_too_large());
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     reply.add_elements(at->first);
   }
   c.reply(reply);

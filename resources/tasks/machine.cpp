@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/machine.hpp"
 
+#include "raft/base/limit.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -21,7 +23,8 @@ proto::Count count(std::size_t tasks) {
 }  // namespace
 
 void machine::apply(commit_context& c, const proto::Submit& op) {
-  if (tasks_.size() >= backlog_items_max || bytes_ + op.content().size() > backlog_bytes_max)
+  if (tasks_.size() >= count_limit(backlog_items_max)
+      || bytes_ + op.content().size() > bytes_limit(backlog_bytes_max))
     return c.fail(backlog_is_full("The list of tasks has", backlog_items_max));
   bytes_ += op.content().size();
   const session_id submitter = op.reports() ? c.session() : session_id{};
@@ -166,7 +169,7 @@ void machine::query(query_context& c, const proto::GetFailed& op) const {
     if (op.limit() != 0 && listed++ == op.limit()) break;
     const task& what = tasks_.at(*at);
     bytes += what.content.size();
-    if (bytes > answer_bytes_max) return c.fail(answer_too_large());
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& shown = *reply.add_tasks();
     shown.set_task(at->value());
     shown.set_content(what.content);

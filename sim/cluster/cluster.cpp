@@ -2,6 +2,9 @@
 #include "sim/cluster/cluster.hpp"
 
 #include "actors/rules/peer_hello.hpp"
+#include "sim/cluster/tiny_machines.hpp"
+#include "sim/disk/snapshot_audit.hpp"
+#include "sim/disk/storage_drill.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
@@ -36,7 +39,8 @@ cluster::cluster(
       network_(n),
       findings_(f),
       options_(options),
-      machines_(std::move(machines)),
+      machines_(
+          options.tiny_limits != 0 ? with_tiny_types(std::move(machines)) : std::move(machines)),
       properties_(f),
       audit_(f, properties_.given()) {
   properties_.audit_by(audit_);
@@ -72,6 +76,7 @@ void cluster::add_replica(std::size_t number) {
       replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
   added->media = std::make_unique<disk>(world_.chance_for("media of " + self.name));
   added->manner.lies = options_.disks_lie;
+  added->manner.has_tiny_steps = options_.slice_bytes != 0;
   added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", number);
   if (options_.format_1 != 0) added->format = 1;
   added->is_old = ((options_.older_programs >> number) & 1U) != 0;
@@ -106,6 +111,8 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.frame_bytes_max = options_.frame_bytes_max;
   setup.registry = machines_;
   setup.snapshot_bytes = options_.snapshot_bytes;
+  setup.slice_bytes = options_.slice_bytes;
+  setup.part_bytes = options_.part_bytes;
   setup.timing = options_.timing;
   return setup;
 }
@@ -231,7 +238,26 @@ void cluster::audit_soon() {
   world_.after(0, process_id{}, [this] {
     audit_due_ = false;
     audit_.check(properties_.last_committed(), properties_.committed_under());
+    for (const auto& m : replicas_)
+      if (!m->box.is_running()) check_snapshots(*m);
   });
+}
+
+void cluster::check_snapshots(const replica_state& m) {
+  if (world_.halted() || m.manner.lies) return;
+  std::string problem = audit_snapshots(*m.media);
+  if (!problem.empty())
+    findings_.add("snapshots have a fallback", std::move(problem), m.box.name());
+}
+
+void cluster::check_disks() {
+  audit_.check_contents(properties_.log(), properties_.committed_under());
+  for (const auto& m : replicas_)
+    check_snapshots(*m);
+  if (options_.storage_steps == 0 || world_.halted()) return;
+  std::string problem =
+      run_storage_drill(world_.chance_for("storage drill"), options_.storage_steps);
+  if (!problem.empty()) findings_.add("storage drill", std::move(problem), "disk");
 }
 
 void cluster::record_power_loss(const replica_state& m, const disk_counts& before) const {

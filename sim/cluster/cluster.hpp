@@ -124,6 +124,9 @@ class cluster {
   [[nodiscard]] std::string disconnected_pair() const;
 
   // State.
+  [[nodiscard]] const cluster_options& options() const { return options_; }
+  /// The types that the replicas know.
+  [[nodiscard]] const resources::machine_registry& machines() const { return machines_; }
   [[nodiscard]] node_id number_of(std::size_t replica) const { return replicas_[replica]->number; }
   /// Requires: one of the replicas has or had this number.
   [[nodiscard]] std::size_t replica_of(node_id node) const { return numbers_.at(node); }
@@ -140,8 +143,9 @@ class cluster {
   /// The running leader with the highest term.
   [[nodiscard]] std::optional<std::size_t> leader() const;
   [[nodiscard]] raft_properties& properties() { return properties_; }
-  /// Checks that all committed entries are on a majority of the disks, byte by byte.
-  void check_disks() { audit_.check_contents(properties_.log(), properties_.committed_under()); }
+  /// Checks that all committed entries are on a majority of the disks, byte by byte, and
+  /// the snapshots of each disk. Then runs the storage drill.
+  void check_disks();
   [[nodiscard]] std::uint64_t restarts() const { return restarts_; }
 
  private:
@@ -181,6 +185,7 @@ class cluster {
   void on_failed(std::size_t replica);
   void on_damage_found(std::size_t replica, const absl::Status& why);
   void audit_soon();
+  void check_snapshots(const replica_state& m);
   void record_power_loss(const replica_state& m, const disk_counts& before) const;
 
   void register_node(replica_state& m);

@@ -41,6 +41,11 @@ struct cluster_options {
   /// the log is of format 1, without format 2. They are upgraded one after the other.
   std::uint64_t older_programs = 0;
   std::uint64_t snapshot_bytes = 64U << 10U;  ///< see `replica_setup`
+  std::uint64_t slice_bytes = 0;              ///< see `replica_setup`
+  std::uint64_t part_bytes = 0;               ///< see `replica_setup`
+  std::uint64_t container_entries = 0;        ///< see `operator_client`. 0: it writes none
+  std::uint64_t tiny_limits = 0;              ///< 1: the replicas have the tiny types too
+  std::uint64_t storage_steps = 0;            ///< of the storage drill. 0: there is none
   std::uint64_t starts_until_cut = 0;         ///< one start in so many loses power. 0: none
   sim_duration grain = 1;                     ///< time passes in steps of so much
   sim_duration step = 0;                      ///< what a step of an actor takes, about

@@ -4,9 +4,12 @@
 #include "sim/engine/random_delay.hpp"
 #include "sim/recording/recorder.hpp"
 
+#include "raft/base/limit.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace atomix::sim {
@@ -40,7 +43,11 @@ void disk_worker::start_next(actors::disk_lane lane) {
   job next = std::move(state.waiting.front());
   state.waiting.pop_front();
   const disk_counts before = disk_.counts();
-  world_.run_for(owner_, next.work);
+  {
+    std::optional<tiny_limits> limits;
+    if (manner_.has_tiny_steps && lane == actors::disk_lane::snapshots) limits.emplace();
+    world_.run_for(owner_, next.work);
+  }
   const sim_duration latency = draw_latency(lane);
   tell_work(before, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,

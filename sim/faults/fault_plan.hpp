@@ -67,6 +67,9 @@ enum class fault_kind : std::uint8_t {
   twin,              ///< another server joins with the name of a member
   wrong_address,     ///< another server joins with an address that does not lead to it
   cloned_disks,      ///< copies of all disks are started at other addresses
+  older_snapshot,    ///< a replica restarts with its newest snapshot damaged
+  second_cluster,    ///< another cluster and its client dial a replica
+  older_program,     ///< a server that lacks a feature joins, or starts from a copied disk
   inspection,        ///< after the faults: as many members fail as `status` says may
   restored_backup,   ///< a backup is saved; in the end the cluster is lost, and it is restored
   recovered_disk,    ///< the same with the disk of one member, and a recovery

@@ -3,6 +3,7 @@
 
 #include "sim/operator/disaster.hpp"
 #include "sim/operator/drills.hpp"
+#include "sim/operator/older_snapshot.hpp"
 
 namespace atomix::sim {
 
@@ -16,6 +17,12 @@ void cluster_operator::begin(const fault& f) {
       if (f.detail % 2 == 0) return disks_.damage_snapshot(f);
       late_damage_ = f;
       return;
+    case fault_kind::older_snapshot:
+      return restart_from_older_snapshot(context_, f);
+    case fault_kind::second_cluster:
+      return foreigners_.start_second_cluster(f);
+    case fault_kind::older_program:
+      return foreigners_.start_older_program(f);
     case fault_kind::disk_put_back:
       return disks_.put_back(f);
     case fault_kind::emptied_founder:

@@ -6,6 +6,8 @@
 #include "sim/faults/fault_injector.hpp"
 #include "sim/operator/backup_download.hpp"
 #include "sim/operator/disk_mistakes.hpp"
+#include "sim/operator/foreign_servers.hpp"
+#include "sim/operator/operator_client.hpp"
 #include "sim/operator/stray_servers.hpp"
 
 #include <memory>
@@ -37,6 +39,8 @@ class cluster_operator final : public fault_operator {
   operator_context context_;
   disk_mistakes disks_{context_};
   stray_servers strays_{context_};
+  foreign_servers foreigners_{context_};
+  operator_client client_{context_};
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;

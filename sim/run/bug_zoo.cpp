@@ -54,6 +54,10 @@ constexpr zoo_entry zoo_entries[] = {
     {"M44", bug::unfinished_restore_starts, 2, "unfinished-restore-starts", "a failed restore starts as an empty cluster", "etcd-backup-restore #58", {}},
     {"M45", bug::status_ignores_lag, 3, "status-ignores-lag", "status counts a member that is cut off", "", {}},
     {"M46", bug::removal_trusts_old_answers, 3, "removal-trusts-old-answers", "a removal counts on a member that has just stopped", "etcd #3543", {}},
+    {"M63", bug::log_restart_unmarked, 2, "log-restart-unmarked", "a restart loses the entries after an installed snapshot, if the old log ended at its index", "", {}},
+    {"M64", bug::removal_before_directory_sync, 3, "removal-before-directory-sync", "a start removes files before the rename that made them needless is durable", "", {}},
+    {"M65", bug::log_cut_to_newest_snapshot, 1, "log-cut-to-newest-snapshot", "the log since the older snapshot is not kept", "", {}},
+    {"M66", bug::queue_bytes_not_restored, 3, "queue-bytes-not-restored", "a queue from a snapshot does not count its elements against its limit", "", {}},
 };
 // clang-format on
 

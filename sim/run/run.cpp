@@ -123,7 +123,7 @@ class simulation {
         book_,
         cluster_.properties().log(),
         around(),
-        system_->machines(),
+        cluster_.machines(),
         system_->words()};
     auto record = std::make_shared<run_record>(write_down(traces, report));
     world_.end_recording();  // what is heard while everything is taken down is no part of the run
@@ -164,7 +164,7 @@ class simulation {
   void judge_histories() {
     if (!findings_.empty()) return;
     const raft_properties& seen = cluster_.properties();
-    const replicas_seen replicas{system_->machines(), &seen.states()};
+    const replicas_seen replicas{cluster_.machines(), &seen.states()};
     judgement all = judge_and_place(book_, seen.log(), around(), replicas);
     for (history_violation& o : all.history_violations)
       findings_.add(std::move(o.check), std::move(o.sentence), o.client, moment_of(o));

@@ -95,4 +95,18 @@ void draw_session_limits(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 2)) drawn.calls_bytes_max = draw_step(chance, 1U << 10U, 8, 2);
 }
 
+void draw_extremes(prng chance, cluster_options& drawn) {
+  const bool has_large_containers = chance.chance(1, 8);
+  if (has_large_containers) {
+    drawn.container_entries = draw_step(chance, 48, 2, 2);
+    drawn.snapshot_bytes = std::min<std::uint64_t>(drawn.snapshot_bytes, 4U << 10U);
+  }
+  // A state of more than 32 slices goes to the helper thread.
+  if (has_large_containers || chance.chance(1, 8)) drawn.slice_bytes = draw_step(chance, 4, 4, 3);
+  if (chance.chance(1, 6)) drawn.part_bytes = draw_step(chance, 256, 4, 2);
+  if (chance.chance(1, 8)) drawn.tiny_limits = 1;
+  if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
+  if (chance.chance(1, 4)) drawn.storage_steps = 80;
+}
+
 }  // namespace atomix::sim

@@ -40,6 +40,11 @@ void each_knob(Options& o, Visit visit) {
   visit("step_ns", o.step);
   visit("clients_reopen", o.clients_reopen);
   visit("snapshot_bytes", o.snapshot_bytes);
+  visit("slice_bytes", o.slice_bytes);
+  visit("part_bytes", o.part_bytes);
+  visit("container_entries", o.container_entries);
+  visit("tiny_limits", o.tiny_limits);
+  visit("storage_steps", o.storage_steps);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
@@ -59,5 +64,8 @@ void draw_short_appends(prng chance, const link_quality& network, cluster_option
 /// The limits of sessions are part of what clients are promised: only programs that put up with
 /// refusals meet small ones.
 void draw_session_limits(prng chance, cluster_options& drawn);
+/// What takes much data or time to reach with usual settings: snapshots in many slices and parts,
+/// large containers, the limits of resources, sessions that end at any delay, the storage drill.
+void draw_extremes(prng chance, cluster_options& drawn);
 
 }  // namespace atomix::sim

@@ -216,6 +216,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
+  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
   // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
   prng lulls = w.chance_for("quiet");
   const bool quiet = lulls.chance(1, 6);

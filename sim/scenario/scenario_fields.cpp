@@ -40,7 +40,7 @@ constexpr number_field number_fields[] = {
     {"inflight_bytes_max", 0, no_limit, needed},
     {"cache_bytes_max", 0, no_limit, needed},
     // Sessions must expire within the calm end.
-    {"session_timeout_ms", 2'000, 20'000, needed},
+    {"session_timeout_ms", 500, 20'000, needed},
     {"segment_bytes", segment_bytes_min, 1U << 30U, may_be_absent},
     {"replies_max", 1, no_limit, may_be_absent},
     {"events_max", 4, no_limit, may_be_absent},
@@ -57,6 +57,11 @@ constexpr number_field number_fields[] = {
     {"step_ns", 0, 200 * microsecond, may_be_absent},
     {"clients_reopen", 0, 1, may_be_absent},
     {"snapshot_bytes", 0, std::uint64_t{1} << 62U, may_be_absent},
+    {"slice_bytes", 0, 1U << 20U, may_be_absent},
+    {"part_bytes", 0, 1U << 20U, may_be_absent},
+    {"container_entries", 0, 10'000, may_be_absent},
+    {"tiny_limits", 0, 1, may_be_absent},
+    {"storage_steps", 0, 10'000, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "raft/base/limit.hpp"
+
+#ifdef ATOMIX_SIMULATION
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix {
+namespace {
+thread_local bool limits_are_tiny = false;
+}  // namespace
+
+tiny_limits::tiny_limits() : were_tiny_(std::exchange(limits_are_tiny, true)) {}
+
+tiny_limits::~tiny_limits() {
+  limits_are_tiny = were_tiny_;
+}
+
+std::uint64_t count_limit(std::uint64_t usual) {
+  return limits_are_tiny ? std::min<std::uint64_t>(usual, 3) : usual;
+}
+
+std::uint64_t bytes_limit(std::uint64_t usual) {
+  return limits_are_tiny ? usual >> 20U : usual;
+}
+
+std::uint64_t step_limit(std::uint64_t usual) {
+  return limits_are_tiny ? usual >> 10U : usual;
+}
+
+}  // namespace atomix
+
+#endif

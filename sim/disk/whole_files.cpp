@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/disk/whole_files.hpp"
+
+#include "sim/disk/log_damage.hpp"
+#include "sim/disk/pages.hpp"
+
+#include "raft/base/check.hpp"
+#include "raft/storage/little_endian.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <cstdint>
+
+namespace atomix::sim {
+
+std::string data_path(const std::string& name) {
+  return absl::StrCat(data_directory, "/", name);
+}
+
+std::vector<std::string> data_files(disk& media) {
+  return media.list(data_directory).value_or(std::vector<std::string>{});
+}
+
+std::string read_data_file(disk& media, const std::string& name) {
+  const auto file = media.open(data_path(name), raft::open_mode::existing);
+  return file.ok() ? (*file)->read(0, std::size_t{1} << 30U).value_or("") : "";
+}
+
+void write_data_file(disk& media, const std::string& name, std::string_view bytes) {
+  media.remove(data_path(name)).IgnoreError();
+  const auto file = media.open(data_path(name), raft::open_mode::create);
+  ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes).ok(), "a healthy disk can be written to");
+}
+
+std::string random_bytes(prng& chance, std::size_t size) {
+  constexpr std::size_t word = sizeof(std::uint64_t);
+  std::string bytes(size + word, '\0');
+  for (std::size_t at = 0; at < size; at += word)
+    raft::put(bytes.data() + at, chance.next());
+  bytes.resize(size);
+  return bytes;
+}
+
+std::string alter_bytes(std::string& bytes, std::size_t end, prng& chance) {
+  constexpr std::size_t sector = pages::sector_bytes;
+  // Headers are short, and most of the comparisons are about them.
+  const std::size_t at = chance.below(chance.chance(1, 4) ? std::min<std::size_t>(end, 176) : end);
+  if (chance.chance(2, 3)) {
+    bytes[at] = static_cast<char>(static_cast<unsigned char>(bytes[at]) ^ (1U << chance.below(8)));
+    return absl::StrCat("a flipped bit at offset ", at);
+  }
+  const std::size_t begin = at / sector * sector;
+  const std::size_t size = std::min(sector, end - begin);
+  std::string other;
+  if (chance.chance(1, 2)) other = bytes.substr(chance.below(end) / sector * sector, size);
+  other.resize(size);
+  bytes.replace(begin, size, other);
+  return absl::StrCat("an overwritten sector at offset ", begin);
+}
+
+}  // namespace atomix::sim
