@@ -76,6 +76,10 @@ enum class bug : std::uint8_t {
   old_snapshots_stay,
   cache_never_trimmed,
   replaced_member_stays,
+  log_restart_unmarked,
+  removal_before_directory_sync,
+  log_cut_to_newest_snapshot,
+  queue_bytes_not_restored,
 };
 
 #ifdef ATOMIX_SIMULATION

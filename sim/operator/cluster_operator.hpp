@@ -9,6 +9,8 @@
 #include "sim/operator/disk_mistakes.hpp"
 #include "sim/operator/member_changes.hpp"
 #include "sim/operator/memory_bounds.hpp"
+#include "sim/operator/foreign_servers.hpp"
+#include "sim/operator/operator_client.hpp"
 #include "sim/operator/stray_servers.hpp"
 
 #include <memory>
@@ -48,6 +50,8 @@ class cluster_operator final : public fault_operator {
   memory_bounds memory_use_{context_};
   disk_mistakes disks_{context_};
   stray_servers strays_{context_, admin_};
+  foreign_servers foreigners_{context_};
+  operator_client client_{context_};
   bool monitors_ = false;
   std::optional<fault> maintenance_;
   std::optional<fault> late_keep_alive_;

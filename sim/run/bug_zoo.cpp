@@ -70,6 +70,10 @@ constexpr zoo_entry zoo_entries[] = {
     {"M60", bug::old_snapshots_stay, 1, "old-snapshots-stay", "old snapshots are not removed", "", {}},
     {"M61", bug::cache_never_trimmed, 1, "cache-never-trimmed", "applied entries stay in memory", "", {}},
     {"M62", bug::replaced_member_stays, 2, "replaced-member-stays", "a member keeps its vote beside its replacement of another name", "", {}},
+    {"M63", bug::log_restart_unmarked, 2, "log-restart-unmarked", "a restart loses the entries after an installed snapshot, if the old log ended at its index", "", {}},
+    {"M64", bug::removal_before_directory_sync, 3, "removal-before-directory-sync", "a start removes files before the rename that made them needless is durable", "", {}},
+    {"M65", bug::log_cut_to_newest_snapshot, 1, "log-cut-to-newest-snapshot", "the log since the older snapshot is not kept", "", {}},
+    {"M66", bug::queue_bytes_not_restored, 3, "queue-bytes-not-restored", "a queue from a snapshot does not count its elements against its limit", "", {}},
     {"M67", bug::new_majority_commits, 3, "new-majority-commits", "during a joint change the new majority alone commits", "thesis 4.3", {}},
 };
 // clang-format on

@@ -255,6 +255,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
+  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
   draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
   const plan_limits plan{
