@@ -147,7 +147,6 @@ class cluster {
   [[nodiscard]] actors::replica_actors* actors_of(std::size_t replica) const {
     return replicas_[replica]->actors.get();
   }
-  [[nodiscard]] const cluster_options& options() const { return options_; }
   /// The options of a server of this cluster, for any name and address.
   [[nodiscard]] actors::replica_setup setup_for(const actors::member& server) const;
   [[nodiscard]] sim_duration election_timeout() const {

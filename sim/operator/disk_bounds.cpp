@@ -3,6 +3,7 @@
 
 #include "actors/base/parse.hpp"
 #include "actors/rules/peer_hello.hpp"
+#include "sim/disk/whole_files.hpp"
 
 #include "net/wire.pb.h"
 
@@ -27,17 +28,9 @@ constexpr unsigned repeats_max = 11;
 constexpr std::uint64_t uncovered_growths_max = 6;
 constexpr std::uint64_t uncovered_slack_bytes = 4U << 10U;
 
-std::string data_path(const std::string& name) {
-  return absl::StrCat(data_directory, "/", name);
-}
-
 std::uint64_t errors_of(const disk& media) {
   const disk_counts& counts = media.counts();
   return counts.failed_writes + counts.failed_syncs + counts.reads_refused;
-}
-
-std::vector<std::string> data_files(disk& media) {
-  return media.list(data_directory).value_or(std::vector<std::string>{});
 }
 
 index_t newest_snapshot_among(const std::vector<std::string>& names) {
