@@ -7,13 +7,18 @@ if(ATOMIX_SANITIZER)
   add_link_options(-fsanitize=${ATOMIX_SANITIZER})
 endif()
 
-# Profile-guided optimisation, g++ only: see tools/build_for_campaigns.
+# Profile-guided optimisation and line coverage, g++ only: see tools/build_for_campaigns and tools/sim_coverage.
 if(ATOMIX_PROFILE STREQUAL "record")
   add_compile_options(-fprofile-generate -fprofile-update=single)
   add_link_options(-fprofile-generate)
 elseif(ATOMIX_PROFILE STREQUAL "use")
   # What was not seen to run is compiled as ever, not for size.
   add_compile_options(-fprofile-use -fprofile-partial-training -fno-plt -Wno-missing-profile)
+elseif(ATOMIX_PROFILE STREQUAL "lines")
+  # Counters for the product's own functions only, wherever their templates are instantiated.
+  add_compile_options(--coverage -fprofile-update=single "-fprofile-filter-files=/raft/\;/actors/\;/resources/"
+                      "-fprofile-exclude-files=/sim/resources/\;\\.pb\\.")
+  add_link_options(--coverage)
 endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
