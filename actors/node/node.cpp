@@ -153,7 +153,9 @@ absl::Status start_hand_over(node_self self, node_id to) {
   };
   if (now.role != raft::role_name::leader)
     return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
-  if (s.handing_over)
+  // A leader that is removed has chosen a successor by itself.
+  const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
+  if (s.handing_over || goes_to_another)
     return absl::FailedPreconditionError("leadership is being handed over already");
   // One that refuses its vote would keep the successor from being elected.
   if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
