@@ -9,14 +9,6 @@
 namespace atomix::sim::operator_test {
 namespace {
 
-void expect_clean_seed(std::uint64_t seed) {
-  run_options options;
-  options.seed = seed;
-  options.time = 20 * second;
-  options.nodes = options.clients = 0;
-  clean_run(options);
-}
-
 TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
   for (const fault_kind kind : all_fault_kinds()) {
     if (!needs_operator(kind)) continue;
@@ -81,29 +73,35 @@ TEST(regression, a_removal_that_is_under_way_is_not_refused) {
   EXPECT_EQ(clean_run(s).mattered[removal.kind], 1U);
 }
 
+// A leader that was being removed handed over by itself, and reported that as the success of a
+// transfer to another member.
+TEST(regression, a_named_transfer_does_not_join_one_to_another_member) {
+  clean_run_of_seed(294);
+}
+
 // The connection for a member's old number was taken for one to its replacement.
 TEST(regression, a_connection_for_an_old_number_links_nobody) {
-  expect_clean_seed(769);
+  clean_run_of_seed(769);
 }
 
 // The leader was cut off less than an election timeout before the inspection.
 TEST(regression, status_needs_an_election_timeout_to_miss_a_member) {
-  expect_clean_seed(460);
+  clean_run_of_seed(460);
 }
 
 // It was removed while it was away, by the change that followed the upgrade of the others.
 TEST(regression, a_removed_member_with_a_log_of_format_1_is_only_refused) {
-  expect_clean_seed(582);
+  clean_run_of_seed(582);
 }
 
 // A heartbeat for the old number waited in the mailbox and started a second renewal.
 TEST(regression, a_message_for_an_old_number_is_dropped) {
-  expect_clean_seed(10735);
+  clean_run_of_seed(10735);
 }
 
 // One replica had been removed before, so the cluster did not need the member.
 TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
-  expect_clean_seed(12888);
+  clean_run_of_seed(12888);
 }
 
 }  // namespace

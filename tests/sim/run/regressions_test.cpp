@@ -209,12 +209,8 @@ TEST(regression, a_bus_of_a_paused_client_opens_after_its_session) {
 })json"));
 }
 
-void expect_clean_seed(
-    std::uint64_t seed, std::uint64_t sessions_max, sim_duration time = 30 * second) {
-  std::set<fault_kind> kinds{all_fault_kinds().begin(), all_fault_kinds().end()};
-  std::erase_if(kinds, needs_operator);
-  const run_report report = clean_run(draw_scenario({seed, time, 0, 0, kinds, false}));
-  EXPECT_LT(report.clients.sessions, sessions_max);
+void expect_clean_seed(std::uint64_t seed, std::uint64_t sessions_max) {
+  EXPECT_LT(clean_run_of_seed(seed).clients.sessions, sessions_max);
 }
 
 // The member that formed the cluster could not write that down. Until it was back another one had
@@ -258,7 +254,7 @@ TEST(regression, clients_that_come_back_together_keep_their_sessions) {
 // A leader gave a cluster of format 1 its UUID and told a client, but could not commit it. The next
 // leader chose another one, and all servers refused that client as one of another cluster.
 TEST(regression, clients_hear_of_the_uuid_of_a_cluster_only_when_it_is_committed) {
-  expect_clean_seed(316150, 100, 5 * second);
+  expect_clean_seed(316150, 100);
 }
 
 }  // namespace
