@@ -22,14 +22,16 @@ struct subscription::body : std::enable_shared_from_this<body> {
   listener_id events{};
   listener_id states{};
   promise<void> ready;
-  promise<void> cancelled;  // a flag for all threads
+  // `cancel` resets the first; any thread may look at the second.
+  std::shared_ptr<bool> active = std::make_shared<bool>(true);
+  std::weak_ptr<bool> is_active = active;
   // Only the session's thread uses these two.
   bool lost = false;  // with its session, or for lack of one
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
   listening missed_listener;
 
-  [[nodiscard]] bool is_cancelled() const { return cancelled.get_future().is_ready(); }
+  [[nodiscard]] bool is_cancelled() const { return is_active.expired(); }
 
   // `has_gap`: events may have been missed before. So they may if the command has to be repeated,
   // because later calls overtake it.
@@ -121,7 +123,7 @@ void subscription::cancel() {
   if (ended == nullptr) return;
   ended->session->forget(ended->events);
   ended->session->forget(ended->states);
-  ended->cancelled.set(absl::OkStatus());
+  ended->active.reset();
   ended->unlisten();
 }
 

@@ -119,6 +119,7 @@ class damage_trial {
     header.last_of_batch = true;
     header.batch = log_.next_batch;
     header.index_or_vote = log_.index.last().value() + (is_newer ? 1 : 2);
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): a type of a later release
     if (is_newer) header.type = raft::record_type{3};
     const std::string name = raft::segment_name(log_.current);
     std::string bytes = read_data_file(*copy_, name).substr(0, log_.position);

@@ -138,9 +138,10 @@ std::string try_restore(prng chance, raft::log_options options) {
     if (data_files(*left).empty()) continue;
     if (std::string problem = check_restored(*left, options); !problem.empty()) return problem;
     const bool is_complete = !read_data_file(*left, "identity").empty();
-    if (restore(*left).ok() == is_complete)
+    if (restore(*left).ok() == is_complete) {
       return is_complete ? "it replaces a complete one"
                          : "it cannot be repeated after a power loss";
+    }
   }
   media.complete_syncs();
   raft::opened_log found;

@@ -244,8 +244,9 @@ class storage_drill {
     const auto open_log = [&] {
       found = {};
       auto opened = raft::log::open(media_, options_, found);
-      if (opened.ok()) log_ = *std::move(opened);
-      return log_ == nullptr ? opened.status() : absl::OkStatus();
+      if (!opened.ok()) return absl::Status{opened.status()};
+      log_ = *std::move(opened);
+      return absl::OkStatus();
     };
     while (log_ == nullptr && violation_.empty()) {
       has_disk_failed_ = false;

@@ -49,7 +49,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
 std::optional<std::size_t> fault_injector::replica_for(
     fault_aim aim, std::optional<host_id> source) const {
   if (aim == fault_aim::target) return std::nullopt;
-  if (aim == fault_aim::source && source && *source < cluster_.replicas()) return *source;
+  if (aim == fault_aim::source && source && *source < cluster_.replicas()) return source;
   if (aim == fault_aim::source || aim == fault_aim::leader) return cluster_.leader();
   const node_id wanted = aim == fault_aim::successor ? successor_ : learner_;
   for (std::size_t i = 0; i < cluster_.replicas(); ++i) {

@@ -7,9 +7,9 @@
 #include "sim/operator/backup_download.hpp"
 #include "sim/operator/disk_bounds.hpp"
 #include "sim/operator/disk_mistakes.hpp"
+#include "sim/operator/foreign_servers.hpp"
 #include "sim/operator/member_changes.hpp"
 #include "sim/operator/memory_bounds.hpp"
-#include "sim/operator/foreign_servers.hpp"
 #include "sim/operator/operator_client.hpp"
 #include "sim/operator/stray_servers.hpp"
 

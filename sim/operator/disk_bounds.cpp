@@ -147,11 +147,11 @@ std::string disk_bounds::excess_entries(std::size_t replica, const file_names& n
   const std::uint64_t growth = std::max(state_bytes, c.options().snapshot_bytes);
   const index_t applied = c.properties().applied_by(c.number_of(replica));
   const std::uint64_t uncovered = context_.log_bytes(newest, applied);
-  // A snapshot is due only after the entry that crosses the limit, however large that is.
-  std::uint64_t largest = 0;
+  // An entry causes at most one attempt to get a snapshot, however large it is.
+  std::uint64_t counted = 0;
   for (index_t before = newest; before < applied; before = before.next())
-    largest = std::max(largest, context_.log_bytes(before, before.next()));
-  if (uncovered <= uncovered_growths_max * growth + largest + uncovered_slack_bytes) return {};
+    counted += std::min(growth / 2, context_.log_bytes(before, before.next()));
+  if (counted <= uncovered_growths_max * growth + uncovered_slack_bytes) return {};
   if (!context_.committed_members().features.contains(actors::feature_snapshots)) return {};
   return absl::StrCat(
       "has applied ",

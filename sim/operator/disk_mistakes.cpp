@@ -206,9 +206,10 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
     return !founder_->is_running();
   };
   context_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
-    if (founder_->start().ok())
+    if (founder_->start().ok()) {
       context_.report(
           "one cluster", "starts its second cluster again", c.machine_of(replica).name());
+    }
     founder_.reset();
     block(to_clients, false);
     c.hold(replica, false);

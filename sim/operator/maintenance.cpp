@@ -96,9 +96,10 @@ class maintenance_task {
     const admin_request request{admin_verb::transfer, successor ? name_of(*successor) : ""};
     expect(leader_, request, absl::StatusCode::kOk);
     const auto now = cluster_.leader();
-    if (!now || now == leader_ || (successor && now != successor))
+    if (!now || now == leader_ || (successor && now != successor)) {
       report(absl::StrCat(
           "after ", request.words(), ", the leader is ", now ? name_of(*now) : "none"));
+    }
   }
 
   void remove(std::size_t replica) {
@@ -106,9 +107,10 @@ class maintenance_task {
     changes_.remove(replica, 100 * millisecond, [answer](const absl::Status& s) { *answer = s; });
     context_.wait_until([&answer] { return answer->has_value(); }, time_for_task);
     const absl::Status status = answer->value_or(absl::DeadlineExceededError("no answer"));
-    if (!status.ok())
+    if (!status.ok()) {
       report(
           "without a fault, the removal of " + name_of(replica) + " fails: " + status.ToString());
+    }
   }
 
   void replace(std::size_t replica) {

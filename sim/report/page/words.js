@@ -213,6 +213,22 @@ const CHECK_WORDS = {
     'Clients come back, whatever terms they remember.'],
   'restored clusters keep writes': ['A restored cluster lost or doubled a write while it grew.',
     'Acknowledged writes are applied once.'],
+  'operators get answers': ['A request of the operator got no answer.', 'After the faults, each transfer and removal is answered.'],
+  'operators get true answers': ['The answer to a transfer or removal does not fit what happened.',
+    'A request that succeeds did what it says, and an error has its reason.'],
+  'maintenance succeeds': ['A transfer, removal or replacement failed in a healthy cluster.', 'They succeed when nothing prevents them.'],
+  'changes of members end': ['The replicas did not become the voters of the cluster after the faults.', 'A change of members that has begun is completed.'],
+  'overdue sessions': ['An overdue session was closed although its client was back, or stayed open although it was silent.',
+    'Changes of the leader extend a silent session only once.'],
+  'clusters stay apart': ['A member accepted a server or client of another cluster.', 'Members refuse callers that name another cluster.'],
+  'members have all features': ['A server runs as a member without a feature that the cluster uses.', 'Such a server is not admitted, or stops.'],
+  // Limits and storage.
+  'limits of resources': ['A resource accepted a call beyond its limit, or refused one within it.', 'Limits hold exactly as documented.'],
+  'disk use is bounded': ['A replica keeps more log or snapshots than it needs.', 'Snapshots are taken when they are due, and what they cover is removed.'],
+  'memory is bounded': ['A cache or queue of a replica exceeds its limit.', 'Caches and queues keep their limits.'],
+  'snapshots have a fallback': ['A replica could not start from its older snapshot.', 'The log reaches back to the older snapshot.'],
+  'storage drill': ['A log recovered another state than its model has.',
+    'After a power loss the log holds the state before the step or after it; damage is refused.'],
   'invariant': ['A replica reached a state that breaks an invariant.', 'Invariants of a single replica.'],
 };
 

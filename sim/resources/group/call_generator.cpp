@@ -248,10 +248,11 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       as.id.assign(257, 'x');
     }
     const bool refuses = chance.chance(1, 4);
-    if (chance.chance(7, 8))
+    if (chance.chance(7, 8)) {
       as.on_message = [this, refuses](const group_message& m) {
         return answer(m, refuses);
       };
+    }
     return as;
   }
 

@@ -224,9 +224,10 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     if (!cache_) return;
     if (const auto* e = message_as<map_proto::Changed>(event)) {
       const auto cached = cache_->get(e->key());
-      if (cached.ok() && *cached != new_value_of(*e))
+      if (cached.ok() && *cached != new_value_of(*e)) {
         by().report(
             "handles", absl::StrCat("a cache has ", as_text(cached), " after ", as_text(*e)));
+      }
     }
     if (!message_as<map_proto::Cleared>(event)) return;
     if (const auto all = cache_->entries(); all.ok() && !all->empty())

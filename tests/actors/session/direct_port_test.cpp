@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/direct_requests.hpp"
 #include "actors/session/direct_services.hpp"
+
 #include "resources/handle/consistency.hpp"
 
 #include "tests/actors/recording_network.hpp"

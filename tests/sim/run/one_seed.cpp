@@ -21,7 +21,8 @@ int main(int count, char** arguments) {
     sim::run_options options;
     options.seed = seed;
     options.time = number(3) * sim::second;
-    options.nodes = options.clients = 0;  // drawn
+    options.nodes = options.clients = 0;    // drawn
+    if (seed > 250) options.focus.reset();  // drawn too
     const std::string_view wish = count > 4 ? arguments[4] : "";
     if (wish == "trace") {
       options.trace = [](const std::string& line) {

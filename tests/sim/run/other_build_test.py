@@ -8,7 +8,7 @@ Orders that the language leaves open (of arguments, above all) differ between co
 import subprocess
 import sys
 
-SEEDS = ("1", "12", "8")  # first, last, seconds
+SEEDS = ("239", "262", "8")  # first, last, seconds; those after 250 draw a focus
 
 
 def main():
@@ -23,8 +23,9 @@ def main():
     there = f"{build}/tests/sim/sim_one_seed"
     traces = [subprocess.run([program, *SEEDS], capture_output=True, text=True, check=True).stdout.splitlines()
               for program in (here, there)]
-    if len(traces[0]) != int(SEEDS[1]):
-        sys.exit(f"{len(traces[0])} lines for {SEEDS[1]} seeds")
+    count = int(SEEDS[1]) - int(SEEDS[0]) + 1
+    if len(traces[0]) != count:
+        sys.exit(f"{len(traces[0])} lines for {count} seeds")
     for one, other in zip(*traces, strict=True):
         if one != other:
             sys.exit(f"seed and trace hash: {one} here, {other} in {build}.\n"

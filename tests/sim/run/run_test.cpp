@@ -68,14 +68,15 @@ void expect_same_in_another_process(const std::string& hashes, const std::string
   EXPECT_EQ(output_of("MALLOC_PERTURB_=85 setarch -R", arguments), hashes);
 }
 
-TEST(campaign, two_hundred_and_fifty_seeds_are_clean_and_the_same_in_another_process) {
+TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
   run_report all;
   std::string hashes;
-  for (std::uint64_t seed = 1; seed <= 250; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 280; ++seed) {
     run_options options;
     options.seed = seed;
     options.time = 12 * second;
-    options.nodes = options.clients = 0;  // drawn
+    options.nodes = options.clients = 0;    // drawn
+    if (seed > 250) options.focus.reset();  // drawn too, as in one_seed.cpp
     const run_report report = run(options);
     ASSERT_TRUE(report.ok()) << "seed " << seed << "\n" << explain(report);
     absl::StrAppend(&hashes, seed, " ", absl::Hex(report.trace_hash, absl::kZeroPad16), "\n");
@@ -89,7 +90,7 @@ TEST(campaign, two_hundred_and_fifty_seeds_are_clean_and_the_same_in_another_pro
     for (std::size_t i = 0; i < probes; ++i)
       all.probed[i] += report.probed[i];
   }
-  expect_same_in_another_process(hashes, "1 250 12");
+  expect_same_in_another_process(hashes, "1 280 12");
   // The rarest situations take thousands of runs.
   EXPECT_LT(std::count(all.probed.begin(), all.probed.end(), 0U), 12);
   // Faults that never happen, and clients that never get anything done, prove nothing.

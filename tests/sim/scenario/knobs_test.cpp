@@ -33,6 +33,9 @@ scenario tiny(std::uint64_t seed) {
   s.cluster.timing.cache_bytes_max = 1;
   s.cluster.segment_bytes = 4U << 10U;
   s.cluster.sessions = {8, 4};
+  // This cluster commits under a hundred entries a second. Shorter sessions would expire in its
+  // queue.
+  s.cluster.session_timeout_ms = std::max<std::uint64_t>(s.cluster.session_timeout_ms, 2'500);
   s.cluster.grain = 5 * millisecond;
   s.cluster.step = 25 * microsecond;
   return s;
