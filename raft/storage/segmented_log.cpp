@@ -122,7 +122,7 @@ absl::Status segmented_log::begin_format_2(absl::Span<const save_batch> batches)
   if (!begins) return absl::OkStatus();
   const std::lock_guard filling(fill_mutex_);
   identity now = owner_;
-  now.format = format_with_members;
+  now.format = std::max(now.format, format_with_members);  // a cut may have raised it
   now.segments = prepared_ == nullptr ? current_->sequence : prepared_->sequence;
   if (auto s = write_identity(files_, options_.directory, now, durable()); !s.ok()) return s;
   owner_ = std::move(now);

@@ -203,6 +203,25 @@ TEST(logs, remove_old_segments_at_a_start_only_when_the_cut_is_durable) {
   }
 }
 
+// The first configuration set the format back to 2, which does not record the first segment.
+TEST(logs, of_format_1_keep_their_cut_when_a_configuration_follows) {
+  sim::disk d(prng(1));
+  log_options options = options_for_tests();
+  options.fresh_format = 1;
+  {
+    const opened o = open_log(d, options);
+    for (std::uint64_t i = 1; i <= 40; ++i)
+      ASSERT_TRUE(append_one(**o.writer, entries_of(1, i, i, 600)).ok());
+    ASSERT_TRUE(take(d, start_at(30), {"state"}).ok());
+    ASSERT_TRUE((*o.writer)->cut(start_at(20).id, start_at(30).id).ok());
+    save_batch members = entries_of(1, 41, 41);
+    members.entries.front().kind = entry_kind::configuration;
+    ASSERT_TRUE(append_one(**o.writer, members).ok());
+  }
+  EXPECT_GT(read_identity(d, directory).value().value().first, 1U);
+  EXPECT_EQ(open_log(d, options).writer.status(), absl::OkStatus());
+}
+
 TEST(logs, begin_anew_while_they_are_in_use) {
   sim::disk d(prng(1));
   {
