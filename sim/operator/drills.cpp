@@ -42,12 +42,16 @@ std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_
 void remove_needed_member(operator_context& context, admin_client& admin) {
   cluster& c = context.cluster;
   const auto leader = c.leader();
-  std::vector<std::size_t> running;
-  for (std::size_t i = 0; i < c.replicas(); ++i)
-    if (c.is_running(i) && i != leader) running.push_back(i);
+  const auto running_followers = [&] {
+    std::vector<std::size_t> found;
+    for (std::size_t i = 0; i < c.replicas(); ++i)
+      if (c.is_running(i) && i != leader) found.push_back(i);
+    return found;
+  };
+  const std::vector<std::size_t> running = running_followers();
   if (!leader || running.empty() || 2 * running.size() + 1 != c.replicas()) return;
   context.wait(c.election_timeout() / 2);  // their last answers have arrived
-  if (c.leader() != leader) return;
+  if (c.leader() != leader || running_followers() != running) return;
   if (c.properties().committed_under().voters.size() != c.replicas()) return;
   const admin_request removal{admin_verb::remove, c.members()[running.front()].name};
   admin.ask_and_wait(*leader, removal, 4 * c.election_timeout());

@@ -131,6 +131,12 @@ bool leave_first_types(std::vector<planned_call>& calls) {
   return true;
 }
 
+/// The map's program may store a MiB. In tiny parts, such a snapshot would take half a minute.
+bool has_long_values(const std::vector<planned_call>& calls) {
+  const std::vector<std::string>& names = catalog_topic().programs;
+  return std::ranges::any_of(calls, [&](const auto& c) { return names[c.program] == "map"; });
+}
+
 /// One that lasts, once all have recovered from the others; with time left to find back
 /// again. Whether there is one.
 bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chance) {
@@ -282,6 +288,7 @@ scenario draw_scenario(scenario_limits limits) {
   drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
+  if (!own_programs && has_long_values(drawn.calls)) drawn.cluster.part_bytes = 0;
   // And in every other of these runs clients are silent, too, from its middle on: only what is due
   // by itself goes on.
   if (quiet && !struck && lulls.chance(1, 2))

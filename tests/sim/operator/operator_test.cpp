@@ -79,6 +79,16 @@ TEST(regression, a_named_transfer_does_not_join_one_to_another_member) {
   clean_run_of_seed(294);
 }
 
+// A removed replica joined again during the inspection, so the cluster did not need the member.
+TEST(regression, an_inspection_notices_a_replica_that_returns) {
+  run_options options;
+  options.seed = 2764;
+  options.time = 20 * second;
+  options.nodes = options.clients = 0;
+  options.focus.reset();
+  clean_run(options);
+}
+
 // The connection for a member's old number was taken for one to its replacement.
 TEST(regression, a_connection_for_an_old_number_links_nobody) {
   clean_run_of_seed(769);
