@@ -58,11 +58,10 @@ std::uint64_t draw_untold(prng chance, const scenario& s) {
   const auto& faults = s.faults.faults;
   const bool some_are_lost = std::any_of(
       faults.begin(), faults.end(), [](const fault& f) { return costs_replicas(f.kind); });
-  // With a focus, a member may move before any client has reached it.
-  const bool some_move_early =
-      s.focus != run_focus::none && std::any_of(faults.begin(), faults.end(), [](const fault& f) {
-        return f.kind == fault_kind::moved_member;
-      });
+  // A member may move before any client has reached it.
+  const bool some_move_early = std::any_of(faults.begin(), faults.end(), [](const fault& f) {
+    return f.kind == fault_kind::moved_member;
+  });
   if (some_are_lost || some_move_early || chance.chance(1, 2)) return 0;
   const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
   // As often as not of a single one.
