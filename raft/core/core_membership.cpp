@@ -163,6 +163,7 @@ void core::state::complete_change() {
 
 /// Learners that lack no more than what a heartbeat period brought.
 void core::state::promote_learners() {
+  if (active().learners.empty()) return;  // each commit comes here, and the copy below is dear
   const auto& l = *leading();
   configuration next = active();
   for (const node_id id : active().learners) {
