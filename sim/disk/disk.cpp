@@ -143,6 +143,7 @@ std::string disk::media_of(const std::string& path, std::uint64_t offset, std::s
 
 void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes) {
   was_altered_ = true;
+  ++media_version_;
   inode& file = *durable_.at(path);
   file.media.write(offset, bytes);
   file.cache.write(offset, bytes);
@@ -254,6 +255,7 @@ absl::Status disk::make_directory(const std::string& directory) {
     directories_.insert(directory.substr(0, slash));
   }
   directories_.insert(directory);
+  ++media_version_;
   return absl::OkStatus();
 }
 

@@ -64,6 +64,8 @@ class disk final : public raft::file_system {
   [[nodiscard]] std::uint64_t used_bytes() const;
   /// A disk that holds what these media hold for certain, whatever happens: all that was synced.
   [[nodiscard]] std::unique_ptr<disk> copy_of_media() const;
+  /// Differs after each change of what `copy_of_media` holds.
+  [[nodiscard]] std::uint64_t media_version() const { return media_version_; }
   /// A disk that holds what `crash` could leave of this one now.
   [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng chance) const;
   /// Whether the media hold a file of that name.
@@ -125,6 +127,7 @@ class disk final : public raft::file_system {
   prng crashes_;  // a generator for each
   disk_counts counts_;
   bool was_altered_ = false;
+  std::uint64_t media_version_ = 0;
   std::uint64_t life_ = 0;  // which process may use its files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};
   planned_fault sync_fault_;

@@ -41,6 +41,7 @@ void disk::apply(names& in, const operation& change) {
 /// Lets the first `count` operations in flight take effect and forgets the rest. `all_of_it`: there
 /// is no rest, so that the cache shows the state after the last one.
 void disk::carry_out(std::size_t count, bool all_of_it) {
+  ++media_version_;
   std::vector<inode_ref> touched;
   const auto touch = [&](const inode_ref& file) {
     if (!std::exchange(file->touched, true)) touched.push_back(file);

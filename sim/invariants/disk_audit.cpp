@@ -23,13 +23,17 @@ bool is_same_entry(const raft::entry& one, const raft::entry& other) {
 
 }  // namespace
 
-absl::StatusOr<raft::scanned_log> disk_audit::recover(const node& n) {
+const raft::recovered_state* disk_audit::recover(node& n) {
+  if (n.read_version == n.media->media_version()) return &n.kept;
   auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
   if (!log.ok()) {
     findings_.add(
         "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
+    return nullptr;
   }
-  return log;
+  n.read_version = n.media->media_version();
+  n.kept = std::move(log->recovered);
+  return &n.kept;
 }
 
 void disk_audit::check_promises(node_id id, const raft::recovered_state& kept) {
@@ -43,17 +47,17 @@ void disk_audit::check_promises(node_id id, const raft::recovered_state& kept) {
 }
 
 void disk_audit::look_at(node_id id) {
-  if (const auto log = recover(nodes_.at(id)); log.ok()) check_promises(id, log->recovered);
+  if (const auto* const kept = recover(nodes_.at(id))) check_promises(id, *kept);
 }
 
 void disk_audit::check(const raft::entry_id& last, const raft::configuration& members) {
   std::set<node_id> holding;
   std::string without;
-  for (const auto& [id, n] : nodes_) {
-    const auto log = recover(n);
-    if (!log.ok()) return;
-    check_promises(id, log->recovered);
-    if (holds_entry(log->recovered, last)) {
+  for (auto& [id, n] : nodes_) {
+    const auto* const kept = recover(n);
+    if (kept == nullptr) return;
+    check_promises(id, *kept);
+    if (holds_entry(*kept, last)) {
       holding.insert(id);
     } else {
       absl::StrAppend(&without, without.empty() ? "" : ", ", n.name);
@@ -65,14 +69,14 @@ void disk_audit::check(const raft::entry_id& last, const raft::configuration& me
 void disk_audit::check_contents(
     const std::vector<committed_entry>& log, const raft::configuration& members) {
   std::vector<std::set<node_id>> holding(log.size());
-  for (const auto& [id, n] : nodes_) {
-    const auto found = recover(n);
-    if (!found.ok()) return;
+  for (auto& [id, n] : nodes_) {
+    const auto* const found = recover(n);
+    if (found == nullptr) return;
     for (std::size_t i = 0; i < log.size(); ++i) {
       const index_t index = log[i].entry.id.index;
-      const raft::entry* const kept = found->recovered.find(index);
+      const raft::entry* const kept = found->find(index);
       // What snapshots hold is compared whenever a node goes on from one.
-      const bool is_in_snapshot = index <= found->recovered.start.id.index;
+      const bool is_in_snapshot = index <= found->start.id.index;
       if (is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
         holding[i].insert(id);
     }

@@ -27,7 +27,10 @@ class disk_audit {
     nodes_[id] = {std::move(name), &d, std::nullopt};
   }
   /// The disk is read as it was before this damage: a majority must survive the loss of a node.
-  void set_damage(node_id id, const std::optional<damage>& harm) { nodes_[id].harm = harm; }
+  void set_damage(node_id id, const std::optional<damage>& harm) {
+    nodes_[id].harm = harm;
+    nodes_[id].read_version.reset();
+  }
 
   /// Every node's promises; and a majority of the disks of `members`, with those of nodes that are
   /// down, hold the log up to `last`.
@@ -42,10 +45,12 @@ class disk_audit {
     std::string name;
     const disk* media = nullptr;
     std::optional<damage> harm;
+    std::optional<std::uint64_t> read_version = {};  // of the media, when they held `kept`
+    raft::recovered_state kept = {};
   };
 
-  /// None, and a finding, if it cannot be recovered.
-  [[nodiscard]] absl::StatusOr<raft::scanned_log> recover(const node& n);
+  /// Null, and a finding, if it cannot be recovered. Reads the media only if they have changed.
+  [[nodiscard]] const raft::recovered_state* recover(node& n);
   void check_promises(node_id id, const raft::recovered_state& kept);
   void check_majority(
       const std::set<node_id>& holding,
