@@ -134,13 +134,18 @@ void quorum_properties::check_stepped_down(
 }
 
 void quorum_properties::follow_leader(
-    node_facts& node, const raft::status& now, const raft::input& in) {
-  if (waking_ != nullptr && node.follows != now.leader) node.heard_at = waking_(now.self);
+    node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out) {
+  const bool is_new = node.follows != now.leader;
+  if (waking_ != nullptr && is_new) node.heard_at = waking_(now.self);
   node.follows = node.leads ? node_id{} : now.leader;
   if (const auto* passed = std::get_if<raft::tick>(&in)) node.quiet += passed->count;
   const auto* got = std::get_if<raft::received>(&in);
   if (got == nullptr || got->from != node.follows) return;
-  if (!is_sign_of_leader(got->body, now.state.term)) return;
+  // Its request for a vote may arrive late, and is granted again.
+  const auto* asked = std::get_if<raft::vote_request>(&got->body);
+  const bool is_voted_for =
+      asked != nullptr && asked->kind == raft::ballot::vote && grants_vote(out, got->from);
+  if (!is_new && !is_voted_for && !is_sign_of_leader(got->body, now.state.term)) return;
   node.quiet = 0;
   if (waking_ != nullptr) node.heard_at = waking_(now.self);
 }

@@ -75,7 +75,7 @@ void quorum_properties::stepped(
   node.term = now.state.term;
   follow_members(node, after);
   follow_log(node, after, out);
-  follow_leader(node, now, in);
+  follow_leader(node, now, in, out);
   if (got != nullptr) {
     hear(now.self, node, *got);
     check_hint(node, *got, out);
@@ -114,9 +114,11 @@ void quorum_properties::follow_log(
       node.log.push_back(after.term_at(i));
     return;
   }
-  // Nobody knows the terms of what a snapshot stands for.
-  if (!out.save.begins_behind.is_none())
+  // Of what a snapshot stands for, only the term of the last entry is known.
+  if (!out.save.begins_behind.is_none()) {
     node.log.assign(static_cast<std::size_t>(out.save.begins_behind.value()), term_t{});
+    node.log.back() = after.term_at(out.save.begins_behind);
+  }
   for (const raft::entry& e : out.save.entries) {
     node.log.resize(static_cast<std::size_t>(e.id.index.value() - 1));
     node.log.push_back(e.id.term);

@@ -115,7 +115,8 @@ class quorum_properties {
   void check_forgotten(const node_facts& node, const raft::status& now, const raft::input& in);
   [[nodiscard]] bool has_just_heard(node_id self, const waking& then) const;
   void check_stepped_down(const node_facts& node, const raft::status& now, const raft::input& in);
-  void follow_leader(node_facts& node, const raft::status& now, const raft::input& in);
+  void follow_leader(
+      node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out);
   void check_way_back(node_facts& leader, const raft::received& in);
   static void follow_way_back(node_facts& leader, const raft::effects& out);
   void check_hint(const node_facts& node, const raft::received& in, const raft::effects& out);
