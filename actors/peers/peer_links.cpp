@@ -198,7 +198,7 @@ link_effects peer_links::on_closed(
     l->last_warning.clear();
   }
   if (!why.ok()) warn(*l, refusal.value_or(std::string(why.message())));
-  if (!was_reached || refusal) ++l->attempt;
+  if ((!was_reached && !planted(bug::next_address_not_tried)) || refusal) ++l->attempt;
   l->due = now + std::chrono::milliseconds{l->backoff.next_ms()};
   return {up_since ? l->id : node_id{}, l->key, l->due};
 }

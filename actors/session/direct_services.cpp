@@ -4,6 +4,7 @@
 #include "net/frame.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/probe.hpp"
 
 #include <utility>
 
@@ -24,6 +25,7 @@ direct_port::service direct_services::admit(
   constexpr std::size_t in_progress_max = 10'000;
   const auto count = in_progress_.find(connection);
   if (count == in_progress_.end()) return nullptr;
+  sometimes(probe::bus_message_arrives);
   const bool is_full = ++count->second > in_progress_max;
   const auto found = services_.find(request.service());
   if (!is_full && found != services_.end()) return found->second;

@@ -3,6 +3,7 @@
 
 #include "resources/session.pb.h"
 
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -116,7 +117,7 @@ void live_session::on_query_reply(wire::QueryReply& reply, std::uint64_t now) {
 
 void live_session::on_kept(const wire::SessionKept& kept, std::uint64_t now) {
   link_.on_session_confirmed();
-  lease_.on_confirmed(kept.sent_ms());
+  lease_.on_confirmed(planted(bug::lease_from_last_keep_alive) ? now : kept.sent_ms());
   // A late answer from a former leader does not make the session usable.
   if (!link_.is_attached()) return;
   mailbox_.set_state(session_state::connected, id_);

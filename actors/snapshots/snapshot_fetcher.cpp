@@ -6,6 +6,7 @@
 #include "raft/base/check.hpp"
 #include "raft/base/fault_point.hpp"
 #include "raft/base/limit.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/text_file.hpp"
@@ -122,6 +123,8 @@ void snapshot_fetcher::ask_for_newest() {
 
 void snapshot_fetcher::look_for_losses() {
   if (!download_->window) {
+    if (planted(bug::snapshot_request_not_repeated) && download_->ask_again_at != time_point{})
+      return;
     if (port_.now() >= download_->ask_again_at) ask_for_newest();
   } else if (const auto probe = download_->window->next_probe()) {
     send(request_frame(request_for(*probe)));

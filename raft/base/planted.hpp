@@ -80,6 +80,16 @@ enum class bug : std::uint8_t {
   removal_before_directory_sync,
   log_cut_to_newest_snapshot,
   queue_bytes_not_restored,
+  replaced_configuration_stays,
+  held_proposals_dropped,
+  log_begin_matched_by_index,
+  snapshot_request_not_repeated,
+  next_address_not_tried,
+  lease_from_last_keep_alive,
+  delayed_listener_not_told,
+  old_release_forgets_grant,
+  refilled_cache_keeps_keys,
+  bus_message_sent_twice,
 };
 
 #ifdef ATOMIX_SIMULATION

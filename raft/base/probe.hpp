@@ -148,6 +148,7 @@
   X(leader_news_outdated, "a client is told of a leader of an earlier term") \
   X(calls_sent_again, "a client repeats unanswered calls on an open connection") \
   X(keep_alive_sent_again, "a client sends a keep-alive again") \
+  X(bus_message_arrives, "a message of a bus reaches a consumer") \
   X(old_peer_connection_ends, "the old connection of a peer closes after the peer has reconnected") \
   X(message_without_connection, "a message is dropped because its peer is not connected") \
   X(orders_written_together, "several saves are written and synced together") \

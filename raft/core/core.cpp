@@ -196,7 +196,9 @@ void core::state::on(const peer_lost& in) {
   if (auto* l = leading()) {
     const auto peer = l->peers.find(in.peer);
     if (peer != l->peers.end()) peer->second.lost();
-    if (l->transfer && l->transfer->to == in.peer) end_transfer();
+    if (!l->transfer || l->transfer->to != in.peer) return;
+    if (planted(bug::held_proposals_dropped)) l->transfer->held.clear();
+    end_transfer();
   } else if (!in.peer.is_none() && known_leader() == in.peer) {
     leader_lost();
   }

@@ -44,7 +44,9 @@ void core::state::accept_entries(const std::vector<entry>& entries) {
       if (known) continue;
       ATOMIX_CHECK(e.id.index > commit, "committed entries are never replaced");
       log.truncate(e.id.index);
-      while (configurations.back().first > log.last().index)
+      const index_t kept =
+          planted(bug::replaced_configuration_stays) ? e.id.index : log.last().index;
+      while (configurations.back().first > kept)
         configurations.pop_back();
     }
     append(e);
@@ -62,7 +64,9 @@ void core::state::receive(node_id from, const heartbeat& m) {
 void core::state::receive(node_id from, const log_begins& m) {
   ATOMIX_CHECK(leading() == nullptr, "a term has one leader");
   become_follower(hard.term, from);
-  if (log.holds(m.behind)) {
+  const bool is_long_enough =
+      planted(bug::log_begin_matched_by_index) && m.behind.index <= log.last().index;
+  if (log.holds(m.behind) || is_long_enough) {
     promise(from, append_reply{hard.term, true, m.behind.index, {}});
   } else {
     out.snapshot_from = from;

@@ -7,6 +7,8 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <deque>
@@ -109,7 +111,9 @@ struct delivery : std::enable_shared_from_this<delivery> {
           !answer.ok()
           && (absl::IsUnavailable(answer.status()) || absl::IsNotFound(answer.status()))
           && certainty_of(answer.status()) == certainty::not_done;
-      if (is_untouched) return self->go_on(answer.status());
+      const bool is_repeated =
+          planted(bug::bus_message_sent_twice) && absl::IsAborted(answer.status());
+      if (is_untouched || is_repeated) return self->go_on(answer.status());
       self->answered.set(answer);
     });
   }

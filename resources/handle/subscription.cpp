@@ -48,7 +48,8 @@ struct subscription::body : std::enable_shared_from_this<body> {
         },
         [weak, tries, has_gap, first = ready](const absl::StatusOr<outcome>& reply) {
           first.set(reply.status());
-          if (const auto self = weak.lock()) self->on_reply(reply.status(), has_gap || *tries > 1);
+          const bool was_delayed = *tries > 1 && !planted(bug::delayed_listener_not_told);
+          if (const auto self = weak.lock()) self->on_reply(reply.status(), has_gap || was_delayed);
         });
   }
 

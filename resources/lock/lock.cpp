@@ -70,6 +70,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
   }
   /// Without a token: whatever is held.
   void on_released(index_t token) {
+    if (planted(bug::old_release_forgets_grant)) token = {};
     if (!held_ || (!token.is_none() && held_->token != token)) return;
     held_.reset();
     lost->give_up();

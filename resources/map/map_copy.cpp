@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/map_copy.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <algorithm>
 
 namespace atomix::resources {
@@ -18,7 +20,7 @@ void map_copy::begin() {
   std::uint64_t reading = 0;
   {
     const std::lock_guard lock{mutex_};
-    entries_.clear();
+    if (!planted(bug::refilled_cache_keeps_keys)) entries_.clear();
     changed_.clear();
     last_.reset();
     is_filled_ = false;

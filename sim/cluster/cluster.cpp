@@ -4,7 +4,6 @@
 #include "actors/rules/peer_hello.hpp"
 #include "sim/cluster/tiny_machines.hpp"
 #include "sim/disk/snapshot_audit.hpp"
-#include "sim/disk/storage_drill.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
@@ -257,10 +256,6 @@ void cluster::check_disks() {
   audit_.check_contents(properties_.log(), properties_.committed_under());
   for (const auto& m : replicas_)
     check_snapshots(*m);
-  if (options_.storage_steps == 0 || world_.halted()) return;
-  std::string problem =
-      run_storage_drill(world_.chance_for("storage drill"), options_.storage_steps);
-  if (!problem.empty()) findings_.add("storage drill", std::move(problem), "disk");
 }
 
 void cluster::record_power_loss(const replica_state& m, const disk_counts& before) const {

@@ -156,7 +156,7 @@ class cluster {
   [[nodiscard]] std::optional<std::size_t> leader() const;
   [[nodiscard]] raft_properties& properties() { return properties_; }
   /// Checks that all committed entries are on a majority of the disks, byte by byte, and
-  /// the snapshots of each disk. Then runs the storage drill.
+  /// the snapshots of each disk.
   void check_disks();
   [[nodiscard]] std::uint64_t restarts() const { return restarts_; }
 

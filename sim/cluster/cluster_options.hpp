@@ -46,6 +46,7 @@ struct cluster_options {
   std::uint64_t container_entries = 0;        ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;              ///< 1: the replicas have the tiny types too
   std::uint64_t storage_steps = 0;            ///< of the storage drill. 0: there is none
+  std::uint64_t core_rounds = 0;              ///< of the core drill. 0: there is none
   std::uint64_t starts_until_cut = 0;         ///< one start in so many loses power. 0: none
   sim_duration grain = 1;                     ///< time passes in steps of so much
   sim_duration step = 0;                      ///< what a step of an actor takes, about

@@ -94,6 +94,22 @@ void fault_actions::worsen_links(const fault& f) {
   }
 }
 
+// The client still hears that old requests have arrived, while newer ones are lost.
+void fault_actions::fade_client(const fault& f) {
+  const host_id client = host_of_client(f);
+  host_pairs answers;
+  host_pairs requests;
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
+    answers.emplace_back(cluster_.host_of_replica(i), client);
+    requests.emplace_back(client, cluster_.host_of_replica(i));
+  }
+  link_quality late = network_.paths().normal();
+  late.base = std::min(f.duration / 2, (300 + f.detail * 20) * millisecond);
+  change_links(f, answers, late);
+  const fault rest = f.with_duration(f.duration - late.base);
+  schedule(late.base, [this, rest, requests] { partition(rest, requests); });
+}
+
 void fault_actions::change_links(
     const fault& f, const host_pairs& pairs, const link_quality& quality) {
   describe(to_string(f.kind), f.duration, words_of_links(f, pairs, quality));
@@ -108,11 +124,12 @@ void fault_actions::change_links(
 }
 
 void fault_actions::open_half(const fault& f) {
-  const std::size_t broken = network_.open_half(cluster_.host_of_replica(replica_of(f)), f.detail);
+  const host_id host =
+      aims_at_client(f.kind) ? host_of_client(f) : cluster_.host_of_replica(replica_of(f));
+  const std::size_t broken = network_.open_half(host, f.detail);
   if (broken == 0) return;
   effects_.open(f.kind, has_changed(network_.counts().half_open_met));
-  describe(
-      f.with_duration(0), replica_of(f), absl::StrCat("has ", broken, " half-open connections"));
+  describe(to_string(f.kind), 0, {{host}, absl::StrCat("has ", broken, " half-open connections")});
 }
 
 void fault_actions::crash(const fault& f, std::size_t replica, ending how) {

@@ -28,6 +28,7 @@ class fault_actions {
 
   void partition(const fault& f, const host_pairs& pairs);
   void worsen_links(const fault& f);
+  void fade_client(const fault& f);
   void open_half(const fault& f);
   /// Ends the replica, if it runs, and starts it again after the fault.
   void crash(const fault& f, std::size_t replica, ending how);
@@ -70,6 +71,9 @@ class fault_actions {
   [[nodiscard]] bool is_healed() const { return is_healed_; }
 
  private:
+  [[nodiscard]] host_id host_of_client(const fault& f) const {
+    return cluster_.host_of_client(f.target % cluster_.clients());
+  }
   /// Counts the fault, and undoes it after its duration.
   void undo_later(const fault& f, condition mattered, action undo);
   void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);

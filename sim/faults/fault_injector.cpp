@@ -92,6 +92,7 @@ void fault_injector::begin(const fault& f) {
     case fault_kind::clients_cut:
       return actions_.partition(f, blocked_by(f, actions_.hosts(), cluster_.leader()));
     case fault_kind::half_open:
+    case fault_kind::client_reset:
       return actions_.open_half(f);
     case fault_kind::killed:
       return crash_group(f, f.group, ending::killed);
@@ -108,6 +109,8 @@ void fault_injector::begin(const fault& f) {
     case fault_kind::client_paused:
       // In half of the cases just when it is about to be answered.
       return f.detail % 2 == 0 ? hunt(f) : actions_.pause_client(f);
+    case fault_kind::client_fading:
+      return actions_.fade_client(f);
     case fault_kind::clock_jump:
     case fault_kind::clock_rate:
       return actions_.change_clock(f);

@@ -65,6 +65,8 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::bad_sector, "bad-sector", 300, 3'000},
     {fault_kind::lost_disk, "lost-disk", 1, 1},
     {fault_kind::client_paused, "client-paused", 50, 9'000},
+    {fault_kind::client_fading, "client-fading", 1'000, 9'000},
+    {fault_kind::client_reset, "client-reset", 1, 1},
     {fault_kind::hunted_newcomer, "hunted-newcomer", 4'000, 14'000},
     {fault_kind::emptied_disk, "emptied-disk", 20, 4'000},
     {fault_kind::removed_member, "removed-member", 20, 4'000},

@@ -56,6 +56,8 @@ enum class fault_kind : std::uint8_t {
   bad_sector,        ///< a sector in the middle of one replica's log cannot be read
   lost_disk,         ///< one replica's machine is lost, with its disk
   client_paused,     ///< one client's process is suspended
+  client_fading,     ///< answers to one client are late, and then its requests are lost
+  client_reset,      ///< as `half_open`, for the connections of one client
   hunted_newcomer,   ///< clients hear late that their session is open, and are cut off then
   emptied_disk,      ///< one replica comes back with an empty disk, and takes its old place
   removed_member,  ///< one replica is removed from the cluster, and joins again with an empty disk
@@ -103,7 +105,8 @@ enum class fault_kind : std::uint8_t {
 
 /// Whether `fault::target` is a client.
 [[nodiscard]] constexpr bool aims_at_client(fault_kind kind) {
-  return kind == fault_kind::client_cut || kind == fault_kind::client_paused;
+  return kind == fault_kind::client_cut || kind == fault_kind::client_paused
+         || kind == fault_kind::client_fading || kind == fault_kind::client_reset;
 }
 
 /// "all", "none", or names separated by commas. Errors: invalid_argument, with the names there are.

@@ -36,6 +36,7 @@ void raft_properties::add_node(node_id id, const std::string& name, std::size_t 
   nodes_[id].lane = lane;
   promises_.add_node(id, name);
   needless_.add_node(id, name);
+  appended_.add_node(id, name);
   times_.add_node(id, name);
   quorums_.add_node(id, name);
 }
@@ -43,6 +44,7 @@ void raft_properties::add_node(node_id id, const std::string& name, std::size_t 
 void raft_properties::restarted(node_id id) {
   promises_.restarted(id);
   needless_.restarted(id);
+  appended_.restarted(id);
   times_.restarted(id);
   quorums_.restarted(id);
   node_facts& node = nodes_[id];
@@ -99,6 +101,7 @@ void raft_properties::stepped(
   if (other_check_) other_check_({after, now, in, out});
   promises_.stepped(after, now);
   needless_.stepped(now, in, out);
+  appended_.stepped(now, node.configured, in, out);
   times_.stepped(now, in, out);
   quorums_.stepped(after, now, in, out, committed());
   if (const auto* got = std::get_if<raft::received>(&in)) saw_message(after, now, *got);

@@ -10,6 +10,7 @@
 #include "sim/engine/violations.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/log_time.hpp"
+#include "sim/invariants/appended_entries.hpp"
 #include "sim/invariants/disk_audit.hpp"
 #include "sim/invariants/promises.hpp"
 #include "sim/invariants/quorum_properties.hpp"
@@ -48,7 +49,7 @@ struct core_step {
 class raft_properties final : public actors::core_observer {
  public:
   explicit raft_properties(findings& f)
-      : findings_(f), promises_(f), quorums_(f), needless_(f), times_(f) {}
+      : findings_(f), promises_(f), quorums_(f), needless_(f), appended_(f), times_(f) {}
 
   /// `lane`: of its machine, in the record of the run.
   void add_node(node_id id, const std::string& name, std::size_t lane);
@@ -147,6 +148,7 @@ class raft_properties final : public actors::core_observer {
   promises promises_;
   quorum_properties quorums_;
   redundant_traffic needless_;
+  appended_entries appended_;
   leaders_time times_;
   disk_audit* audit_ = nullptr;
   step_watcher* watcher_ = nullptr;

@@ -50,6 +50,7 @@ void call_monitor::query(
   // Handles read by themselves at this level only.
   if (!captured_ && level == consistency::sequential && refuses()) return done(busy_client());
   if (captured_) done = capture({resource, level, operation}, std::move(done));
+  if (!captured_ && on_answer_) done = show_answer(std::move(done));
   if (operation != until_events_are_handled)
     return session_->query(resource, std::move(operation), level, std::move(done));
   auto note = [weak = weak_from_this(), sent = calls_, done = std::move(done)](
@@ -66,6 +67,14 @@ completion call_monitor::capture(captured_call call, completion done) {
   return [weak = weak_from_this(), shared, done = std::move(done)](absl::StatusOr<outcome> reply) {
     shared->reply = reply;
     if (const auto self = weak.lock()) shared->replied_at = self->calls_;
+    done(std::move(reply));
+  };
+}
+
+completion call_monitor::show_answer(completion done) {
+  return [weak = weak_from_this(), done = std::move(done)](absl::StatusOr<outcome> reply) {
+    if (const auto self = weak.lock(); self && self->on_answer_ && reply.ok())
+      self->on_answer_(*reply);
     done(std::move(reply));
   };
 }

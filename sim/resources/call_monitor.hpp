@@ -67,6 +67,11 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   /// Gets each event before any handle does, for as long as it lives; maybe more than once.
   void observe_first(std::weak_ptr<event_observer> observer);
 
+  /// `observer` gets each answer to a query that is no public call, before the handle does.
+  void observe_answers(std::function<void(const outcome&)> observer) {
+    on_answer_ = std::move(observer);
+  }
+
   [[nodiscard]] const resource_name& resource() const { return resource_; }
   [[nodiscard]] const machine_messages& messages() const { return messages_; }
   [[nodiscard]] registrations& registered() { return registered_; }
@@ -83,6 +88,7 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
  private:
   /// Adds the call to the capture. Returns the completion for it.
   [[nodiscard]] completion capture(captured_call call, completion done);
+  [[nodiscard]] completion show_answer(completion done);
   [[nodiscard]] completion track(registration_step step, completion done);
   [[nodiscard]] bool refuses() { return is_busy_ && noise_.chance(1, 3); }
   void on_event(index_t at, std::string_view event);
@@ -96,6 +102,7 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   std::optional<std::vector<std::shared_ptr<captured_call>>> captured_;
   std::optional<outcome> prepared_;
   std::vector<std::weak_ptr<event_observer>> first_observers_;
+  std::function<void(const outcome&)> on_answer_;
   registrations registered_;
   std::uint64_t calls_ = 0;
   std::uint64_t barrier_ = 0;

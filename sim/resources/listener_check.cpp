@@ -33,12 +33,16 @@ void listener_check::watch(const subscription& made) {
     const auto self = weak.lock();
     if (!self) return;
     self->has_gap_ = false;
+    self->delays_ = self->monitor_->registered().delays_of(self->listener_);
     if (!self->monitor_->registered().is_registered(self->listener_))
       self->report_listener("got on_missed before it was registered again");
   });
   monitor_->registered().when_registered(listener_, [weak] {
-    if (const auto self = weak.lock(); self && self->has_gap_ && !self->has_ended_)
-      self->report_listener("got no on_missed after its session had expired");
+    const auto self = weak.lock();
+    if (!self || self->has_ended_) return;
+    if (self->has_gap_) self->report_listener("got no on_missed after its session had expired");
+    if (self->delays_ != self->monitor_->registered().delays_of(self->listener_))
+      self->report_listener("got no on_missed, although its registration was delayed");
   });
 }
 

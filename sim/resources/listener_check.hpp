@@ -45,7 +45,8 @@ class listener_check : public std::enable_shared_from_this<listener_check> {
   index_t due_at_;
   std::string due_;  // empty: nothing is due
   index_t last_;
-  bool has_gap_ = false;  // that `on_missed` has not reported yet
+  bool has_gap_ = false;      // that `on_missed` has not reported yet
+  std::uint64_t delays_ = 0;  // of its registration, that `on_missed` has reported
   bool has_ended_ = false;
 };
 

@@ -45,6 +45,7 @@ void registrations::on_reply(const registration_step& command, const absl::Statu
   if (command.does == registration_step::effect::begins) {
     e.is_registered = e.is_registered || how.ok();
     e.is_refused = is_lasting_refusal(how);
+    if (is_too_many_at_once(how)) ++e.delays;
   }
   if (command.does == registration_step::effect::ends && how.ok() && command.key == e.key)
     e.is_registered = false;
@@ -78,6 +79,11 @@ void registrations::when_registered(std::uint64_t listener, std::function<void()
 bool registrations::is_registered(std::uint64_t listener) const {
   const auto found = all_.find(listener);
   return found != all_.end() && found->second.is_registered;
+}
+
+std::uint64_t registrations::delays_of(std::uint64_t listener) const {
+  const auto found = all_.find(listener);
+  return found == all_.end() ? 0 : found->second.delays;
 }
 
 bool registrations::has_refusal() const {

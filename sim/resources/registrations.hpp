@@ -43,6 +43,8 @@ class registrations {
   /// Calls `then` each time that `listener` is registered.
   void when_registered(std::uint64_t listener, std::function<void()> then);
   [[nodiscard]] bool is_registered(std::uint64_t listener) const;
+  /// How often its registration was refused because the client was busy.
+  [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const;
   /// The cluster has refused one that is wanted.
   [[nodiscard]] bool has_refusal() const;
   /// Ok if the cluster knows those that are wanted, unless it refused them, and no others.
@@ -53,6 +55,7 @@ class registrations {
     bool is_wanted = true;
     bool is_registered = false;
     bool is_refused = false;
+    std::uint64_t delays = 0;
     std::string key;
     std::function<void()> when_registered;
   };

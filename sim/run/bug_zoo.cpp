@@ -75,6 +75,16 @@ constexpr zoo_entry zoo_entries[] = {
     {"M65", bug::log_cut_to_newest_snapshot, 1, "log-cut-to-newest-snapshot", "the log since the older snapshot is not kept", "", {}},
     {"M66", bug::queue_bytes_not_restored, 3, "queue-bytes-not-restored", "a queue from a snapshot does not count its elements against its limit", "", {}},
     {"M67", bug::new_majority_commits, 3, "new-majority-commits", "during a joint change the new majority alone commits", "thesis 4.3", {}},
+    {"M68", bug::replaced_configuration_stays, 3, "replaced-configuration-stays", "a configuration stays in force when its entry is the first to be replaced", "", {}},
+    {"M69", bug::held_proposals_dropped, 3, "held-proposals-dropped", "commands that wait for a transfer are dropped when the successor disconnects", "", {}},
+    {"M70", bug::log_begin_matched_by_index, 3, "log-begin-matched-by-index", "a follower takes its own entry for the one behind which the leader's log begins", "", {}},
+    {"M71", bug::snapshot_request_not_repeated, 3, "snapshot-request-not-repeated", "a lost request for a snapshot is not sent again", "", {}},
+    {"M72", bug::next_address_not_tried, 3, "next-address-not-tried", "a member is dialled only at its old address", "", {}},
+    {"M73", bug::lease_from_last_keep_alive, 3, "lease-from-last-keep-alive", "a client counts its lease from a keep-alive that is not confirmed", "", {}},
+    {"M74", bug::delayed_listener_not_told, 1, "delayed-listener-not-told", "a listener whose registration was delayed gets no on_missed", "", {}},
+    {"M75", bug::old_release_forgets_grant, 3, "old-release-forgets-grant", "the release of an older grant makes a handle forget the lock that it holds", "", {}},
+    {"M76", bug::refilled_cache_keeps_keys, 3, "refilled-cache-keeps-keys", "a cache that is filled anew keeps removed keys", "", {}},
+    {"M77", bug::bus_message_sent_twice, 3, "bus-message-sent-twice", "a message goes to the next consumer although the first may have it", "", {}},
 };
 // clang-format on
 

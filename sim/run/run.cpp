@@ -2,6 +2,8 @@
 #include "sim/run/run.hpp"
 
 #include "sim/cluster/cluster.hpp"
+#include "sim/cluster/core_drill.hpp"
+#include "sim/disk/storage_drill.hpp"
 #include "sim/faults/fault_injector.hpp"
 #include "sim/history/history.hpp"
 #include "sim/history/log_order_check.hpp"
@@ -268,6 +270,15 @@ class simulation {
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
+    drill("storage drill", "disk", run_storage_drill, scenario_.cluster.storage_steps);
+    drill("core drill", "cores", run_core_drill, scenario_.cluster.core_rounds);
+  }
+
+  template <class Drill>
+  void drill(const char* name, const char* where, Drill play, std::uint64_t length) {
+    if (length == 0 || world_.halted()) return;
+    std::string problem = play(world_.chance_for(name), length);
+    if (!problem.empty()) findings_.add(name, std::move(problem), where);
   }
 
   // Every replica applies everything in the end; their states were compared on the way.

@@ -77,17 +77,19 @@ const std::vector<focus_recipe>& focus_recipes() {
       {.name = "sessions", .share = 3, .replicas = {1, 3, 3, 3, 5}, .clients = {2, 3, 4},
        .causes = {{client_cut, 4'000}, {client_cut, 4'000}, {clients_cut, 4'000}, {client_paused, 4'000},
                   {isolated_leader, 1'500}, {killed, 500, leader}, {stopped, 500, leader},
-                  {half_open, 1, leader}, {transferred_leader, 1'500}},
+                  {half_open, 1, leader}, {transferred_leader, 1'500}, {client_fading, 6'000}},
        .moments = {session_requested, session_confirmed, session_reattaches, session_reattaches,
                    session_close_begins, session_expired, session_gives_itself_up,
-                   commands_still_on_their_way, events_sent_again, event_published},
-       .strikes = {client_cut, client_cut, client_paused, isolated_leader, half_open}},
+                   commands_still_on_their_way, events_sent_again, event_published,
+                   bus_message_arrives},
+       .strikes = {client_cut, client_cut, client_paused, isolated_leader, half_open,
+                   client_reset, client_reset}},
       {.name = "one-type", .share = 2, .replicas = {1, 3, 3, 3}, .clients = {2, 3, 4, 6},
        .causes = {{client_cut, 4'000}, {client_cut, 4'000}, {client_paused, 4'000},
                   {isolated_leader, 1'500}, {killed, 1'500, leader}, {blackout, 300}},
        .moments = {event_published, event_published, time_written_when_idle, session_expired,
-                   session_close_begins, saved_before_change, snapshot_taken},
-       .strikes = {client_cut, clients_cut, client_paused, killed}},
+                   session_close_begins, saved_before_change, snapshot_taken, bus_message_arrives},
+       .strikes = {client_cut, clients_cut, client_paused, killed, client_reset, client_reset}},
   };
   // clang-format on
   return all;
@@ -148,6 +150,11 @@ fault draw_strike(
   f.aim = draw_one_of<fault_aim>(
       chance, {fault_aim::source, fault_aim::source, fault_aim::leader, recipe.partner});
   const fault_trigger trigger = draw_trigger(chance, recipe, f.duration);
+  // No replica takes part in that moment.
+  if (trigger.at == probe::bus_message_arrives && !aims_at_client(kind)) {
+    f.kind = fault_kind::client_reset;
+    f.aim = fault_aim::source;
+  }
   f.trigger = trigger;
   f.duration = std::min(cause.duration + 2 * second + trigger.length, limits.duration - f.start);
   return f;
@@ -170,6 +177,24 @@ sim_duration add_episode(
     to.faults.push_back(draw_strike(chance, recipe, cause, limits));
   to.faults.push_back(cause);
   return cause.duration;
+}
+
+constexpr sim_duration lossy_ending = 2 * second;
+
+/// The next change of leader or restart hides that a lost message is never sent again. So the last
+/// episode has no such fault: the cluster recovers from its cause while many messages are lost.
+void add_lossy_ending(
+    prng chance, const focus_recipe& recipe, const plan_limits& limits, fault_plan& to) {
+  const sim_time begin = limits.duration - lossy_ending;
+  const focus_cause drawn = draw_one_of(chance, recipe.causes);
+  const sim_duration lasts = std::min(lossy_ending, drawn.longest_ms * millisecond);
+  fault cause = draw_fault(chance, drawn.kind, begin - lasts, limits);
+  cause.duration = std::min(cause.duration, lasts);
+  cause.start = begin - cause.duration;
+  cause.aim = drawn.aim;
+  to.faults.push_back(cause);
+  to.faults.push_back(
+      {.kind = fault_kind::lossy, .start = begin, .duration = lossy_ending, .detail = 3});
 }
 
 }  // namespace
@@ -224,7 +249,11 @@ fault_plan draw_focus_faults(
     if (!costs_replicas(f.kind) && (is_single_act || chance.chance(eighths_kept, 8)))
       plan.faults.push_back(f);
   }
-  const sim_time end = is_forming ? std::min(limits.duration, 3 * millisecond) : limits.duration;
+  sim_time end = is_forming ? std::min(limits.duration, 3 * millisecond) : limits.duration;
+  if (!is_forming && limits.duration >= 4 * lossy_ending && chance.chance(1, 3)) {
+    end -= 2 * lossy_ending;
+    add_lossy_ending(chance.fork(), recipe_of(focus), limits, plan);
+  }
   for (sim_time at = is_forming ? 0 : chance.between(500, 1'500) * millisecond; at < end;) {
     const sim_duration lasts = add_episode(chance.fork(), recipe_of(focus), at, limits, plan);
     at += is_forming ? chance.between(1, 3) * millisecond

@@ -103,10 +103,11 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   }
   // A state of more than 32 slices goes to the helper thread.
   if (has_large_containers || chance.chance(1, 8)) drawn.slice_bytes = draw_step(chance, 4, 4, 3);
-  if (chance.chance(1, 6)) drawn.part_bytes = draw_step(chance, 256, 4, 2);
+  if (chance.chance(1, 3)) drawn.part_bytes = draw_step(chance, 256, 4, 2);
   if (chance.chance(1, 8)) drawn.tiny_limits = 1;
   if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
+  if (chance.chance(1, 4)) drawn.core_rounds = 500;
 }
 
 }  // namespace atomix::sim

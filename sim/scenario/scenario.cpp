@@ -101,8 +101,13 @@ std::vector<planned_call> draw_calls(const world& w, const scenario_limits& limi
   std::vector<planned_call> calls;
   auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
   sim_duration pause = pause_between_calls;
+  // The last program has most of the calls of every type, and all listeners and caches.
+  const std::size_t various = limits.programs - 1;
+  if (limits.focus == run_focus::sessions && programs.back() != various)
+    programs.push_back(various);
   if (limits.focus == run_focus::one_type) {
-    programs = {w.chance_for("one type").below(limits.programs)};
+    prng which = w.chance_for("one type");
+    programs = {which.chance(1, 2) ? various : which.below(limits.programs)};
     pause /= 5;  // as many calls as five programs make
   }
   for (std::size_t client = 0; client < limits.clients; ++client) {
@@ -130,10 +135,12 @@ bool leave_first_types(std::vector<planned_call>& calls) {
   return true;
 }
 
-/// The map's program may store a MiB. In tiny parts, such a snapshot would take half a minute.
+/// Programs with a map may store a MiB. In tiny parts, such a snapshot would take half a minute.
 bool has_long_values(const std::vector<planned_call>& calls) {
   const std::vector<std::string>& names = catalog_topic().programs;
-  return std::ranges::any_of(calls, [&](const auto& c) { return names[c.program] == "map"; });
+  return std::ranges::any_of(calls, [&](const auto& c) {
+    return names[c.program] == "map" || names[c.program] == "various";
+  });
 }
 
 /// One that lasts, once all have recovered from the others; with time left to find back

@@ -62,10 +62,12 @@ class various_program final : public generated_calls {
   }
 
  private:
-  // Half of the calls go to one resource for some seconds, so that clients meet there.
+  // Half of the calls go to one resource for some seconds, so that clients meet there. In half of
+  // the runs it gets most calls, and stays the same: then outages meet what handles remember of it.
   [[nodiscard]] call_generator& draw_resource(prng& chance) {
-    if (chance.chance(1, 2)) return *uses()[chance.below(uses().size())];
-    return *uses()[(first_favourite_ + at().now() / (4 * second)) % uses().size()];
+    const bool stays = first_favourite_ >= favourites / 2;
+    if (chance.chance(1, stays ? 8 : 2)) return *uses()[chance.below(uses().size())];
+    return *uses()[(first_favourite_ + (stays ? 0 : at().now() / (4 * second))) % uses().size()];
   }
 
   // Closes the session, including its pending calls and listeners.
@@ -104,9 +106,10 @@ class various_program final : public generated_calls {
   }
 
   static constexpr std::size_t subscriptions_max = 4;
+  static constexpr std::uint64_t favourites = 1U << 16U;
 
   prng noise_;
-  std::uint64_t first_favourite_ = at().chance_for("favourite resource").below(1U << 16U);
+  std::uint64_t first_favourite_ = at().chance_for("favourite resource").below(favourites);
   std::shared_ptr<invoker> session_;
   std::array<subscription, subscriptions_max> subscriptions_;
   std::array<std::shared_ptr<listener_check>, subscriptions_max> checks_;

@@ -60,7 +60,8 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
   }
 
   void call(prng& chance) override {
-    const std::string topic = absl::StrCat("topic ", chance.below(3));
+    // The first topic is the most common, so that it has several consumers.
+    const std::string topic = absl::StrCat("topic ", chance.chance(1, 2) ? 0 : chance.below(3));
     if (address_ == nullptr) return open();
     switch (chance.below(8)) {
       case 0:
@@ -98,7 +99,9 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
   void consume(const std::string& topic) {
     const auto answer = [this, topic](const std::string& message) {
       if (topic_ != topic) by().report("bus", "a consumer that was stopped got a message");
-      parts().notes.insert(message);
+      const bool is_new_here = parts().notes.insert(message + " at " + parts().client).second;
+      if (!parts().notes.insert(message).second && is_new_here)
+        by().report("bus", as_text(message) + " was handled by two consumers");
       return answer_of_consumer(topic, message);
     };
     consumer_ = command<bus_proto::Consume>(topic, *address_).made(it().consume(topic, answer));

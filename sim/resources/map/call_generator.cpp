@@ -8,6 +8,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <optional>
+#include <set>
 
 namespace atomix::sim {
 namespace {
@@ -61,6 +62,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   void bind(const std::shared_ptr<invoker>& session) override {
     drop_cache();
     calls_of::bind(session);
+    if (has_everything() && noise().chance(1, 2)) static_cast<void>(make_cache());
   }
   void unbind() override {
     drop_cache();
@@ -68,7 +70,9 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   }
   // Some caches are created during an outage.
   void next_session() override {
-    if (has_everything() && noise().chance(1, 2)) static_cast<void>(make_cache());
+    heard_keys_.clear();
+    ++sessions_;
+    if (has_everything() && noise().chance(1, 4)) static_cast<void>(make_cache());
   }
 
   // In the end a cache shows what is there.
@@ -211,10 +215,12 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     drop_cache();
     const auto& cache = cache_.emplace(command<map_proto::Follow>().made(it().cache()));
     cache_events_ = monitor()->observe([this](index_t, const any_message& e) { check_cache(e); });
+    monitor()->observe_answers([this](const outcome& read) { note_page(read); });
     return cache.ready();
   }
 
   void drop_cache() {
+    if (is_bound()) monitor()->observe_answers(nullptr);
     cache_events_.cancel();
     cache_.reset();
   }
@@ -223,6 +229,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   void check_cache(const any_message& event) {
     if (!cache_) return;
     if (const auto* e = message_as<map_proto::Changed>(event)) {
+      heard_keys_.insert(e->key());
       const auto cached = cache_->get(e->key());
       if (cached.ok() && *cached != new_value_of(*e)) {
         by().report(
@@ -234,6 +241,23 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
       by().report("handles", absl::StrCat("a cache has ", as_text(all), " after a clear"));
   }
 
+  // A cache that is filled anew has nothing left from an earlier session.
+  void note_page(const outcome& read) {
+    const auto page = parsed<map_proto::Scanned>(read.result);
+    heard_keys_.insert(page.keys().begin(), page.keys().end());
+    if (!cache_ || cache_->entries().ok()) return;
+    by().after(0, [this, session = sessions_] {
+      if (!cache_ || session != sessions_) return;
+      for (const auto& [key, value] : cache_->entries().value_or(text_map::entry_list{}))
+        if (!heard_keys_.contains(key)) report_stale(key);
+    });
+  }
+  void report_stale(const std::string& key) {
+    by().report("handles", absl::StrCat("a cache keeps the removed key ", as_text(key)));
+  }
+
+  std::set<std::string> heard_keys_;  // of answers and events in this session
+  std::uint64_t sessions_ = 0;
   std::optional<map_cache<std::string, std::string>> cache_;
   listening cache_events_;
 };
