@@ -2,6 +2,7 @@
 #include "sim/disk/log_damage.hpp"
 
 #include "sim/disk/pages.hpp"
+#include "sim/disk/whole_files.hpp"
 
 #include "raft/base/probe.hpp"
 #include "raft/storage/directory_scan.hpp"
@@ -24,7 +25,7 @@ struct record_place {
 };
 
 std::string path_of(std::uint64_t sequence) {
-  return absl::StrCat("/data/", raft::segment_name(sequence));
+  return data_path(raft::segment_name(sequence));
 }
 
 /// A byte of some entry anywhere; or of whatever stands in the last segment before the last batch:
@@ -117,14 +118,13 @@ absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm
   const uncounted audit;
   const auto copy = d.copy_of_media();
   if (harm != nullptr) harm->mend(*copy);
-  const std::string directory = data_directory;
   raft::scanned_log nothing;
-  auto names = copy->list(directory);
-  if (!names.ok()) return nothing;  // never started
-  auto owner = raft::read_identity(*copy, directory);
+  const std::vector<std::string> names = data_files(*copy);
+  if (names.empty()) return nothing;  // never started
+  auto owner = raft::read_identity(*copy, data_directory);
   if (!owner.ok()) return owner.status();
   if (!owner->has_value()) return nothing;  // nothing was promised yet
-  auto found = raft::scan_directory(*copy, directory, **owner, *names);
+  auto found = raft::scan_directory(*copy, data_directory, **owner, names);
   if (!found.ok()) return found.status();
   return std::move(found->log);
 }

@@ -62,7 +62,7 @@ enum class fault_kind : std::uint8_t {
   moved_member,    ///< one replica comes back at another address
   // The operator's.
   slow_disks,          ///< all disks take about an election timeout for each sync
-  damaged_snapshot,    ///< a bit flips in the leader's snapshot, and a follower needs it
+  damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
   disk_put_back,       ///< a follower's disk is put back to an earlier image
   emptied_founder,     ///< a replica comes back with an empty disk and a list of itself alone
   twin,                ///< another server joins with the name of a member

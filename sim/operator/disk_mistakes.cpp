@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/disk_mistakes.hpp"
 
+#include "sim/disk/snapshot_damage.hpp"
+#include "sim/disk/whole_files.hpp"
+
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -13,22 +16,6 @@ namespace {
 
 index_t last_index_in(const raft::recovered_state& log) {
   return log.entries.empty() ? log.start.id.index : log.entries.back().id.index;
-}
-
-/// At `where`/64 of the newest snapshot. False if there is none, or the member needs it to start.
-bool flip_bit_in_snapshot(disk& media, std::uint64_t where) {
-  const auto before = recover_copy(media, nullptr);
-  if (!before.ok() || before->recovered.start.id.index.is_none()) return false;
-  const index_t newest = before->recovered.start.id.index;
-  const std::string path = absl::StrCat(data_directory, "/", raft::snapshot_name(newest));
-  const std::uint64_t offset = media.media_of(path, 0, std::size_t{1} << 30U).size() * where / 64;
-  const std::string intact = media.media_of(path, offset, 1);
-  media.overwrite(path, offset, std::string(1, static_cast<char>(intact.front() ^ 1)));
-  const auto after = recover_copy(media, nullptr);
-  if (after.ok() && last_index_in(after->recovered) == last_index_in(before->recovered))
-    return true;
-  media.overwrite(path, offset, intact);
-  return false;
 }
 
 }  // namespace
@@ -53,14 +40,13 @@ void disk_mistakes::slow_down_all(const fault& f) {
 bool disk_mistakes::can_damage_snapshot() const {
   cluster& c = context_.cluster;
   if (!context_.is_settled() || !c.leader() || damaged_.contains(*c.leader())) return false;
-  const auto names = c.disk_of(*c.leader()).list(data_directory);
-  return names.ok() && !raft::snapshots_among(*names).empty();
+  return !raft::snapshots_among(data_files(c.disk_of(*c.leader()))).empty();
 }
 
 void disk_mistakes::damage_snapshot_now(const fault& f) {
   cluster& c = context_.cluster;
   const std::size_t leader = *c.leader();
-  if (!flip_bit_in_snapshot(c.disk_of(leader), f.detail)) return;
+  if (damage_newest_snapshot(c.disk_of(leader), prng{f.start + f.detail}).empty()) return;
   damaged_.insert(leader);
   const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
   context_.announce(

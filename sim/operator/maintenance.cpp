@@ -114,10 +114,8 @@ class maintenance_task {
   }
 
   void replace(std::size_t replica) {
-    if (!cluster_.may_rename()) return;
-    cluster_.end(replica, chance_.chance(1, 2) ? ending::killed : ending::power_loss);
-    cluster_.rename(replica);
-    cluster_.start_again(replica);
+    const ending how = chance_.chance(1, 2) ? ending::killed : ending::power_loss;
+    if (changes_.replace(replica, how)) cluster_.start_again(replica);
   }
 
   /// A member that is down cannot take over, but it can be removed.

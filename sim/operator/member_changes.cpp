@@ -102,12 +102,18 @@ void member_changes::on_answer(const std::shared_ptr<removal>& r, const absl::St
   r->done(is_done ? absl::OkStatus() : answer);
 }
 
+bool member_changes::replace(std::size_t replica, ending how) {
+  cluster& c = context_.cluster;
+  if (!c.may_rename()) return false;
+  c.end(replica, how);
+  c.rename(replica);
+  return true;
+}
+
 void member_changes::replace_member(const fault& f) {
   cluster& c = context_.cluster;
   const std::size_t replica = member_hit_by(f, c);
-  if (!c.may_rename()) return;
-  c.end(replica, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
-  c.rename(replica);
+  if (!replace(replica, f.detail % 4 < 2 ? ending::killed : ending::power_loss)) return;
   context_.announce(
       f, {{c.host_of_replica(replica)}, "is replaced by " + c.members()[replica].name}, [&c] {
         return c.can_spare_one();

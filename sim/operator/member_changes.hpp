@@ -23,6 +23,9 @@ class member_changes {
   /// last answer. The replica joins again `away` after its removal. Requires: there is a leader.
   void remove(
       std::size_t replica, sim_duration away, std::function<void(const absl::Status&)> done);
+  /// Ends the replica. At its next start it has another name, and replaces the member that it was.
+  /// False if the cluster is not ready for that.
+  [[nodiscard]] bool replace(std::size_t replica, ending how);
 
   /// If all replicas are healed, they must become the voters of the cluster. Lets the world run.
   void await_members();

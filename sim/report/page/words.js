@@ -66,7 +66,7 @@ const FAULT_WORDS = {
   'removed-member': 'one member is removed from the cluster and joins again later',
   'moved-member': 'one member comes back at another address',
   'slow-disks': 'all disks take about an election timeout for each sync',
-  'damaged-snapshot': 'a bit flips in the snapshot of the leader, and a follower needs it',
+  'damaged-snapshot': 'the snapshot of the leader is damaged, and a follower needs it',
   'disk-put-back': 'one follower starts from an earlier image of its disk',
   'emptied-founder': 'one member comes back with an empty disk and only itself in its list of members',
   'twin': 'another server joins with the name of a member',
