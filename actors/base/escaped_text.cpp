@@ -10,12 +10,17 @@ bool continues_character(char c) {
   return (static_cast<unsigned char>(c) & 0xc0U) == 0x80U;
 }
 
-// Also those from U+0080 to U+009F, by which some terminals are controlled.
+// From U+0080 to U+009F: some terminals are controlled by these, too.
+bool begins_c1_control(std::string_view text) {
+  return text.size() > 1 && text[0] == '\xc2'
+         && (static_cast<unsigned char>(text[1]) & 0xe0U) == 0x80U;
+}
+
+// Both bytes of a character count: one alone is not UTF-8, which Protobuf requires of text.
 bool is_control(std::string_view text, std::size_t at) {
   const auto byte = static_cast<unsigned char>(text[at]);
-  if (byte < 0x20 || byte == 0x7f) return true;
-  const bool may_end_one = byte >= 0x80 && byte < 0xa0 && at > 0;
-  return may_end_one && static_cast<unsigned char>(text[at - 1]) == 0xc2;
+  return byte < 0x20 || byte == 0x7f || begins_c1_control(text.substr(at))
+         || (at > 0 && begins_c1_control(text.substr(at - 1)));
 }
 
 }  // namespace

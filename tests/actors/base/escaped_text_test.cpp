@@ -9,7 +9,11 @@ namespace {
 TEST(escaped_text, stays_on_one_line) {
   EXPECT_EQ(escaped("n1"), "n1");
   EXPECT_EQ(escaped("a\nb\x1b[2J\x7f"), "a\\x0ab\\x1b[2J\\x7f");
-  EXPECT_EQ(escaped("\xc3\xa4 \xc2\x9b\x32J"), "\xc3\xa4 \xc2\\x9b2J");
+  EXPECT_EQ(escaped("\xc3\xa4 \xc2\x9b\x32J"), "\xc3\xa4 \\xc2\\x9b2J");
+}
+
+TEST(escaped_text, keeps_characters_beside_the_controls) {
+  EXPECT_EQ(escaped("\xc2\xa0\xe2\x82\xac"), "\xc2\xa0\xe2\x82\xac");
 }
 
 TEST(escaped_text, is_cut_between_characters) {
