@@ -59,7 +59,6 @@ class running_replica final : public replica_actors {
   absl::Status start(caf::actor_system& system);
   [[nodiscard]] net::address listening_on() const override { return listening_on_; }
   [[nodiscard]] const replica_view& view() const override { return *view_; }
-  [[nodiscard]] node_id number() const override { return view_->raft.self; }
   void note_directory(bool is_gone) override { view_->directory_is_gone = is_gone; }
   void give_up(const absl::Status& why);
   void abort(const std::exception_ptr& thrown) override {

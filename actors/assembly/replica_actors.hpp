@@ -33,8 +33,6 @@ class replica_actors {
   [[nodiscard]] virtual net::address listening_on() const = 0;
   /// A copy that the node publishes whenever term, leader or role changes.
   [[nodiscard]] virtual const replica_view& view() const = 0;
-  /// Its number in the cluster. One with an empty data directory gets another.
-  [[nodiscard]] virtual node_id number() const = 0;
   /// If this replica leads, another one takes over. `done` gets the outcome once, on the actors'
   /// thread; it does not if they end before.
   virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;

@@ -100,7 +100,7 @@ struct scanned_log {
 /// again. (Read from the page cache it may not be durable yet, and after a failed sync of an
 /// earlier process another sync alone would not make it so.) May be cut short and done again.
 [[nodiscard]] absl::Status settle_log(
-    file_system& files, const std::string& directory, scanned_log& scanned, bool durable);
+    file_system& files, const std::string& directory, const scanned_log& scanned, bool durable);
 
 /// Of the segments among `names` from `first` on: the last one, 0 if there is none.
 /// Errors: data_loss – one is missing in between.

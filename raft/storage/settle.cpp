@@ -26,7 +26,7 @@ absl::Status write_zeros(file& target, std::uint64_t begin, std::uint64_t end) {
 }  // namespace
 
 absl::Status settle_log(
-    file_system& files, const std::string& directory, scanned_log& scanned, bool durable) {
+    file_system& files, const std::string& directory, const scanned_log& scanned, bool durable) {
   // Visits the segments in order. The first always exists; later ones hold no valid records.
   for (std::uint64_t sequence = scanned.current; sequence <= scanned.last_file; ++sequence) {
     auto opened =
@@ -44,11 +44,6 @@ absl::Status settle_log(
     }
     if (!durable) continue;
     if (auto s = (*opened)->sync(); !s.ok()) return s;
-  }
-  while (scanned.last_file > scanned.current + 1) {
-    const std::string path = absl::StrCat(directory, "/", segment_name(scanned.last_file));
-    if (auto s = files.remove(path); !s.ok()) return s;
-    --scanned.last_file;
   }
   return durable ? files.sync_directory(directory) : absl::OkStatus();
 }

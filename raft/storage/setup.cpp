@@ -85,15 +85,6 @@ absl::Status check_members(
   return keep_members(files, o.directory, o.members, o.level == durability::disk);
 }
 
-/// Before the files behind the end of the log are removed, nobody may expect them any more.
-absl::Status release_segments(
-    file_system& files, const log_options& o, identity& owner, const scanned_log& scanned) {
-  const std::uint64_t kept = std::min(scanned.last_file, scanned.current + 1);
-  if (owner.format == 1 || owner.segments <= kept) return absl::OkStatus();
-  owner.segments = kept;
-  return write_identity(files, o.directory, owner, o.level == durability::disk);
-}
-
 /// What a snapshot stands for, and what an interrupted write has left.
 std::vector<std::string> leftovers_among(
     const std::vector<std::string>& names, const identity& owner, index_t older_snapshot) {
@@ -213,7 +204,6 @@ absl::StatusOr<std::unique_ptr<log>> log::open(
   const auto leftovers = leftovers_among(*names, owner, contents->snapshots.older.id.index);
   if (auto s = remove_leftovers(files, options, leftovers); !s.ok()) return s;
   if (auto s = check_members(files, options, owner, scanned->recovered); !s.ok()) return s;
-  if (auto s = release_segments(files, options, owner, *scanned); !s.ok()) return s;
   if (auto s = settle_log(files, options.directory, *scanned, durable); !s.ok()) return s;
 
   segmented_log::parts parts;
