@@ -16,6 +16,7 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
+inline constexpr std::uint64_t scripted_drills = 8;
 
 struct cluster_options {
   std::size_t replicas = 5;
@@ -46,6 +47,7 @@ struct cluster_options {
   std::uint64_t container_entries = 0;        ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;              ///< 1: the replicas have the tiny types too
   std::uint64_t storage_steps = 0;            ///< of the storage drill. 0: there is none
+  std::uint64_t scripted_drill = 0;           ///< see `run_scripted_drill`. 0: there is none
   std::uint64_t starts_until_cut = 0;         ///< one start in so many loses power. 0: none
   sim_duration grain = 1;                     ///< time passes in steps of so much
   sim_duration step = 0;                      ///< what a step of an actor takes, about

@@ -6,6 +6,7 @@
 #include "sim/operator/late_keep_alive.hpp"
 #include "sim/operator/maintenance.hpp"
 #include "sim/operator/older_snapshot.hpp"
+#include "sim/operator/scripted_drills.hpp"
 
 namespace atomix::sim {
 
@@ -104,7 +105,11 @@ void cluster_operator::after_judgement() {
     memory_use_.check_at_rest();
   }
   if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
-  if (!disaster_ || context_.world.halted()) return;
+  if (disaster_ && !context_.world.halted()) play_disaster();
+  run_scripted_drill(context_);
+}
+
+void cluster_operator::play_disaster() {
   const std::size_t replica = disaster_->target % context_.cluster.replicas();
   if (image_) return recover_after_disaster(context_, *disaster_, replica, *image_);
   if (disk* const backups = backup_->media())

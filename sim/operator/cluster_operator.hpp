@@ -42,6 +42,7 @@ class cluster_operator final : public fault_operator {
 
  private:
   void save_backup(std::size_t replica);
+  void play_disaster();
 
   operator_context context_;
   admin_client admin_{context_};

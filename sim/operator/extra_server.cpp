@@ -9,7 +9,8 @@ extra_server::extra_server(
     operator_context& context, actors::replica_setup setup, std::unique_ptr<disk> media)
     : context_(context), setup_(std::move(setup)), media_(std::move(media)) {
   if (setup_.uuid.empty()) setup_.uuid = context_.new_uuid();
-  setup_.on_failure = [this](const absl::Status&) {
+  setup_.on_failure = [this](const absl::Status& why) {
+    failure_ = why;
     context_.world.after(0, process_id{}, [this, life = std::weak_ptr{is_alive_}] {
       if (!life.expired()) end(ending::killed);
     });
@@ -28,7 +29,11 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   port_ = context_.network.attach(host, who);
   context_.network.expect_refusals(who);
   worker_ = std::make_unique<disk_worker>(where, who, *media_, manner_);
-  const actors::log_sink log = log_to_trace(where, who, setup_.name + ": ");
+  const actors::log_sink log = [this, to_trace = log_to_trace(where, who, setup_.name + ": ")](
+                                   actors::severity level, const std::string& text) {
+    log_ += text + '\n';
+    to_trace(level, text);
+  };
   const std::uint64_t seed = where.chance_of_life(who, "server").next();
   auto started = actors::replica_actors::start(
       process_->system(), {port_.get(), media_.get(), worker_.get(), seed, log, observer}, setup_);

@@ -30,7 +30,14 @@ class extra_server {
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }
-  // These two require that it runs.
+  [[nodiscard]] disk_manner& manner() { return manner_; }
+  /// All that its processes have logged, a line each.
+  [[nodiscard]] const std::string& log() const { return log_; }
+  /// Why it last stopped by itself; ok if it never did.
+  [[nodiscard]] const absl::Status& failure() const { return failure_; }
+  // These require that it runs.
+  [[nodiscard]] net::address listening_on() const { return actors_->listening_on(); }
+  void note_directory(bool is_gone) { actors_->note_directory(is_gone); }
   [[nodiscard]] const actors::replica_view& view() const { return actors_->view(); }
   [[nodiscard]] const std::set<std::string>& hosts_dialled() const { return port_->dialled(); }
 
@@ -39,6 +46,8 @@ class extra_server {
   actors::replica_setup setup_;
   std::unique_ptr<disk> media_;
   disk_manner manner_;
+  std::string log_;
+  absl::Status failure_;
   std::shared_ptr<bool> is_alive_;  // expires with the process
   // Of one process; destroyed from the bottom up.
   std::unique_ptr<process> process_;

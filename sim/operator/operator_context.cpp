@@ -21,7 +21,6 @@
 namespace atomix::sim {
 namespace {
 
-constexpr sim_duration poll_interval = 50 * millisecond;
 constexpr std::uint16_t first_operator_port = 6'000;
 /// Disk work and frames that a fault has delayed are done by then.
 constexpr sim_duration aftermath = 5'500 * millisecond;
@@ -132,10 +131,10 @@ bool operator_context::is_settled() const {
   return cluster.can_spare_one() && now.features.contains(actors::feature_successors);
 }
 
-bool operator_context::wait_until(const condition& holds, sim_duration limit) {
+bool operator_context::wait_until(const condition& holds, sim_duration limit, sim_duration step) {
   const sim_time end = world.now() + limit;
   while (!world.halted() && !holds() && world.now() < end) {
-    world.run_until(world.now() + poll_interval);
+    world.run_until(world.now() + step);
     if (world.stuck()) report("progress", "Actors run endlessly while no time passes.", "world");
   }
   return !world.halted() && holds();
@@ -202,12 +201,12 @@ actors::member_answers operator_context::ask_all(const std::vector<net::address>
   return given;
 }
 
-actors::cluster_health operator_context::health_of(const std::vector<net::address>& servers) {
+actors::cluster_health operator_context::health_of(
+    const std::vector<net::address>& servers, std::chrono::milliseconds between) {
   const actors::member_answers first = ask_all(servers);
   actors::cluster_health health = actors::judge_health(first);
   if (health.doubts.empty()) return health;
-  constexpr std::chrono::milliseconds between{500};
-  wait(between.count() * millisecond);
+  wait(static_cast<sim_duration>(between.count()) * millisecond);
   return actors::judge_health(ask_all(servers), first, between);
 }
 

@@ -7,6 +7,7 @@
 #include "actors/health/cluster_health.hpp"
 #include "sim/faults/fault_actions.hpp"
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -61,7 +62,7 @@ class operator_context : public operator_parts {
 
   // After the faults. These let the world run, so no event may call them.
   /// False if `holds` is still false after `limit`, or the run has ended.
-  bool wait_until(const condition& holds, sim_duration limit);
+  bool wait_until(const condition& holds, sim_duration limit, sim_duration step = poll_interval);
   void wait(sim_duration time);
   void note_end_of_faults() { faults_ended_ = world.now(); }
   /// Waits until no fault has an effect any more, and all members vote and are connected. False if
@@ -71,10 +72,14 @@ class operator_context : public operator_parts {
   session_id open_session(std::uint64_t timeout_ms);
   /// As the replica's metrics have it. None if it does not answer.
   [[nodiscard]] std::optional<member_status> status_of(std::size_t replica);
-  /// As `atomix status` does.
-  [[nodiscard]] actors::cluster_health health_of(const std::vector<net::address>& servers);
+  /// As `atomix status` does. In case of doubt it asks again after `between`.
+  [[nodiscard]] actors::cluster_health health_of(
+      const std::vector<net::address>& servers,
+      std::chrono::milliseconds between = std::chrono::milliseconds{500});
 
  private:
+  static constexpr sim_duration poll_interval = 50 * millisecond;
+
   void create_host();
   [[nodiscard]] actors::member_answers ask_all(const std::vector<net::address>& servers);
 

@@ -29,6 +29,8 @@ class refused_client {
   }
 
   [[nodiscard]] const actors::session& session() const { return *session_; }
+  /// For handles.
+  [[nodiscard]] const std::shared_ptr<actors::session>& shared_session() const { return session_; }
 
  private:
   process process_;

@@ -107,6 +107,7 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 8)) drawn.tiny_limits = 1;
   if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
+  if (chance.chance(1, 4)) drawn.scripted_drill = chance.between(1, scripted_drills);
 }
 
 }  // namespace atomix::sim

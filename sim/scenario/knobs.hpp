@@ -45,6 +45,7 @@ void each_knob(Options& o, Visit visit) {
   visit("container_entries", o.container_entries);
   visit("tiny_limits", o.tiny_limits);
   visit("storage_steps", o.storage_steps);
+  visit("scripted_drill", o.scripted_drill);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
@@ -65,7 +66,7 @@ void draw_short_appends(prng chance, const link_quality& network, cluster_option
 /// refusals meet small ones.
 void draw_session_limits(prng chance, cluster_options& drawn);
 /// What takes much data or time to reach with usual settings: snapshots in many slices and parts,
-/// large containers, the limits of resources, sessions that end at any delay, the storage drill.
+/// large containers, the limits of resources, sessions that end at any delay, the drills.
 void draw_extremes(prng chance, cluster_options& drawn);
 
 }  // namespace atomix::sim

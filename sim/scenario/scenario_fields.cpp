@@ -62,6 +62,7 @@ constexpr number_field number_fields[] = {
     {"container_entries", 0, 10'000, may_be_absent},
     {"tiny_limits", 0, 1, may_be_absent},
     {"storage_steps", 0, 10'000, may_be_absent},
+    {"scripted_drill", 0, scripted_drills, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},

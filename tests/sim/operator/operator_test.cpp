@@ -57,6 +57,18 @@ TEST(cluster_operator, leaders_and_followers_are_removed_and_replaced) {
   }
 }
 
+TEST(cluster_operator, each_scripted_drill_runs_and_passes) {
+  scenario s;
+  s.time = 100 * millisecond;
+  s.cluster.replicas = s.cluster.clients = 1;
+  for (s.seed = 1; s.seed <= 4; ++s.seed) {
+    s.cluster.scripted_drill = 0;
+    const sim_duration without = clean_run(s).simulated;
+    while (s.cluster.scripted_drill++ < scripted_drills)
+      EXPECT_GT(clean_run(s).simulated, without) << s.cluster.scripted_drill;
+  }
+}
+
 // The leader held the keep-alive back for a transfer, and closed the session right behind it.
 TEST(regression, a_held_keep_alive_keeps_an_overdue_session) {
   const fault f{.kind = fault_kind::late_keep_alive, .detail = 2};
