@@ -46,6 +46,7 @@ void each_knob(Options& o, Visit visit) {
   visit("tiny_limits", o.tiny_limits);
   visit("storage_steps", o.storage_steps);
   visit("core_rounds", o.core_rounds);
+  visit("scripted_drill", o.scripted_drill);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
