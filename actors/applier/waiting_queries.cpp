@@ -6,6 +6,7 @@
 #include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
+#include "raft/base/limit.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
@@ -22,7 +23,7 @@ resources::query_result list_resources(const resources::directory& all, const qu
     r->set_name(name);
     r->set_type(all.at(number).type);
   }
-  if (catalog.ByteSizeLong() <= resources::answer_bytes_max)
+  if (catalog.ByteSizeLong() <= bytes_limit(resources::answer_bytes_max))
     return {absl::StatusCode::kOk, {}, catalog.SerializeAsString()};
   const absl::Status too_large = resources::answer_too_large();
   return {too_large.code(), std::string(too_large.message()), {}};

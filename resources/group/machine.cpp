@@ -78,18 +78,9 @@ void machine::apply(commit_context& c, const proto::Join& op) {
     members_bytes_ -= id.size() + known->second.data.size();
   }
   members_bytes_ += id.size() + op.data().size();
-  const auto at = members_
-                      .insert_or_assign(
-                          id,
-                          member{
-                              c.session(),
-                              op.handle(),
-                              op.data(),
-                              c.index(),
-                              c.index(),
-                              op.stays_ms(),
-                              op.stays_forever()})
-                      .first;
+  const index_t now = c.index();
+  member added{c.session(), op.handle(), op.data(), now, now, op.stays_ms(), op.stays_forever()};
+  const auto at = members_.insert_or_assign(id, std::move(added)).first;
   proto::Joined reply;
   reply.set_member(id);
   reply.set_joined(c.index().value());

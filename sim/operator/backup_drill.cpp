@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// Downloads of a snapshot that go wrong, and those of older clients.
+// Downloads of a snapshot that go wrong, and those of older clients. A session that ends while the
+// snapshot is taken.
 #include "sim/disk/whole_files.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
 
 #include "net/wire.pb.h"
+#include "resources/session.pb.h"
+#include "resources/value/machine.hpp"
 #include "resources/value/value.hpp"
 
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
 
 #include <string>
 #include <vector>
@@ -125,10 +129,101 @@ class backup_drill {
   const std::string bytes_;
 };
 
+/// The applier pauses to save a large resource before the last command of a session changes it. The
+/// client attaches again meanwhile, so the reply is held back, and the session ends in the same
+/// run.
+class closing_drill {
+ public:
+  explicit closing_drill(drill_cluster& cluster) : cluster_(cluster) {}
+
+  void play() {
+    const auto writer = cluster_.connect();
+    for (const char* name : {"a", "b", "c", "d", "last"})
+      cluster_.value_of("set", value<std::string>{writer, name}.set(std::string(4'000, 'x')));
+    open_session();
+    attach();
+    wire::Request backup;
+    backup.mutable_snapshot()->set_client(1);
+    backup.mutable_snapshot()->set_at_least(cluster_.status().commit);
+    cluster_.leader().manner().slower = 100;
+    const auto download = cluster_.dial();
+    download->ask(backup, [](const auto&) {});
+    cluster_.context().wait_until([] { return false; }, pause, pause);
+    write_and_close();
+    for (int left = 4'000; left > 0 && !has_ended(); --left) {
+      if (!cluster_.context().wait_until([this] { return has_ended(); }, pause, pause)) attach();
+    }
+    cluster_.expect_text("what a closing session hears", heard_, "reply 1 with code 0, end");
+  }
+
+ private:
+  static constexpr sim_duration pause = 5 * millisecond;
+
+  [[nodiscard]] bool has_ended() const {
+    return absl::EndsWith(heard_, "end") || cluster_.context().world.halted();
+  }
+  void send(const wire::Request& request) {
+    connection_->ask(request, [this](const absl::StatusOr<wire::Response>& answer) {
+      const wire::Response r = answer.value_or(wire::Response{});
+      if (r.has_reply())
+        absl::StrAppend(&heard_, "reply ", r.reply().sequence(), " with code ", r.reply().code());
+      if (r.has_session_gone()) heard_ += ", end";
+    });
+  }
+
+  void open_session() {
+    log::Entry entry;
+    entry.mutable_open_session()->set_token("token");
+    entry.mutable_open_session()->set_timeout_ms(60'000);
+    wire::Request request;
+    request.mutable_open_session()->set_token("token");
+    request.mutable_open_session()->set_entry(entry.SerializeAsString());
+    session_ = cluster_.ask(request).value_or(wire::Response{}).session_opened().session();
+  }
+  void attach() {
+    wire::Request request;
+    request.mutable_attach()->set_session(session_);
+    request.mutable_attach()->set_next_sequence(1);
+    request.mutable_attach()->set_attempt(++attempts_);
+    send(request);
+  }
+  void write_and_close() {
+    log::Entry entry;
+    entry.mutable_command()->set_session(session_);
+    entry.mutable_command()->set_sequence(1);
+    entry.mutable_command()->set_resource("last");
+    entry.mutable_command()->set_type("value");
+    entry.mutable_command()->set_operation(
+        resources::encode_op<resources::value::machine::commands>(resources::value::proto::Set{}));
+    wire::Request request;
+    request.mutable_command()->set_session(session_);
+    request.mutable_command()->set_sequence(1);
+    request.mutable_command()->set_entry(entry.SerializeAsString());
+    send(request);
+    entry.mutable_close_session()->set_session(session_);
+    request.mutable_close_session()->set_session(session_);
+    request.mutable_close_session()->set_entry(entry.SerializeAsString());
+    send(request);
+  }
+
+  drill_cluster& cluster_;
+  std::uint64_t session_ = 0;
+  std::uint64_t attempts_ = 0;
+  std::string heard_;
+  const std::unique_ptr<actors::member_connection> connection_ = cluster_.dial();
+};
+
 }  // namespace
 
 void run_backup_drill(operator_context& context, prng chance) {
+  const auto with_small_slices = [](actors::replica_setup& setup) {
+    setup.slice_bytes = 64;
+  };
   drill_cluster cluster{context};
+  if (chance.chance(1, 3)) {
+    if (cluster.found(1, with_small_slices)) closing_drill{cluster}.play();
+    return;
+  }
   if (!cluster.found(1)) return;
   const value<std::string> text{cluster.connect(), "text"};
   cluster.value_of("set", text.set(random_bytes(chance, 1'000)));

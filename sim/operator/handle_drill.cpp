@@ -8,11 +8,14 @@
 #include "resources/election/election.hpp"
 #include "resources/group/group.hpp"
 #include "resources/group/group_partitions.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/lock/lock.hpp"
 #include "resources/map/map.hpp"
 #include "resources/session.pb.h"
 #include "resources/topic/topic.hpp"
 #include "resources/value/value.hpp"
+
+#include "raft/base/limit.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -49,16 +52,20 @@ class handle_drill {
     fill_a_cache();
     drop_a_bus();
     delay_callbacks();
+    keep_queues_for_a_wrong_name();
     spread_partitions();
     show_holders();
   }
 
  private:
-  [[nodiscard]] std::string listing(const std::string& name) const {
+  [[nodiscard]] future<outcome> ask_for_list(const std::string& name) const {
     const promise<outcome> reply;
     a_->query({name, ""}, "", consistency::atomic, [reply](const auto& r) { reply.set(r); });
+    return reply.get_future();
+  }
+  [[nodiscard]] std::string listing(const std::string& name) const {
     log::Catalog all;
-    all.ParseFromString(cluster_.value_of("a listing", reply.get_future()).result);
+    all.ParseFromString(cluster_.value_of("a listing", ask_for_list(name)).result);
     return absl::StrJoin(all.resources(), ", ", [](std::string* text, const auto& each) {
       absl::StrAppend(text, each.type(), " ", each.name());
     });
@@ -69,6 +76,14 @@ class handle_drill {
     cluster_.value_of("set", map<>{a_, "m"}.set("k", "1"));
     cluster_.expect_text("the list of resources", listing(""), "map m, value v");
     cluster_.expect_text("the list for one name", listing("v"), "value v");
+    cluster_.value_of("set", value<std::string>{a_, "third"}.set("1"));
+    const tiny_limits limits;  // an answer has room for two of the three
+    cluster_.expect_error(
+        "a list beyond the limit",
+        cluster_.finish(ask_for_list("")).status(),
+        absl::StatusCode::kResourceExhausted,
+        "in parts");
+    cluster_.expect_text("a list within the limit", listing("third"), "value third");
   }
 
   /// Values are stored as text, and other text is refused.
@@ -160,6 +175,18 @@ class handle_drill {
     cancelled.cancel();
     callbacks->run();
     cluster_.expect_text("the order of callbacks", *heard, "a!bc");
+  }
+
+  void keep_queues_for_a_wrong_name() const {
+    actors::session_options options;
+    options.callbacks = std::make_shared<waiting_callbacks>();
+    options.notices = std::make_shared<waiting_callbacks>();
+    const auto session = cluster_.connect(options);
+    const auto refusing = resources::session_for_name(session, "\xff");
+    cluster_.expect(
+        "a handle with a wrong name has the queues of its session, and a port",
+        refusing != session && refusing->callbacks() == options.callbacks
+            && refusing->notices() == options.notices && refusing->direct() != nullptr);
   }
 
   void spread_partitions() {

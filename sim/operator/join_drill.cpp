@@ -9,7 +9,8 @@
 
 #include "raft/storage/segment.hpp"
 
-#include <algorithm>
+#include <set>
+#include <string>
 
 namespace atomix::sim {
 namespace {
@@ -64,7 +65,7 @@ class join_drill {
     cluster_.context().wait(2 * second);
     cluster_.expect(
         "a server votes in one cluster at most",
-        !has_third_voter(cluster_.leader()) || !has_third_voter(other));
+        !voters_of(cluster_.leader()).contains("t3") || !voters_of(other).contains("t3"));
   }
 
   /// Both have the same UUID, and both lead.
@@ -102,6 +103,27 @@ class join_drill {
     cluster_.expect("a removed server is no member", cluster_.status().members.size() == 2);
   }
 
+  /// The first replacement of a member ends before it has caught up, and is replaced itself.
+  void replace_a_replacement() const {
+    const extra_server& leader = cluster_.leader();
+    cluster_.member(1).end(ending::killed);
+    actors::replica_setup setup = newcomer("n1");
+    setup.replaces = cluster_.member(1).setup().name;
+    extra_server& first = cluster_.start(setup);
+    first.manner().sync_takes = 5 * second;
+    cluster_.expect_soon("a replacement is taken in", [&] {
+      return leader.is_running() && leader.view().members.size() == 4;
+    });
+    first.end(ending::killed);
+    setup = newcomer("n2");
+    setup.replaces = "n1";
+    cluster_.start(setup);
+    const std::set<std::string> wanted{leader.setup().name, cluster_.member(2).setup().name, "n2"};
+    cluster_.expect_soon("the second replacement takes the place of the member", [&] {
+      return voters_of(leader) == wanted && leader.view().members.size() == 3;
+    });
+  }
+
   /// The leader reads its log for the newcomer, and must not send what it finds.
   void damage_the_log() const {
     extra_server& leader = cluster_.leader();
@@ -125,10 +147,12 @@ class join_drill {
     all.push_back(setup.listen);
     return all;
   }
-  [[nodiscard]] static bool has_third_voter(const extra_server& server) {
-    return server.is_running() && std::ranges::any_of(server.view().members, [](const auto& m) {
-             return m.name == "t3" && m.votes;
-           });
+  [[nodiscard]] static std::set<std::string> voters_of(const extra_server& server) {
+    std::set<std::string> names;
+    if (!server.is_running()) return names;
+    for (const actors::known_member& m : server.view().members)
+      if (m.votes) names.insert(m.name);
+    return names;
   }
   void expect_refusal(const actors::replica_setup& setup, const char* words) const {
     cluster_.start(setup);
@@ -147,8 +171,12 @@ void run_join_drill(operator_context& context, prng chance) {
     setup.timing.cache_bytes_max = 1;
   };
   drill_cluster cluster{context};
-  if (!cluster.found(2, without_cache)) return;
   const join_drill drill{cluster};
+  if (chance.chance(1, 8)) {
+    if (cluster.found(3)) drill.replace_a_replacement();
+    return;
+  }
+  if (!cluster.found(2, without_cache)) return;
   switch (chance.below(8)) {
     case 0:
       return drill.replace_unknown_member();

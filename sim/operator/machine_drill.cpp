@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// A user's machine that cannot be saved, and throws.
+// A user's machine that cannot be saved, and throws. The classes that users build and test it with.
 #include "actors/surviving_directory.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/counter/machine.hpp"
+#include "resources/host/session_table.hpp"
+#include "resources/state/large_map.hpp"
 
+#include <functional>
+#include <map>
 #include <new>
 #include <stdexcept>
+#include <utility>
 
 namespace atomix::sim {
 namespace {
@@ -60,6 +65,50 @@ class machine_drill {
     const std::uint64_t seen = set_and_get(careless_machine::shows_time);
     cluster_.expect(
         "a query knows the log time", before <= seen && seen <= cluster_.status().log_time_ms);
+  }
+
+  /// Its state can be compared, but neither saved nor loaded.
+  void use_its_host() const {
+    const auto host = server().setup().registry.make(careless_machine::type_name);
+    const std::uint64_t fresh = host->state_hash();
+    resources::counter::proto::Set op;
+    op.set_value(1);
+    resources::task set;
+    set.index = index_t{1};
+    set.operation = shared_bytes{resources::encode_op<careless_machine::commands>(op)};
+    const std::vector<resources::clock_mark> clock{{set.index, log_time{1}}};
+    static_cast<void>(host->run({std::make_shared<decltype(clock)>(clock), {set}}));
+    cluster_.expect("the hash follows the state", host->state_hash() != fresh);
+    cluster_.expect("it is not saved", !host->save());
+    cluster_.expect(
+        "it is not loaded", !server().setup().registry.make(careless_machine::type_name)->load(""));
+  }
+
+  void use_a_session_table() const {
+    resources::session_table table;
+    const session_id id = table.open(index_t{7}, "", 1'000, log_time{1});
+    const session_id other{8};
+    cluster_.expect("a table has its sessions only", table.contains(id) && !table.contains(other));
+    const std::hash<session_id> hash;
+    cluster_.expect("ids are hashed", hash(id) == hash(session_id{7}) && hash(id) != hash(other));
+  }
+
+  /// A command may move a map while a snapshot is taken.
+  void move_a_frozen_map() const {
+    const std::map<std::uint64_t, std::uint64_t> before{{1, 10}, {2, 20}, {3, 30}};
+    resources::large_map<std::uint64_t, std::uint64_t> first;
+    resources::state_writer wanted;
+    for (const auto& entry : before) {
+      first[entry.first] = entry.second;
+      resources::walk_state(entry, wanted);
+    }
+    const auto frozen = first.freeze();
+    auto moved = std::move(first);
+    moved[2] = 0;
+    resources::state_writer written;
+    cluster_.expect(
+        "a snapshot has the entries from before the move",
+        frozen->write_some(written, 1'000) && written.take() == wanted.take());
   }
 
   /// The log is kept instead.
@@ -115,6 +164,9 @@ void run_machine_drill(operator_context& context, prng chance) {
   if (!cluster.found(1, with_machine)) return;
   const machine_drill drill{cluster};
   drill.read_context();
+  drill.use_its_host();
+  drill.use_a_session_table();
+  drill.move_a_frozen_map();
   switch (chance.below(4)) {
     case 0:
       return drill.throw_exception(careless_machine::throws_error, "not caught: careless");

@@ -257,6 +257,7 @@ class request_drill {
 }  // namespace
 
 void run_request_drill(operator_context& context, prng chance) {
+  if (chance.chance(1, 3)) return run_peer_drill(context, chance);
   const auto with_old_program = [](actors::replica_setup& setup) {
     setup.withheld = {actors::feature_format_2, actors::feature_takes_over};
   };

@@ -1,17 +1,117 @@
 // SPDX-License-Identifier: Apache-2.0
 // Something is wrong with one of three members. Status must name it and the cause, and count it
 // no more.
+#include "actors/base/status_reply.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
 
 #include "resources/counter/counter.hpp"
 
 #include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
 
 #include <chrono>
 
 namespace atomix::sim {
 namespace {
+
+/// Judges the answers of a healthy cluster with one figure changed: for states that no fault of the
+/// simulator holds for long enough, and for answers of older programs.
+class changed_answers {
+ public:
+  explicit changed_answers(const drill_cluster& cluster) : cluster_(cluster) {}
+
+  void play() {
+    for (int tries = 0; tries < 10 && !actors::judge_health(real_).is_good(); ++tries)
+      ask_all();
+    expect("real answers", real_, "survives 1");
+    if (cluster_.context().world.halted()) return;
+    change_a_follower();
+    change_the_leader();
+  }
+
+ private:
+  [[nodiscard]] std::string key_of(std::size_t member) const {
+    return cluster_.member(member).setup().listen.to_string();
+  }
+
+  void ask_all() {
+    wire::Request request;
+    request.mutable_status();
+    for (const net::address& at : cluster_.addresses()) {
+      actors::member_connection connection{*cluster_.context().actor_world().network, at};
+      const wire::Response answer = cluster_.ask(connection, request).value_or(wire::Response{});
+      real_[at.to_string()] = actors::read_status(answer.status());
+    }
+  }
+
+  void change_a_follower() const {
+    const std::string& name = cluster_.member(1).setup().name;
+    actors::member_answers given = real_;
+    given["alias:1"] = given.at(key_of(1));
+    expect("a member with two addresses", given, "survives 1");
+    given = real_;
+    member_status& follower = *given.at(key_of(1));
+    --follower.applied;
+    expect("a state that stays behind", given, "survives 0, problem not_applying " + name);
+    expect_sentence(given, absl::StrCat("entry ", follower.applied, " of ", follower.commit, "."));
+    actors::member_answers earlier = real_;
+    earlier.erase(key_of(1));
+    cluster_.expect_text(
+        "the verdict after one answer of that member",
+        verdict(given, earlier),
+        "survives 0, doubt not_applying " + name);
+    follower.snapshot_in_progress = true;
+    expect("a member that takes a snapshot", given, "survives 0, note catching_up " + name);
+    follower = *real_.at(key_of(1));
+    follower.leader_id = 0;
+    expect("a member without a leader", given, "survives 0, problem cut_off " + name);
+  }
+
+  void change_the_leader() const {
+    actors::member_answers given = real_;
+    member_status& leader = *given.at(key_of(0));
+    for (member_status::peer& entry : leader.members)
+      if (entry.id == leader.id) entry.match = 0;
+    expect("a leader that does not report its own log", given, "survives 1");
+    leader.members_change = true;
+    expect("a change of members", given, "survives 0, note members_change ");
+    leader.members_change = false;
+    const std::string& name = cluster_.member(1).setup().name;
+    for (member_status::peer& entry : leader.members)
+      if (entry.name == name) entry.address.clear();
+    given.erase(key_of(1));
+    expect("a member without an address", given, "survives 0, problem silent " + name);
+    expect_sentence(given, "its address is not known");
+  }
+
+  [[nodiscard]] static std::string verdict(
+      const actors::member_answers& now, const actors::member_answers& earlier) {
+    const actors::cluster_health health = actors::judge_health(now, earlier, actors::stuck_after);
+    std::string text = absl::StrCat("survives ", health.survives);
+    const auto add = [&text](const char* kind, const std::vector<actors::health_finding>& all) {
+      for (const actors::health_finding& f : all)
+        absl::StrAppend(&text, kind, std::string{actors::name_of_issue(f.issue)}, " ", f.member);
+    };
+    add(", problem ", health.problems);
+    add(", doubt ", health.doubts);
+    add(", note ", health.notes);
+    return text;
+  }
+  /// The members give these answers twice.
+  void expect(
+      const char* what, const actors::member_answers& given, const std::string& text) const {
+    cluster_.expect_text(what, verdict(given, given), text);
+  }
+  void expect_sentence(const actors::member_answers& given, const std::string& words) const {
+    const actors::cluster_health health = actors::judge_health(given, given, actors::stuck_after);
+    for (const actors::health_finding& f : health.problems)
+      cluster_.expect_words("the problem", f.sentence, words);
+  }
+
+  const drill_cluster& cluster_;
+  actors::member_answers real_;
+};
 
 class status_drill {
  public:
@@ -103,6 +203,7 @@ void run_status_drill(operator_context& context, prng chance) {
   if (!cluster.found(3, with_slow_log)) return;
   const status_drill drill{cluster};
   cluster.expect_healthy();
+  changed_answers{cluster}.play();
   switch (chance.below(6)) {
     case 0:
       return drill.lose_directory();

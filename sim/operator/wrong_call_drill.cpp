@@ -15,6 +15,8 @@
 #include "resources/topic/topic.hpp"
 #include "resources/value/value.hpp"
 
+#include "raft/base/limit.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <chrono>
@@ -33,7 +35,12 @@ class other_version final : public invoker {
   other_version(std::shared_ptr<invoker> session, std::string reply)
       : session_(std::move(session)), reply_(std::move(reply)) {}
 
+  /// The next command finds too many others under way.
+  void refuse_once() { is_full_ = true; }
+
   void command(const resource_name& to, std::string operation, completion done) override {
+    if (std::exchange(is_full_, false))
+      return done(too_many_at_once(absl::ResourceExhaustedError("too many calls")));
     session_->command(to, std::move(operation), replacing(std::move(done)));
   }
   void query(
@@ -60,6 +67,7 @@ class other_version final : public invoker {
 
   std::shared_ptr<invoker> session_;
   std::string reply_;
+  bool is_full_ = false;
 };
 
 class wrong_call_drill {
@@ -74,8 +82,9 @@ class wrong_call_drill {
     name_another_cluster();
     get_unknown_replies();
     get_unknown_events();
+    subscribe_without_room();
     publish_too_much();
-    cluster_.leader().end(ending::killed);
+    write_too_much();
     cluster_.expect_soon("a session without a server is suspended", [this] {
       return to_string(session_->state()) == "suspended";
     });
@@ -214,6 +223,24 @@ class wrong_call_drill {
     cluster_.value_of("add", set<>{session_, "s"}.add("x"));
     cluster_.value_of("put", multimap<>{session_, "mm"}.put("k", "x"));
     cluster_.expect_soon("listeners hear of unreadable events", [&] { return *errors == 4; });
+  }
+
+  /// This session does not override `when_there_is_room`, so the call is repeated at once.
+  void subscribe_without_room() const {
+    const auto session = std::make_shared<other_version>(session_, "");
+    session->refuse_once();
+    const subscription heard = topic<>{session, "other topic"}.subscribe([](const auto&) {});
+    cluster_.value_of("a subscription that is refused once", heard.ready());
+  }
+
+  /// Offsets in a segment have 32 bits. The tiny limit is 4 KiB.
+  void write_too_much() const {
+    const extra_server& server = cluster_.leader();
+    const tiny_limits limits;
+    static_cast<void>(value<std::string>{session_, "text"}.set(std::string(4'096, 'x')));
+    cluster_.expect_soon(
+        "a write beyond the limit stops the server", [&server] { return !server.is_running(); });
+    cluster_.expect_error("the server", server.failure(), kInvalidArgument, "below 4 GiB");
   }
 
   /// Events are never skipped, so the session of the listener ends.
