@@ -54,18 +54,16 @@ class disk::open_file final : public raft::file {
   std::uint64_t life_;
 };
 
+/// It may outlive the disk: work that a process has left behind holds its log.
 class disk::held_lock final : public raft::directory_lock {
  public:
-  held_lock(disk& owner, std::string directory)
-      : owner_(owner), directory_(std::move(directory)), life_(owner.life_) {}
-  ~held_lock() override {
-    if (life_ == owner_.life_) owner_.locks_.erase(directory_);
-  }
+  held_lock(std::shared_ptr<std::set<std::string>> locks, std::string directory)
+      : locks_(std::move(locks)), directory_(std::move(directory)) {}
+  ~held_lock() override { locks_->erase(directory_); }
 
  private:
-  disk& owner_;
+  std::shared_ptr<std::set<std::string>> locks_;
   std::string directory_;
-  std::uint64_t life_;
 };
 
 disk::disk(prng chance) : chance_(chance.fork()), crashes_(chance) {}
@@ -268,11 +266,11 @@ absl::Status disk::sync_directory(const std::string& directory) {
 }
 
 absl::StatusOr<std::unique_ptr<raft::directory_lock>> disk::lock(const std::string& directory) {
-  if (!locks_.insert(directory).second) {
+  if (!locks_->insert(directory).second) {
     return absl::FailedPreconditionError(
         absl::StrCat("The data directory is in use: ", directory, " is locked."));
   }
-  return std::make_unique<held_lock>(*this, directory);
+  return std::make_unique<held_lock>(locks_, directory);
 }
 
 void disk::complete_syncs() {
@@ -301,7 +299,7 @@ void disk::kill() {
 
 void disk::end_process() {
   ++life_;
-  locks_.clear();
+  locks_ = std::make_shared<std::set<std::string>>();
 }
 
 }  // namespace atomix::sim

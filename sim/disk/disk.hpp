@@ -134,7 +134,8 @@ class disk final : public raft::file_system {
   planned_fault write_fault_;
   std::set<std::pair<std::string, std::uint64_t>> lost_;  // sectors: file and offset
   std::set<std::string> directories_;
-  std::set<std::string> locks_;
+  // Of the present process.
+  std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();
   names cached_;                           // as processes see it
   names durable_;                          // as the media hold it
   std::vector<operation> in_flight_;       // since `complete_syncs`
