@@ -22,7 +22,12 @@ namespace {
 /// Node `i` has the number i + 1. A removed node goes on running, and a new member is a new node.
 class core_drill {
  public:
-  explicit core_drill(prng chance) : chance_(chance) {
+  core_drill(prng chance, const line_reader& trace) : chance_(chance) {
+    if (trace) {
+      world_.trace().listen([this, trace](trace_kind, process_id, const std::string& text) {
+        trace(absl::StrCat("core drill, round ", round_, ": ", text));
+      });
+    }
     timing_.election_ticks = 6;
     timing_.heartbeat_ticks = 2;
     if (chance_.chance(1, 2)) timing_.append_bytes_max = 1;
@@ -94,6 +99,13 @@ class core_drill {
     under_way_.push_back({from, std::move(m), due});
   }
 
+  void remark(std::string text, std::uint64_t nodes) {
+    if (!world_.trace().is_read()) return;
+    for (std::uint64_t number = 1; number <= nodes_.size(); ++number)
+      if (has(nodes, node_id{number})) absl::StrAppend(&text, number, " ");
+    world_.remark(trace_kind::fault, nodes == 0 ? text + "none" : text);
+  }
+
   void disturb() {
     if (chance_.chance(1, calm_rounds_)) {
       const std::uint64_t shape = chance_.below(4);
@@ -101,8 +113,14 @@ class core_drill {
       if (shape == 1) apart_ |= std::uint64_t{1} << any_node().value();
       lost_percent_ = chance_.chance(1, 4) ? 25 : 0;
       slow_disks_ = chance_.chance(1, 2) ? 0 : std::uint64_t{1} << victim().value();
+      remark("the nodes that are cut off: ", apart_);
+      remark("the nodes with slow disks: ", slow_disks_);
     }
-    if (chance_.chance(1, 2 * calm_rounds_)) node_of(victim()).crash();
+    if (chance_.chance(1, 2 * calm_rounds_)) {
+      const node_id crashed = victim();
+      node_of(crashed).crash();
+      remark("a crash of node ", std::uint64_t{1} << crashed.value());
+    }
     if (!chance_.chance(1, calm_rounds_)) return;
     const node_id lost = victim();
     node_of(any_node()).step(raft::peer_lost{lost});
@@ -153,7 +171,7 @@ class core_drill {
     bare_node& to = node_of(e.message.to);
     if (to.core() == nullptr || has(apart_, e.from) != has(apart_, e.message.to)) return;
     if (const absl::Status sound = raft::check_against(*to.core(), e.message.body); !sound.ok())
-      return found_.add("messages", sound.ToString(), absl::StrCat("node ", e.from.value()));
+      return found_.add("invariant", sound.ToString(), absl::StrCat("node ", e.from.value()));
     if (found_.empty()) to.step(raft::received{e.from, std::move(e.message.body)});
   }
 
@@ -196,7 +214,7 @@ class core_drill {
   const std::uint64_t calm_rounds_ = std::uint64_t{4} << chance_.below(3);
   const std::uint64_t hops_between_snapshots_ = std::uint64_t{4} << chance_.below(6);
   raft::options timing_;
-  world world_{0};  // only holds the findings
+  world world_{0};  // only for findings and the trace
   findings found_{world_};
   raft_properties checks_{found_};
   std::deque<bare_node> nodes_;
@@ -212,9 +230,9 @@ class core_drill {
 
 }  // namespace
 
-std::string run_core_drill(prng chance, std::uint64_t rounds) {
+std::string run_core_drill(prng chance, std::uint64_t rounds, const line_reader& trace) {
   const uncounted no_probes;
-  return core_drill{chance}.run(rounds);
+  return core_drill{chance, trace}.run(rounds);
 }
 
 }  // namespace atomix::sim

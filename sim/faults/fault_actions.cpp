@@ -97,17 +97,21 @@ void fault_actions::worsen_links(const fault& f) {
 // The client still hears that old requests have arrived, while newer ones are lost.
 void fault_actions::fade_client(const fault& f) {
   const host_id client = host_of_client(f);
-  host_pairs answers;
-  host_pairs requests;
-  for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-    answers.emplace_back(cluster_.host_of_replica(i), client);
-    requests.emplace_back(client, cluster_.host_of_replica(i));
-  }
   link_quality late = network_.paths().normal();
   late.base = std::min(f.duration / 2, (300 + f.detail * 20) * millisecond);
-  change_links(f, answers, late);
+  const std::string words = absl::StrCat("receives ", late.base / millisecond, " ms late");
+  describe(to_string(f.kind), f.duration, {{client}, words});
+  host_pairs requests;
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
+    network_.paths().set_quality(cluster_.host_of_replica(i), client, late);
+    requests.emplace_back(client, cluster_.host_of_replica(i));
+  }
   const fault rest = f.with_duration(f.duration - late.base);
   schedule(late.base, [this, rest, requests] { partition(rest, requests); });
+  schedule(f.duration, [this, requests] {
+    for (const auto& [from, to] : requests)
+      network_.paths().reset_quality(to, from);
+  });
 }
 
 void fault_actions::change_links(

@@ -113,9 +113,7 @@ told_fault words_of_links(const fault& f, const host_pairs& worse, const link_qu
   } else if (quality.lost_ppm != 0) {
     told.words = share(quality.lost_ppm, "lost");
   } else {
-    const char* const what =
-        f.kind == fault_kind::client_fading ? "receives " : "sends and receives ";
-    told.words = absl::StrCat(what, quality.base / millisecond, " ms late");
+    told.words = absl::StrCat("sends and receives ", quality.base / millisecond, " ms late");
   }
   return told;
 }

@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/member_faults.hpp"
 
+#include <set>
+
 namespace atomix::sim {
 
 /// The first replica from `first` on whose loss leaves a majority in the core.
 std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   const std::size_t count = cluster_.replicas();
+  // A scenario that was written by hand may change members at the same time.
+  const std::set<node_id>& voters = cluster_.properties().committed_under().voters;
+  const auto counts = [&](std::size_t replica) {
+    const bool votes = voters.empty() || voters.contains(cluster_.number_of(replica));
+    return votes && actions_.in_core(replica) && !cluster_.is_leaving(replica);
+  };
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t candidate = (first % count + i) % count;
     std::size_t gone = 0;
     for (std::size_t other = 0; other < count; ++other) {
-      if (!actions_.in_core(other) || other == candidate) ++gone;
+      if (!counts(other) || other == candidate) ++gone;
     }
     if (gone <= (count - 1) / 2) return candidate;
   }

@@ -270,15 +270,24 @@ class simulation {
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
-    drill("storage drill", "disk", run_storage_drill, scenario_.cluster.storage_steps);
-    drill("core drill", "cores", run_core_drill, scenario_.cluster.core_rounds);
+    drill_storage();
+    drill_cores();
   }
 
-  template <class Drill>
-  void drill(const char* name, const char* where, Drill play, std::uint64_t length) {
-    if (length == 0 || world_.halted()) return;
-    std::string problem = play(world_.chance_for(name), length);
-    if (!problem.empty()) findings_.add(name, std::move(problem), where);
+  void drill_storage() {
+    const std::uint64_t steps = scenario_.cluster.storage_steps;
+    if (steps == 0 || world_.halted()) return;
+    std::string problem = run_storage_drill(world_.chance_for("storage drill"), steps);
+    if (!problem.empty()) findings_.add("storage drill", std::move(problem), "disk");
+  }
+
+  // Its trace is long, so only a drill that fails is played again to be shown.
+  void drill_cores() {
+    const std::uint64_t rounds = scenario_.cluster.core_rounds;
+    if (rounds == 0 || world_.halted()) return;
+    const prng chance = world_.chance_for("core drill");
+    if (run_core_drill(chance, rounds).empty()) return;
+    findings_.add("core drill", run_core_drill(chance, rounds, options_.trace), "cores");
   }
 
   // Every replica applies everything in the end; their states were compared on the way.
