@@ -117,6 +117,25 @@ class Reports(unittest.TestCase):
         seed = re.search(r"seed (\d+): VIOLATION", first)[1]
         self.assertTrue(second.startswith(f"seed {seed}: VIOLATION"), second)
 
+    def test_a_campaign_that_continues_names_the_seeds_that_failed_before(self):
+        campaign = ("sim", "--seeds", "1..10", *BUG, "--progress", "place")
+        first, second = (self.atomix(*campaign, code=1).stdout for _ in range(2))
+        seed = re.search(r"seed (\d+): VIOLATION", first)[1]
+        self.assertRegex(second, rf"failed seeds {seed}\b")
+
+    def test_a_shrink_that_is_interrupted_writes_what_it_has(self):
+        found = self.atomix("sim", "--seeds", "1..100", *BUG, "--stop-at-first", code=1).stdout
+        seed = re.search(r"seed (\d+): VIOLATION", found)[1]
+        command = [SIM, "sim", "--seed", seed, *BUG, "--shrink"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=self.folder) as run:
+            self.assertIn("VIOLATION", run.stdout.readline())  # it is flushed when shrinking begins
+            run.send_signal(signal.SIGINT)
+            said = run.stdout.read()
+        self.assertEqual(run.returncode, 1)
+        self.assertIn(f"continue with atomix sim --replay ./seed_{seed}.json --shrink", said)
+        replayed = self.atomix("sim", "--replay", f"seed_{seed}.json", "--nodes", "3", code=1)
+        self.assertIn("--nodes is ignored with --replay", replayed.stderr)
+
     def test_a_damaged_progress_file_is_called_damaged(self):
         (self.folder / "place").write_text("x")
         done = self.atomix("sim", "--seeds", "1..1", "--time", "5s", "--progress", "place", code=0)

@@ -51,7 +51,7 @@ int campaign::carry_out() {
   stop_signals::let_next_one_kill();
   show_progress(true);
   save_progress();
-  std::cout << sums_.text(watch_.seconds());
+  std::cout << sums_.text(watch_.seconds()) << sums_.failures_text();
   if (flags_.probes) std::cout << sums_.probes.table();
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
@@ -145,7 +145,7 @@ void campaign::note(
   under_way_.erase(seed);
   sums_.add(report, took);
   if (bad) {
-    ++sums_.found;
+    sums_.add_failure(seed);
     if (parted) std::cout << "seed " << seed << ": " << parted->words();
     std::cout << "seed " << seed << ": VIOLATION\n"
               << show_violations(report.violations) << "  repeat with  "

@@ -124,11 +124,20 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
   const auto found = sim::parse_repro(text.str());
   if (!found.ok())
     return refuse_sim(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
+  if (!flags.bug.empty()) return play_one(flags, found->what, options);
   if (!found->bug.empty() && !plant_bug(found->bug))
     return refuse_sim(absl::StrCat(flags.replay, ": it needs the bug '", found->bug, "'"));
   sim_flags with_bug = flags;
   with_bug.bug = found->bug;
   return play_one(with_bug, found->what, options);
+}
+
+void warn_of_unused_flags(const CLI::App& command) {
+  for (const char* flag :
+       {"--seed", "--seeds", "--time", "--nodes", "--clients", "--faults", "--focus"}) {
+    if (command.count(flag) != 0)
+      std::cerr << "atomix sim: " << flag << " is ignored with --replay: edit the file instead.\n";
+  }
 }
 
 int run_many(const sim_flags& flags, const sim::run_options& options) {
@@ -155,7 +164,7 @@ int sim_command(const sim_flags& flags) {
   }
   sim::run_options options;
   if (!parse_time(flags.time, options.time))
-    return refuse_sim("--time wants a duration of at most 4 hours, such as 60s or 1.5m");
+    return refuse_sim("--time wants a duration from 1 ms to 4 hours, such as 60s or 1.5m");
   if (flags.nodes > 9)
     return refuse_sim("--nodes wants a number from 1 to 9, or 0 for a random one");
   if (flags.clients > 9)
@@ -188,7 +197,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "sim",
       "Run simulated clusters with faults from a seed and check what their clients see.\n"
-      "Exit codes: 0 valid, 1 a violation, 2 unknown (ended by --until, or interrupted), "
+      "Exit codes: 0 valid, 1 a violation, 2 unknown (ended by --until, or an interrupted "
+      "campaign), "
       "254 wrong arguments, 255 internal error.");
   command->add_option("--seed", flags->seed, "Seed of the run")->capture_default_str();
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");
@@ -231,7 +241,10 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_flag("--probes", flags->probes, "Print how often each rare situation was reached");
   command->add_flag("--list-bugs", flags->list_bugs, "List the catalogue of bugs");
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
-  command->callback([flags, &exit_code] { exit_code = sim_command(*flags); });
+  command->callback([flags, command, &exit_code] {
+    if (!flags->replay.empty()) warn_of_unused_flags(*command);
+    exit_code = sim_command(*flags);
+  });
 }
 
 }  // namespace atomix::tools

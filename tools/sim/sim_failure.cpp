@@ -14,6 +14,7 @@
 #include <iostream>
 #include <system_error>
 
+#include "tools/os/stop_signals.hpp"
 #include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 
@@ -42,8 +43,12 @@ sim::shrunk make_small(
   quietly.record = false;
   const stopwatch watch;
   sim::shrink_limits limits;
+  const stop_signals signals;
+  std::cout.flush();
+  bool is_cut_short = false;
   limits.out_of_time = [&] {
-    return watch.seconds() > seconds_max;
+    is_cut_short = is_cut_short || watch.seconds() > seconds_max || signals.take().has_value();
+    return is_cut_short;
   };
   const bool terminal = isatty(STDERR_FILENO) != 0;
   limits.progress = [&](const sim::scenario& smaller, std::size_t tries) {
@@ -52,6 +57,7 @@ sim::shrunk make_small(
         "\rshrinking: %s after %d tries, %.0f s   ", show_size(smaller), tries, watch.seconds());
   };
   sim::shrunk small = sim::shrink(failed.played, failed.violations.front(), quietly, limits);
+  stop_signals::let_next_one_kill();
   if (terminal) std::cerr << "\n";
   const std::string name = absl::StrCat("seed_", failed.played.seed);
   const std::string stem = absl::StrCat(flags.out, "/", name);
@@ -71,6 +77,11 @@ sim::shrunk make_small(
   if (!write_file(stem + "_test.cpp", sim::to_test(what, name))) return small;
   std::cout << "  replay with  atomix sim --replay " << stem << ".json\n"
             << "  as a test    " << stem << "_test.cpp\n";
+  if (is_cut_short) {
+    std::cout << "  unfinished   shrinking ends after a minute, or at a signal; continue with "
+                 "atomix sim --replay "
+              << stem << ".json --shrink\n";
+  }
   return small;
 }
 

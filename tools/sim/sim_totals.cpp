@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_totals.hpp"
 
+#include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 #include <nlohmann/json.hpp>
 #include <sys/resource.h>
 
@@ -60,6 +62,7 @@ campaign_totals read_totals(const json& j) {
   t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
   j.at("points").get_to(t.points);
   t.runs_by_focus = j.value("focus", counts_by_name{});  // earlier releases wrote none
+  t.failed_seeds = j.value("failed_seeds", std::vector<std::uint64_t>{});  // nor these
   t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
   return t;
 }
@@ -89,6 +92,17 @@ void campaign_totals::add(const sim::run_report& run, double seconds) {
   probes.add(run.probed);
 }
 
+void campaign_totals::add_failure(std::uint64_t seed) {
+  constexpr std::size_t listed_max = 20;
+  if (++found <= listed_max) failed_seeds.push_back(seed);
+}
+
+std::string campaign_totals::failures_text() const {
+  if (failed_seeds.empty()) return {};
+  const char* const more = failed_seeds.size() < found ? " and more" : "";
+  return absl::StrCat("  failed seeds ", absl::StrJoin(failed_seeds, ", "), more, "\n");
+}
+
 std::string campaign_totals::to_json() const {
   json j;
   each_number(*this, [&](const char* name, std::uint64_t number) { j[name] = number; });
@@ -96,6 +110,7 @@ std::string campaign_totals::to_json() const {
   j["mattered"] = by_name(mattered);
   j["points"] = points;
   j["focus"] = runs_by_focus;
+  j["failed_seeds"] = failed_seeds;
   j["probed_runs"] = probes.runs_by_name();
   j["probed"] = probes.times_by_name();
   return j.dump();

@@ -18,6 +18,7 @@ namespace atomix::tools {
 struct campaign_totals {
   std::uint64_t runs = 0;
   std::uint64_t found = 0;  ///< runs with violations
+  std::vector<std::uint64_t> failed_seeds;
   std::uint64_t simulated_ms = 0;
   std::uint64_t wall_ms = 0;  ///< before this process
   std::uint64_t elections = 0;
@@ -32,6 +33,9 @@ struct campaign_totals {
   std::vector<double> speeds;  ///< simulated seconds in one second; of this process only
 
   void add(const sim::run_report& run, double seconds);
+  void add_failure(std::uint64_t seed);
+  /// A line with the first seeds that failed, also before an interruption; empty if none did.
+  [[nodiscard]] std::string failures_text() const;
   /// One line.
   [[nodiscard]] std::string to_json() const;
   /// False, and nothing has changed, if that is no such line.
