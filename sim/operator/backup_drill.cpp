@@ -4,6 +4,7 @@
 #include "sim/disk/whole_files.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
+#include "sim/operator/session_requests.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"
@@ -172,21 +173,10 @@ class closing_drill {
   }
 
   void open_session() {
-    log::Entry entry;
-    entry.mutable_open_session()->set_token("token");
-    entry.mutable_open_session()->set_timeout_ms(60'000);
-    wire::Request request;
-    request.mutable_open_session()->set_token("token");
-    request.mutable_open_session()->set_entry(entry.SerializeAsString());
-    session_ = cluster_.ask(request).value_or(wire::Response{}).session_opened().session();
+    const auto answer = cluster_.ask(open_request("token", 60'000));
+    session_ = answer.value_or(wire::Response{}).session_opened().session();
   }
-  void attach() {
-    wire::Request request;
-    request.mutable_attach()->set_session(session_);
-    request.mutable_attach()->set_next_sequence(1);
-    request.mutable_attach()->set_attempt(++attempts_);
-    send(request);
-  }
+  void attach() { send(attach_request(session_, ++attempts_)); }
   void write_and_close() {
     log::Entry entry;
     entry.mutable_command()->set_session(session_);

@@ -2,6 +2,7 @@
 #include "sim/operator/late_keep_alive.hpp"
 
 #include "actors/base/parse.hpp"
+#include "sim/operator/session_requests.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"
@@ -47,7 +48,7 @@ class overdue_session {
     const host_id from = cluster_.host_of_replica(leader);
     const host_id to = cluster_.host_of_replica(successor);
     const auto connection = context_.connect(leader);
-    connection->ask(attach(), [](const auto&) {});
+    connection->ask(attach_request(session_.value(), 1), [](const auto&) {});
     context_.world.run_until(due_at_ - unit_ / 4);
     context_.set_sync_time(unit_ / 2);
     context_.world.run_until(due_at_ + unit_ / 10);
@@ -78,14 +79,6 @@ class overdue_session {
     if (!leader) return false;
     const admin_outcome outcome = admin_.ask_and_wait(*leader, {admin_verb::transfer, ""}, unit_);
     return outcome && outcome->status.ok();
-  }
-
-  [[nodiscard]] wire::Request attach() const {
-    wire::Request request;
-    request.mutable_attach()->set_session(session_.value());
-    request.mutable_attach()->set_next_sequence(1);
-    request.mutable_attach()->set_attempt(1);
-    return request;
   }
 
   [[nodiscard]] wire::Request keep_alive() const {

@@ -3,10 +3,10 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/status_reply.hpp"
+#include "sim/operator/session_requests.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "net/wire.pb.h"
-#include "resources/session.pb.h"
 
 #include "raft/core/configuration.hpp"
 #include "raft/core/log_view.hpp"
@@ -158,12 +158,7 @@ bool operator_context::wait_until_steady(sim_duration limit) {
 session_id operator_context::open_session(std::uint64_t timeout_ms) {
   const auto leader = cluster.leader();
   if (!leader) return {};
-  log::Entry entry;
-  entry.mutable_open_session()->set_token(new_uuid());
-  entry.mutable_open_session()->set_timeout_ms(timeout_ms);
-  wire::Request request;
-  request.mutable_open_session()->set_token(entry.open_session().token());
-  request.mutable_open_session()->set_entry(entry.SerializeAsString());
+  wire::Request request = open_request(new_uuid(), timeout_ms);
   std::optional<session_id> opened;
   const auto connection = connect(*leader);
   connection->ask(std::move(request), [&opened](const absl::StatusOr<wire::Response>& answer) {

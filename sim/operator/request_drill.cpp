@@ -8,6 +8,7 @@
 #include "actors/surviving_directory.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
+#include "sim/operator/session_requests.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/counter/counter.hpp"
@@ -169,17 +170,12 @@ class request_drill {
 
   /// Protobuf allows any order of fields, so clients in other languages may write another one.
   void send_command_in_another_order() const {
-    log::Entry entry;
-    entry.mutable_open_session()->set_token("token");
-    entry.mutable_open_session()->set_timeout_ms(60'000);
-    wire::Request request;
-    request.mutable_open_session()->set_token("token");
-    request.mutable_open_session()->set_entry(entry.SerializeAsString());
-    const std::uint64_t session = answer_to(request).session_opened().session();
+    const std::uint64_t session =
+        answer_to(open_request("token", 60'000)).session_opened().session();
     const auto connection = cluster_.dial();
-    request.mutable_attach()->set_session(session);
-    request.mutable_attach()->set_next_sequence(1);
-    cluster_.expect_ok("attach", cluster_.ask(*connection, request).status());
+    cluster_.expect_ok("attach", cluster_.ask(*connection, attach_request(session, 0)).status());
+    log::Entry entry;
+    wire::Request request;
     resources::counter::proto::Add add;
     add.set_delta(5);
     entry.mutable_command()->set_resource("number");
