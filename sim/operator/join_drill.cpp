@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Servers that are started beside a cluster, and must not become its members. The logs and the
 // status must say why.
+#include "actors/rules/peer_hello.hpp"
 #include "sim/disk/whole_files.hpp"
 #include "sim/operator/drill_cluster.hpp"
 #include "sim/operator/scripted_drills.hpp"
@@ -124,6 +125,18 @@ class join_drill {
     });
   }
 
+  /// In older programs a replacement votes at once, so the others must be a majority without it.
+  void replace_while_another_is_down() const {
+    cluster_.member(2).end(ending::killed);
+    cluster_.context().wait(1 * second);
+    cluster_.member(1).end(ending::killed);  // the leader goes on for an election timeout
+    actors::replica_setup setup = newcomer("n1");
+    setup.replaces = cluster_.member(1).setup().name;
+    cluster_.start(setup);
+    cluster_.expect_logged(cluster_.leader(), "are running to take in n1");
+    cluster_.expect("a refused server is no member", cluster_.status().members.size() == 3);
+  }
+
   /// The leader reads its log for the newcomer, and must not send what it finds.
   void damage_the_log() const {
     extra_server& leader = cluster_.leader();
@@ -174,6 +187,13 @@ void run_join_drill(operator_context& context, prng chance) {
   const join_drill drill{cluster};
   if (chance.chance(1, 8)) {
     if (cluster.found(3)) drill.replace_a_replacement();
+    return;
+  }
+  if (chance.chance(1, 8)) {
+    const auto with_old_program = [](actors::replica_setup& setup) {
+      setup.withheld = {actors::feature_successors};
+    };
+    if (cluster.found(3, with_old_program)) drill.replace_while_another_is_down();
     return;
   }
   if (!cluster.found(2, without_cache)) return;

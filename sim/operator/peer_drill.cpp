@@ -63,7 +63,7 @@ class scripted_peer final : private net::connection_handler {
   /// Of the last call. Ok if there is none.
   [[nodiscard]] const absl::Status& refusal() const { return refusal_; }
   [[nodiscard]] bool is_called() const { return is_called_; }
-  [[nodiscard]] bool is_asked_for_snapshot() const { return is_asked_; }
+  [[nodiscard]] std::size_t snapshot_requests() const { return snapshot_requests_; }
   [[nodiscard]] index_t acknowledged() const { return acknowledged_; }
 
  private:
@@ -78,7 +78,7 @@ class scripted_peer final : private net::connection_handler {
 
   void note(const net::frame& f) {
     is_called_ = is_called_ || f.type == net::frame_type::peer_hello;
-    is_asked_ = is_asked_ || f.type == net::frame_type::snapshot_request;
+    if (f.type == net::frame_type::snapshot_request) ++snapshot_requests_;
     if (f.type == net::frame_type::refusal) {
       if (const auto said = actors::parse<wire::Refusal>(f))
         refusal_ = actors::status_from_wire(said->code(), said->message());
@@ -95,7 +95,7 @@ class scripted_peer final : private net::connection_handler {
   net::connection_id calling_;
   absl::Status refusal_;
   bool is_called_ = false;
-  bool is_asked_ = false;
+  std::size_t snapshot_requests_ = 0;
   index_t acknowledged_;
 };
 
@@ -116,6 +116,7 @@ class peer_drill {
     append(start_.id, raft::entry_kind::configuration, raft::encode(start_.members).substr(0, 3));
     expect_refusal("a configuration that is cut off", "a configuration cannot be read");
     call();
+    refuse_snapshot();
     send_snapshot_as_older_program();
     ends_with_removal ? remove_by_the_log() : prove_loss_during_a_save();
   }
@@ -153,10 +154,24 @@ class peer_drill {
     return id;
   }
 
+  void let_follower_ask() {
+    const std::size_t before = peer_.snapshot_requests();
+    peer_.send(raft::log_begins{term(), start_.id});
+    cluster_.expect_soon("the follower asks", [&] { return peer_.snapshot_requests() > before; });
+  }
+
+  void refuse_snapshot() {
+    let_follower_ask();
+    wire::SnapshotPart part;
+    part.set_error("The disk is full.");
+    peer_.send(net::frame_type::snapshot_part, part);
+    cluster_.expect_logged(
+        follower(), "cannot send a snapshot: The disk is full. It is asked again");
+  }
+
   /// It answers the first request with data, and names no size of parts.
   void send_snapshot_as_older_program() {
-    peer_.send(raft::log_begins{term(), start_.id});
-    cluster_.expect_soon("the follower asks", [this] { return peer_.is_asked_for_snapshot(); });
+    let_follower_ask();
     wire::SnapshotPart part;
     part.set_index(start_.id.index.value());
     part.set_size(file_.size());
