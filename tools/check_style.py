@@ -26,7 +26,8 @@ Ban = namedtuple("Ban", "rule where allowed pattern instead")
 ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
-             "cluster/", "faults/", "operator/", "workload/", "scenario/", "run/", "testing/")
+             "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/bounds/",
+             "operator/disaster/", "operator/drills/", "operator/", "workload/", "scenario/", "run/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/cluster_operator.hpp"
 
-#include "sim/operator/disaster.hpp"
-#include "sim/operator/drills.hpp"
-#include "sim/operator/late_keep_alive.hpp"
-#include "sim/operator/maintenance.hpp"
-#include "sim/operator/older_snapshot.hpp"
-#include "sim/operator/scripted_drills.hpp"
+#include "sim/operator/disaster/disaster.hpp"
+#include "sim/operator/drills/scripted_drills.hpp"
+#include "sim/operator/mistakes/older_snapshot.hpp"
+#include "sim/operator/requests/final_failures.hpp"
+#include "sim/operator/requests/late_keep_alive.hpp"
+#include "sim/operator/requests/maintenance.hpp"
 
 namespace atomix::sim {
 

@@ -4,14 +4,14 @@
 #pragma once
 
 #include "sim/faults/fault_injector.hpp"
-#include "sim/operator/backup_download.hpp"
-#include "sim/operator/disk_bounds.hpp"
-#include "sim/operator/disk_mistakes.hpp"
-#include "sim/operator/foreign_servers.hpp"
-#include "sim/operator/member_changes.hpp"
-#include "sim/operator/memory_bounds.hpp"
-#include "sim/operator/operator_client.hpp"
-#include "sim/operator/stray_servers.hpp"
+#include "sim/operator/bounds/disk_bounds.hpp"
+#include "sim/operator/bounds/memory_bounds.hpp"
+#include "sim/operator/disaster/backup_download.hpp"
+#include "sim/operator/mistakes/disk_mistakes.hpp"
+#include "sim/operator/mistakes/foreign_servers.hpp"
+#include "sim/operator/mistakes/stray_servers.hpp"
+#include "sim/operator/requests/member_changes.hpp"
+#include "sim/operator/requests/operator_client.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/operator/bounds/disk_bounds.hpp"
+
+#include "actors/base/parse.hpp"
+#include "actors/rules/peer_hello.hpp"
+#include "sim/disk/whole_files.hpp"
+
+#include "net/wire.pb.h"
+
+#include "raft/storage/segment.hpp"
+#include "raft/storage/snapshot_file.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+namespace atomix::sim {
+namespace {
+
+// Snapshots that do not move the start of the log: one after a transfer, and eight during it. Each
+// limit leaves room for two or three that replace a damaged one, or arrive late.
+constexpr unsigned unexplained_repeats_max = 3;
+constexpr unsigned repeats_max = 11;
+// Of the growth after which a snapshot is due. Members wait for up to 3/8 more; a leader then asks
+// others for as long again, and their snapshot need only cover half of the new entries.
+constexpr std::uint64_t uncovered_growths_max = 6;
+constexpr std::uint64_t uncovered_slack_bytes = 4U << 10U;
+
+std::uint64_t errors_of(const disk& media) {
+  const disk_counts& counts = media.counts();
+  return counts.failed_writes + counts.failed_syncs + counts.reads_refused;
+}
+
+index_t newest_snapshot_among(const std::vector<std::string>& names) {
+  const std::vector<index_t> snapshots = raft::snapshots_among(names);
+  return snapshots.empty() ? index_t{} : snapshots.front();
+}
+
+}  // namespace
+
+disk_bounds::disk_bounds(operator_context& context) : context_(context) {
+  context_.network.watch_snapshots(
+      [this](host_id from, host_id to, const net::frame& f) { on_frame(from, to, f); });
+}
+
+disk_bounds::~disk_bounds() {
+  context_.network.watch_snapshots(nullptr);
+}
+
+/// A transfer counts as running from a request until the last part arrives.
+void disk_bounds::on_frame(host_id from, host_id to, const net::frame& f) {
+  if (f.type == net::frame_type::snapshot_request) {
+    const auto request = actors::parse<wire::SnapshotRequest>(f);
+    if (request && request->index() != 0) transfers_.emplace(to, index_t{request->index()}, from);
+    return;
+  }
+  const auto part = actors::parse<wire::SnapshotPart>(f);
+  if (part && !part->data().empty() && part->offset() + part->data().size() == part->size())
+    transfers_.erase({from, index_t{part->index()}, to});
+}
+
+bool disk_bounds::is_sending(host_id sender, index_t snapshot) const {
+  const auto first = transfers_.lower_bound({sender, snapshot, 0});
+  return first != transfers_.end() && std::get<0>(*first) == sender
+         && std::get<1>(*first) == snapshot;
+}
+
+void disk_bounds::stepped(const core_step& step) {
+  const auto* const kept = std::get_if<raft::snapshot_kept>(&step.in);
+  if (kept == nullptr) return;
+  log_cuts& cuts = cuts_[step.now.self];
+  const index_t upto = kept->start.id.index;
+  cuts.highest = std::max(cuts.highest, upto);
+  if (!kept->start.configured.is_none()) return;  // a snapshot to install, not a cut
+  const std::size_t replica = context_.cluster.replica_of(step.now.self);
+  check_progress(replica, cuts, upto);
+  // Storage skips a cut while its log does not reach the newest snapshot.
+  disk& media = context_.cluster.disk_of(replica);
+  const index_t durable = std::min(step.after.durable(), step.now.commit);
+  if (upto == cuts.highest && newest_snapshot_among(data_files(media)) <= durable)
+    cuts.due = {upto, context_.world.running(), errors_of(media)};
+}
+
+void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t upto) {
+  if (std::exchange(cuts.last, upto) != upto) {
+    cuts.repeats = cuts.unexplained = 0;
+    return;
+  }
+  ++cuts.repeats;
+  if (!is_sending(context_.cluster.host_of_replica(replica), upto)) ++cuts.unexplained;
+  if (cuts.repeats <= repeats_max && cuts.unexplained <= unexplained_repeats_max) return;
+  context_.report(
+      "disk use is bounded",
+      absl::StrCat(
+          "keeps the log behind index ",
+          upto.value(),
+          " for ",
+          cuts.repeats,
+          " further snapshots; no member was fetching that snapshot during ",
+          cuts.unexplained,
+          " of them"),
+      context_.cluster.machine_of(replica).name());
+}
+
+/// A damaged one that was skipped at the start stays until a newer one is taken.
+std::string disk_bounds::excess_snapshots(std::size_t replica, const file_names& names) const {
+  const std::vector<index_t> snapshots = raft::snapshots_among(names);
+  if (snapshots.size() <= 2) return {};
+  disk& media = context_.cluster.disk_of(replica);
+  const auto intact = std::ranges::count_if(snapshots, [&media](index_t index) {
+    return raft::check_snapshot(media, data_path(raft::snapshot_name(index))).ok();
+  });
+  return intact <= 2 ? "" : absl::StrCat("keeps ", intact, " snapshots");
+}
+
+/// The first segment is not needed if the second one begins before the cut.
+std::string disk_bounds::excess_segments(std::size_t replica, const file_names& names) {
+  cluster& c = context_.cluster;
+  const due_cut& due = cuts_[c.number_of(replica)].due;
+  disk& media = c.disk_of(replica);
+  if (!c.machine_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
+  std::set<std::uint64_t> segments;
+  for (const std::string& name : names)
+    if (const auto sequence = raft::sequence_of(name)) segments.insert(*sequence);
+  if (segments.size() < 2) return {};
+  const std::string next = data_path(raft::segment_name(*std::next(segments.begin())));
+  const auto file = media.open(next, raft::open_mode::existing);
+  if (!file.ok()) return {};
+  const auto header =
+      raft::decode_segment_header((*file)->read(0, raft::segment_header_bytes).value_or(""));
+  if (!header || header->first_index > due.upto) return {};
+  return absl::StrCat(
+      "keeps ",
+      raft::segment_name(*segments.begin()),
+      ", although its log is cut at index ",
+      due.upto.value());
+}
+
+std::string disk_bounds::excess_entries(std::size_t replica, const file_names& names) {
+  cluster& c = context_.cluster;
+  const index_t newest = newest_snapshot_among(names);
+  const auto file =
+      c.disk_of(replica).open(data_path(raft::snapshot_name(newest)), raft::open_mode::existing);
+  const std::uint64_t state_bytes = file.ok() ? (*file)->size().value_or(0) : 0;
+  const std::uint64_t growth = std::max(state_bytes, c.options().snapshot_bytes);
+  const index_t applied = c.properties().applied_by(c.number_of(replica));
+  const std::uint64_t uncovered = context_.log_bytes(newest, applied);
+  // An entry causes at most one attempt to get a snapshot, however large it is.
+  std::uint64_t counted = 0;
+  for (index_t before = newest; before < applied; before = before.next())
+    counted += std::min(growth / 2, context_.log_bytes(before, before.next()));
+  if (counted <= uncovered_growths_max * growth + uncovered_slack_bytes) return {};
+  if (!context_.committed_members().features.contains(actors::feature_snapshots)) return {};
+  return absl::StrCat(
+      "has applied ",
+      uncovered,
+      " bytes since its last snapshot, although one is due after ",
+      growth);
+}
+
+std::string disk_bounds::excess_drafts(std::size_t replica, const file_names& names) {
+  const auto draft = std::ranges::find_if(
+      names, [](const std::string& name) { return name.ends_with(".snapshot.new"); });
+  if (draft == names.end()) return {};
+  const std::optional<member_status> status = context_.status_of(replica);
+  if (!status || status->snapshot_in_progress) return {};
+  return absl::StrCat("keeps ", *draft, ", although no snapshot is in progress");
+}
+
+std::string disk_bounds::excess_of(std::size_t replica) {
+  if (!context_.faults.in_core(replica) || !context_.cluster.is_running(replica)) return {};
+  const file_names names = data_files(context_.cluster.disk_of(replica));
+  std::string excess = excess_snapshots(replica, names);
+  if (excess.empty()) excess = excess_segments(replica, names);
+  if (excess.empty()) excess = excess_entries(replica, names);
+  if (excess.empty()) excess = excess_drafts(replica, names);
+  return excess;
+}
+
+void disk_bounds::check_at_rest() {
+  for (std::size_t replica = 0; replica < context_.cluster.replicas(); ++replica) {
+    const sim_time end = context_.world.now() + 10 * second;
+    std::string excess = excess_of(replica);
+    // Disk work may be under way, and a snapshot that is due waits for the next entry.
+    while (!excess.empty() && context_.world.now() < end && !context_.world.halted()) {
+      context_.open_session(500);
+      context_.wait(50 * millisecond);
+      excess = excess_of(replica);
+    }
+    if (!excess.empty())
+      context_.report("disk use is bounded", excess, context_.cluster.machine_of(replica).name());
+  }
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/operator/requests/operator_client.hpp"
+
+#include "sim/cluster/tiny_machines.hpp"
+#include "sim/engine/random_delay.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <string>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+// With a call of the script, this stays within the least limits of a connection that are drawn.
+constexpr std::uint64_t writes_at_once = 6;
+
+}  // namespace
+
+operator_client::operator_client(operator_context& context)
+    : context_(context), chance_(context.world.chance_for("operator's client")) {
+  const cluster_options& options = context_.cluster.options();
+  if (options.container_entries != 0 || options.tiny_limits != 0) later(0, [this] { start(); });
+}
+
+void operator_client::start() {
+  const cluster_options& drawn = context_.cluster.options();
+  actors::session_options options;
+  for (const actors::member& m : context_.cluster.members())
+    options.servers.push_back(m.address);
+  options.cluster = cluster_name;
+  session_ = actors::start_session(context_.system(), context_.actor_world(), options);
+  script_ = chance_.below(1'000);
+  // A client must not have more calls under way than replies are kept.
+  const bool has_room = drawn.sessions.replies_max > writes_at_once;
+  if (drawn.container_entries != 0 && has_room) write_containers();
+  if (drawn.tiny_limits != 0) begin_script();
+}
+
+void operator_client::later(sim_duration wait, std::function<void()> act) {
+  context_.world.after(wait, process_id{}, [this, act = std::move(act)] {
+    if (context_.faults.is_healed()) return session_.reset();
+    act();
+  });
+}
+
+void operator_client::send(const resource_name& resource, raw_call call, completion done) {
+  // The calls that are open when the run ends fail after this object is gone.
+  completion guarded = [life = std::weak_ptr{is_alive_},
+                        done = std::move(done)](absl::StatusOr<outcome> reply) {
+    if (!life.expired()) done(std::move(reply));
+  };
+  if (!call.is_query)
+    return session_->command(resource, std::move(call.operation), std::move(guarded));
+  session_->query(resource, std::move(call.operation), consistency::atomic, std::move(guarded));
+}
+
+/// In bursts: a snapshot that one batch has made due meets the next batch.
+void operator_client::write_containers() {
+  const auto on_reply = [this](const absl::StatusOr<outcome>& reply) {
+    if (--open_writes_ != 0) return;
+    const bool goes_on = reply.ok() && chance_.chance(3, 4);
+    const sim_duration mean = (goes_on ? 4 : 600) * millisecond;
+    later(draw_exponential(chance_, mean), [this] { write_containers(); });
+  };
+  open_writes_ = writes_at_once;
+  for (std::uint64_t i = 0; i < writes_at_once; ++i) {
+    raw_call call = container_write(chance_, context_.cluster.options().container_entries);
+    const std::string type{call.type};
+    send({"large " + type, type}, std::move(call), on_reply);
+  }
+}
+
+void operator_client::begin_script() {
+  ++script_;
+  indexes_.clear();
+  script_session_ = session_->id();
+  if (script_session_.is_none()) return later(100 * millisecond, [this] { begin_script(); });
+  continue_script();
+}
+
+void operator_client::continue_script() {
+  const std::vector<raw_call> calls = limit_script(script_, indexes_);
+  if (indexes_.size() == calls.size()) return begin_script();
+  const raw_call& call = calls[indexes_.size()];
+  send(
+      {absl::StrCat("limits ", script_), tiny_type_of(call.type)},
+      call,
+      [this, call](const absl::StatusOr<outcome>& reply) { check_reply(call, reply); });
+}
+
+void operator_client::check_reply(const raw_call& call, const absl::StatusOr<outcome>& reply) {
+  if (session_ == nullptr) return;
+  const sim_duration wait = draw_exponential(chance_, 100 * millisecond);
+  const bool has_ended =
+      session_->id() != script_session_ || session_->state() == session_state::expired;
+  const absl::StatusCode code = reply.status().code();
+  const bool is_answer = code == absl::StatusCode::kOk || code == call.expected
+                         || code == absl::StatusCode::kResourceExhausted;
+  if (has_ended || !is_answer) return later(wait, [this] { begin_script(); });
+  indexes_.push_back(reply.ok() ? reply->index : index_t{});
+  if (code == call.expected) return later(wait, [this] { continue_script(); });
+  context_.report(
+      "limits of resources",
+      absl::StrCat(
+          "call ",
+          indexes_.size(),
+          " of the script for a ",
+          tiny_type_of(call.type),
+          " ends with ",
+          absl::StatusCodeToString(code),
+          ", not with ",
+          absl::StatusCodeToString(call.expected)),
+      operator_name);
+}
+
+}  // namespace atomix::sim
