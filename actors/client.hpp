@@ -47,7 +47,8 @@ struct client_options {
 ///
 /// Callbacks (continuations of futures, listeners) run on another thread, one at a time, in the
 /// order of the log; they may wait, also for futures. Losses and states are told on a third one
-/// (unless `callback_threads` is off).
+/// (unless `callback_threads` is off). What a callback throws is written to standard error, and the
+/// client goes on.
 class client {
  public:
   /// Connects and opens a session.
@@ -82,7 +83,7 @@ class client {
   /// gives its bytes to `take` in order; `size` is that of the whole. `take` may end it with an
   /// error. Errors: failed_precondition – why the server has none; deadline_exceeded – no part came
   /// within `timeout`; data_loss – it arrived damaged, and the server replaces it: begin again;
-  /// those of `take`.
+  /// those of `take`; internal – `take` threw.
   [[nodiscard]] static absl::Status save_snapshot(
       const std::string& server,
       std::uint64_t at_least,
@@ -100,6 +101,13 @@ class client {
       const std::string& name,
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
+
+  /// Asks the server, which must lead, to turn on all features that the members have. From then on
+  /// they cannot go back to older programs. Returns the features that were not on before.
+  /// Errors: failed_precondition – a member lacks one, and nothing was turned on; unavailable – the
+  /// server does not lead; unimplemented – it runs an older program. May be repeated.
+  [[nodiscard]] static absl::StatusOr<std::vector<std::string>> finish_upgrade(
+      const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
   client(client&&) noexcept;
   client& operator=(client&&) noexcept;

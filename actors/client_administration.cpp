@@ -88,4 +88,15 @@ absl::Status client::remove_member(
   return actors::status_from_wire(outcome.code(), outcome.error());
 }
 
+absl::StatusOr<std::vector<std::string>> client::finish_upgrade(
+    const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
+  wire::Request what;
+  what.mutable_finish_upgrade();
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok()) return answer.status();
+  const auto& outcome = answer->upgrade_finished();
+  if (outcome.code() != 0) return actors::status_from_wire(outcome.code(), outcome.error());
+  return std::vector<std::string>{outcome.features().begin(), outcome.features().end()};
+}
+
 }  // namespace atomix

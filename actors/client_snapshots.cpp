@@ -5,6 +5,7 @@
 #include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
+#include "resources/handle/callback_guard.hpp"
 
 #include "raft/storage/snapshot_stream.hpp"
 
@@ -17,6 +18,13 @@ namespace atomix {
 namespace {
 
 using part_consumer = std::function<absl::Status(std::string_view part, std::uint64_t size)>;
+
+absl::Status pass_part(const part_consumer& take, std::string_view part, std::uint64_t size) {
+  absl::Status taken;
+  const absl::Status thrown =
+      resources::try_callback({"The receiver of a snapshot"}, [&] { taken = take(part, size); });
+  return thrown.ok() ? taken : thrown;
+}
 
 class snapshot_download {
  public:
@@ -49,7 +57,7 @@ class snapshot_download {
       if (intact.ok() && is_last) intact = check_.finish();
       if (!intact.ok()) return report_damage(part->index(), intact);
       ask_ahead(*part);
-      if (auto s = take(part->data(), part->size()); !s.ok() || is_last) return s;
+      if (auto s = pass_part(take, part->data(), part->size()); !s.ok() || is_last) return s;
     }
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The last resort after a majority of the members is lost for good: `atomix recover`.
+/// \file A new cluster from what is left of an old one: `atomix recover` and `atomix snapshot
+/// restore`, also for programs with resource types of their own.
 #pragma once
 
 #include <absl/status/status.h>
@@ -10,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace atomix {
 
@@ -25,6 +27,8 @@ struct survivor {
   std::uint64_t last_term = 0;
   std::uint64_t last_index = 0;  ///< later writes are lost
   std::string cluster_name = {};
+  /// Features that are on, and that this program lacks. It cannot run the recovered member.
+  std::vector<std::string> missing_features = {};
 };
 
 struct recovery_options {
@@ -45,5 +49,28 @@ struct recovery_options {
 ///          running, or a resource type is unknown or cannot be saved; data_loss – damage.
 [[nodiscard]] absl::StatusOr<std::uint64_t> recover(
     const recovery_options& options, const std::function<absl::Status(const survivor&)>& confirm);
+
+struct restore_options {
+  std::string backup;     ///< a file from `atomix snapshot save` or `client::save_snapshot`
+  std::string directory;  ///< absent, empty, or left by a restore that failed
+  std::string name;       ///< of the only member
+  std::string address;    ///< "host:port" where others reach it
+  std::string cluster = "atomix";
+  std::uint64_t above = 0;  ///< the new log begins above this number at least
+  /// As in `replica_options`. Null: the catalog.
+  std::shared_ptr<const resources::machine_registry> machines = nullptr;
+  /// Loads every resource first, which takes as much memory as a replica. False: another program
+  /// will run the member, so only the checksums are checked.
+  bool check_machines = true;
+};
+
+/// Makes the data directory of the only member of a new cluster. Call it on one machine only; the
+/// other members join. Returns the index at which the new log begins.
+///
+/// Ensures: what an error or a power cut leaves does not start, and the call can be repeated.
+/// Errors:  invalid_argument – an option; failed_precondition – this program lacks a type or
+///          version of the backup, or describes a state in another way; data_loss – damage;
+///          already_exists – something is in the directory.
+[[nodiscard]] absl::StatusOr<std::uint64_t> restore(const restore_options& options);
 
 }  // namespace atomix

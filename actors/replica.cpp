@@ -9,6 +9,7 @@
 #include "actors/session/session.hpp"
 
 #include "net/tcp_lookup.hpp"
+#include "resources/handle/callback_guard.hpp"
 
 #include "raft/storage/posix_file_system.hpp"
 
@@ -64,11 +65,10 @@ std::string_view severity_name(actors::severity level) {
 }
 
 actors::log_sink sink_of(const replica_options& options) {
-  if (options.log) {
-    return [log = options.log](actors::severity level, const std::string& sentence) {
-      log(severity_name(level), sentence);
-    };
-  }
+  const auto own = [log = options.log](actors::severity level, const std::string& sentence) {
+    resources::run_callback({"The log function"}, [&] { log(severity_name(level), sentence); });
+  };
+  if (options.log) return own;
   return [](actors::severity level, const std::string& sentence) {
     if (level == actors::severity::debug) return;
     std::fprintf(stderr, "%s: %s\n", std::string(severity_name(level)).c_str(), sentence.c_str());

@@ -41,7 +41,8 @@ struct replica_options {
   /// Types of resources beyond the catalog's, from resources/host/machine_registry.hpp; the same on
   /// every member. Null: the catalog.
   std::shared_ptr<const resources::machine_registry> machines;
-  /// Sentences for the operator; empty: standard error, from `info` up.
+  /// Sentences for the operator; empty: standard error, from `info` up. It also gets what
+  /// callbacks of this replica's handles throw. What it throws itself goes to standard error.
   std::function<void(std::string_view severity, std::string_view sentence)> log;
   /// Addresses of members of a cluster that exists: this one joins it, with an empty directory.
   std::vector<std::string> join;
@@ -53,6 +54,9 @@ struct replica_options {
   /// With an empty directory, never founds a cluster: waits until the other members take it in. Set
   /// it once the cluster exists. Otherwise members that lose their disks may found a second one.
   bool no_new_cluster = false;
+  /// Compare the state with the other members, and stop if it differs from that of a majority.
+  /// False: only for a machine whose replicas are known to differ, until that is corrected.
+  bool compare_states = true;
 };
 
 /// A running member. Thread-safe. Moves, does not copy.
@@ -88,7 +92,7 @@ class replica {
   /// Leaves in order: closes its own session, hands leadership over if it leads, and closes its
   /// connections; then the log. Data stay.
   void stop();
-  /// Waits until the replica has failed (its disk, lack of memory, an exception of a machine), was
+  /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was
   /// removed from the cluster, or was stopped.
   /// Returns ok after `stop`, else why it failed.
   [[nodiscard]] absl::Status wait() const;

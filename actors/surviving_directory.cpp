@@ -6,6 +6,8 @@
 #include "actors/assembly/log_replay.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/rules/format_1.hpp"
+#include "actors/rules/missing_features.hpp"
+#include "actors/rules/refused_command.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "resources/session.pb.h"
@@ -19,6 +21,17 @@
 #include <utility>
 
 namespace atomix::actors {
+namespace {
+
+absl::Status needs_other_program(const char* who_uses, const std::string& what) {
+  return absl::FailedPreconditionError(absl::StrCat(
+      who_uses,
+      " '",
+      what,
+      "', which this program does not have. Call atomix::recover in the program that has it."));
+}
+
+}  // namespace
 
 surviving_directory::surviving_directory(
     raft::file_system& files, std::string directory, resources::machine_registry machines)
@@ -63,6 +76,7 @@ absl::Status surviving_directory::read() {
 survivor surviving_directory::summary() const {
   const raft::entry_id end = last().id;
   survivor found{owner_.node, {}, {}, end.term.value(), end.index.value(), owner_.cluster};
+  found.missing_features = missing_features(members_, machines_);
   for (const auto& [id, facts] : members_.members)
     (facts.name == owner_.node ? found.address : found.others[facts.name]) = facts.address;
   return found;
@@ -110,14 +124,22 @@ absl::Status surviving_directory::check_types() const {
     if (e.kind != raft::entry_kind::command) continue;
     if (!decoded.ParseFromString(std::string(e.data.view())) || !decoded.has_command()) continue;
     const std::string& type = decoded.command().type();
-    const bool was_on = format_1::is_in_use(members_)
-                            ? !type.ends_with(format_1::held_back(""))
-                            : members_.features.contains(feature_of_type(type));
+    const bool was_on = !is_refused_type(type) && is_on(members_, feature_of_type(type));
     if (!was_on || machines_.knows(type)) continue;
-    return absl::FailedPreconditionError(absl::StrCat(
-        "The log uses the resource type '",
-        type,
-        "', which this program does not have. Call atomix::recover in the program that has it."));
+    return needs_other_program("The log uses the resource type", type);
+  }
+  const std::vector<std::string> missing = missing_features(members_, machines_);
+  for (const std::string& feature : missing)
+    if (is_version_feature(feature)) return needs_other_program("The log uses", feature);
+  const index_t start = log_.start.id.index;
+  if (missing.empty() || start.is_none()) return absl::OkStatus();
+  const auto tables =
+      load_tables(*files_, absl::StrCat(directory_, "/", raft::snapshot_name(start)));
+  if (!tables.ok()) return tables.status();
+  for (const auto& [name, number] : (*tables)->directory.names()) {
+    const std::string& type = (*tables)->directory.at(number).type;
+    if (!machines_.knows(type))
+      return needs_other_program("The snapshot uses the resource type", type);
   }
   return absl::OkStatus();
 }

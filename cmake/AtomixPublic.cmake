@@ -11,6 +11,7 @@ set(ATOMIX_PUBLIC_HEADERS
     actors/recovery.hpp
     actors/replica.hpp
     net/tls_options.hpp
+    raft/base/callback_site.hpp
     raft/base/check.hpp
     raft/base/ids.hpp
     raft/base/prng.hpp
@@ -18,6 +19,7 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
     resources/access/access.hpp
+    resources/handle/callback_guard.hpp
     resources/handle/callback_queue.hpp
     resources/handle/codec.hpp
     resources/handle/collection.hpp
@@ -32,23 +34,32 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/time_to_live.hpp
     resources/host/command_planner.hpp
     resources/host/directory.hpp
+    resources/host/machine_contexts.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
     resources/host/session_table.hpp
     resources/host/timers.hpp
     resources/host/typed_machine_host.hpp
+    resources/host/versioned_machine.hpp
     resources/local/local_invoker.hpp
     resources/local/local_port.hpp
     resources/machine/answer_limit.hpp
+    resources/machine/failed_commands.hpp
     resources/machine/holder.hpp
     resources/machine/listeners.hpp
     resources/machine/machine.hpp
+    resources/machine/machine_check.hpp
     resources/machine/state_hash.hpp
+    resources/machine/versions.hpp
     resources/state/frozen_map.hpp
     resources/state/large_map.hpp
     resources/state/lookup_cache.hpp
     resources/state/state.hpp
+    resources/state/state_check.hpp
+    resources/state/state_fields.hpp
     resources/state/state_reader.hpp
+    resources/state/state_slice.hpp
+    resources/state/state_version.hpp
     sim/checker/check.hpp
     sim/checker/history/cat.hpp
     sim/checker/history/history.hpp
@@ -116,13 +127,15 @@ macro(atomix_umbrella name header)
 endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
-               resources/host/machine_registry resources/machine/listeners resources/machine/machine sim/testing/testing)
+               resources/host/machine_registry resources/machine/listeners
+               resources/state/large_map sim/testing/testing)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
 endforeach()
 foreach(type IN LISTS ATOMIX_RESOURCE_TYPES ITEMS access)
   atomix_umbrella(${type} resources/${type}/${type}.hpp)
 endforeach()
+atomix_umbrella(machine resources/machine/versions.hpp)  # with resources/machine/machine.hpp
 atomix_umbrella(local_replica resources/local/local_invoker.hpp)
 atomix_umbrella(testing_rapidcheck sim/testing/rapidcheck.hpp)
 

@@ -53,6 +53,7 @@ bool is_known(std::uint8_t type) {
     case frame_type::raft_message:
     case frame_type::snapshot_request:
     case frame_type::snapshot_part:
+    case frame_type::state_hashes:
     case frame_type::client_hello:
     case frame_type::server_hello:
     case frame_type::requests:

@@ -28,6 +28,7 @@ enum class frame_type : std::uint8_t {
   raft_message = 2,      ///< RaftMessage
   snapshot_request = 3,  ///< SnapshotRequest, from one node to another
   snapshot_part = 4,     ///< SnapshotPart
+  state_hashes = 5,      ///< StateHashes
   client_hello = 16,     ///< ClientHello: first frame of a client
   server_hello = 17,     ///< ServerHello: answer to a hello of either kind
   requests = 18,         ///< RequestBatch, client to server

@@ -1,6 +1,7 @@
 atomix_library(
   atomix_base
-  SOURCES base/check.cpp base/crc32c.cpp base/fault_point.cpp base/limit.cpp base/planted.cpp base/probe.cpp
+  SOURCES base/callback_site.cpp base/check.cpp base/crc32c.cpp base/fault_point.cpp base/limit.cpp base/planted.cpp
+          base/probe.cpp
   DEPENDS absl::status absl::statusor
   PRIVATE_DEPENDS atomix::isal)
 add_subdirectory(core)

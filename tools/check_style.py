@@ -36,7 +36,7 @@ LAYERS = {
         ("raft/base/", "raft/core/", "net/"),
         ("std", "absl/", "posix", "asio", "openssl/", "google/protobuf/"),
     ),
-    "resources/": (("raft/base/", "resources/"), ("std", "absl/", "google/protobuf/")),
+    "resources/": (("raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
     "actors/": (("raft/", "net/", "resources/", "actors/"), ANY),
     "sim/checker/": (("raft/base/", "resources/", "sim/checker/"), ANY),
     "tools/": (ANY, ANY),

@@ -4,6 +4,7 @@
 #include "actors/applier/applier_view.hpp"
 #include "actors/applier/resource.hpp"
 #include "actors/base/alarm.hpp"
+#include "actors/base/escaped_text.hpp"
 #include "actors/base/exceptions.hpp"
 #include "actors/base/free_memory.hpp"
 #include "actors/base/on_disk.hpp"
@@ -25,9 +26,10 @@ void proceed(applier_self self);
 void spawn_resource(applier_self self, resource_number number) {
   auto& s = self->state;
   const bool hash_states = s.world.observer != nullptr;
-  const resource_parts parts{number, applier_actor{self}, s.actors.gateway, hash_states};
+  const resource_table::slot& slot = s.log.table().slots().at(number);
+  const resource_parts parts{number, applier_actor{self}, s.actors.gateway, hash_states, slot.name};
   resource_actor& actor = s.resource_actors[number];
-  actor = self->spawn(resource, parts, s.log.table().slots().at(number).host);
+  actor = self->spawn(resource, parts, slot.host);
   report_exceptions(actor, s.world.on_exception);
 }
 
@@ -76,6 +78,26 @@ void perform(applier_self self, capture_step step) {
   if (step.result) self->send(s.actors.snapshots, state_encoded{std::move(step.result)});
 }
 
+void show_state(const applier_state& s) {
+  if (s.world.observer == nullptr) return;
+  std::vector<applied_resource> all;
+  all.reserve(s.log.table().slots().size());
+  for (const auto& [number, slot] : s.log.table().slots())
+    all.push_back({number, slot.hash_share, slot.name, slot.host.get()});
+  s.world.observer->applied_to(s.role.self, s.log.summary(), all);
+}
+
+void report_failures(applier_self self, const std::vector<resources::machine_failure>& failures) {
+  auto& s = self->state;
+  for (const auto& [index, text] : failures) {
+    ++s.machine_exceptions;
+    if (s.world.observer != nullptr) s.world.observer->machine_threw(s.role.self, index, text);
+    s.world.log(
+        severity::warning,
+        absl::StrCat("at entry ", index.value(), ", ", escaped(text, 2 * sentence_bytes_max), "."));
+  }
+}
+
 void finish_run(applier_self self) {
   auto& s = self->state;
   s.phase.end_run();
@@ -83,12 +105,15 @@ void finish_run(applier_self self) {
   finished_run done = s.log.finish_run(s.role);
   for (const resource_number number : done.deleted)
     s.resource_actors.erase(number);
-  if (s.world.observer != nullptr) s.world.observer->applied(s.role.self, s.log.summary());
+  report_failures(self, done.failures);
+  if (done.slice) self->send(s.actors.node, *std::move(done.slice));
+  show_state(s);
   publish_access(self);  // a rule is in force before its command is answered
   if (s.role.leads) self->send(s.actors.gateway, std::move(done.output));
   auto overdue = s.role.leads ? s.log.sessions().overdue() : std::vector<session_id>{};
   self->send(
-      s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), std::move(overdue)});
+      s.actors.node,
+      applied_upto{s.log.applied(), s.log.next_deadline(), std::move(overdue), s.log.changed()});
   report_if_snapshot_due(self);
   proceed(self);
 }
@@ -120,6 +145,7 @@ void answer_queries(applier_self self) {
     auto& s = self->state;
     for (applied_output& reminder : ready.reminders)
       self->send(s.actors.gateway, std::move(reminder));
+    report_failures(self, failures_in(ready.answered));
     if (!ready.answered.answers.empty()) self->send(s.actors.gateway, std::move(ready.answered));
     for (auto& [number, queries] : ready.by_resource) {
       self->send(
@@ -163,9 +189,11 @@ void continue_from(applier_self self, decoded_snapshot& snapshot) {
   s.log.load(snapshot, s.world.observer != nullptr);
   for (const auto& [number, slot] : s.log.table().slots())
     spawn_resource(self, number);
-  if (s.world.observer != nullptr) s.world.observer->applied(s.role.self, s.log.summary());
+  if (s.world.observer != nullptr) s.world.observer->loaded_snapshot(s.role.self, s.log.applied());
+  show_state(s);
   publish_access(self);
-  self->send(s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), {}});
+  self->send(
+      s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), {}, s.log.changed()});
 }
 
 // Does all that waits for the applier to be idle.
@@ -247,7 +275,12 @@ applier_actor::behavior_type applier(
         proceed(self);
       },
       [=](const load_done& in) { on_loaded(self, in); },
-      [=](const view_request& wanted) { return view_of(self->state.log, wanted); },
+      [=](const machines_failed& in) { report_failures(self, in.failures); },
+      [=](const view_request& wanted) {
+        applier_view view = view_of(self->state.log, wanted);
+        view.machine_exceptions = self->state.machine_exceptions;
+        return view;
+      },
   };
 }
 

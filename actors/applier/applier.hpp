@@ -35,6 +35,7 @@ struct applier_state {
   snapshot_plan next_snapshot;
   std::shared_ptr<decoded_snapshot> begins_with;  // until the other actors are known
   bool has_tls = false;
+  std::uint64_t machine_exceptions = 0;
   std::pair<term_t, index_t> published_access;  // term, and last change of the rules
 };
 

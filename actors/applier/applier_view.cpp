@@ -3,6 +3,8 @@
 
 #include "actors/rules/session_token.hpp"
 
+#include "resources/machine/thrown_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 namespace atomix::actors {
@@ -19,13 +21,23 @@ std::string holder_label(const log_applier& state, const resources::holder_view&
   return absl::StrCat(principal, principal.empty() ? "" : ", ", "session ", held.session.value());
 }
 
+// A question for the status must not end the replica.
+std::optional<resources::holder_view> holder_of(const resources::machine_host& host) {
+  try {
+    return host.holder();
+  } catch (...) {
+    static_cast<void>(resources::text_of_exception());  // rethrows what nothing may survive
+    return std::nullopt;
+  }
+}
+
 std::vector<resource_holder> holders_in(const log_applier& state) {
   std::map<std::string_view, std::size_t> count_by_type;
   std::vector<resource_holder> all;
   for (const auto& [number, slot] : state.table().slots()) {
     const std::string_view type = slot.host->type_name();
     std::size_t& count = count_by_type[type];
-    const auto held = count < resource_holder::reported_max ? slot.host->holder() : std::nullopt;
+    const auto held = count < resource_holder::reported_max ? holder_of(*slot.host) : std::nullopt;
     if (!held) continue;
     ++count;
     const std::string label = holder_label(state, *held);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/log_applier.hpp"
 
+#include "actors/applier/slice_hashing.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/rules/format_1.hpp"
 
@@ -54,6 +55,7 @@ log_applier::log_applier(
     raft::entry_id last_at_start)
     : planner_(std::move(registry)), last_at_start_(last_at_start) {
   tables_->sessions.use(limits);
+  use_configuration({}, {});
 }
 
 void log_applier::add(std::vector<raft::entry> committed) {
@@ -70,7 +72,7 @@ std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_c
   const log_time last_time = backlog_[count - 1].time;
   const bool by_last_time = planted(bug::replay_judged_by_now) && applied_.is_none();
   clock_.reserve(count);
-  for (std::size_t i = 0; i < count; ++i, backlog_.pop_front()) {
+  for (std::size_t i = 0; i < count && !to_hash_; ++i, backlog_.pop_front()) {
     const raft::entry& entry = backlog_.front();
     // Sessions go by log time, so they end at the same entry on every replica.
     const clock_mark at{entry.id.index, own_clock.value_or(entry.time)};
@@ -84,7 +86,7 @@ std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_c
     if (entry.kind == raft::entry_kind::command) plan_entry(entry.data, at);
     if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
   }
-  table_.wake(last_time);
+  table_.wake(reached_.time);
   return std::exchange(created_, {});
 }
 
@@ -108,6 +110,11 @@ void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
       return;
     case log::Entry::kCloseSession:
       return plan_close(e->close_session(), at.index);
+    case log::Entry::kCompare:
+      // The others have long forgotten what they found for an entry that is replayed.
+      if (const auto& c = e->compare(); !is_replaying())
+        to_hash_ = {c.resource(), c.position(), c.bytes()};
+      return;
     case log::Entry::BODY_NOT_SET:
       return;  // of a newer version: all replicas of this version skip it
   }
@@ -135,6 +142,7 @@ void log_applier::plan_command(command_view c, clock_mark at) {
   }
   if (plan.resource != 0) table_.add_task(plan.resource, std::move(plan.work));
   if (!plan.reply) return;
+  std::ranges::move(plan.failures, std::back_inserter(failures_));
   output_.replies.push_back({c.session, cached(*plan.reply)});
   sessions.complete(c.session, output_.replies.back().reply);
 }
@@ -170,21 +178,34 @@ void log_applier::end_session(gone_session gone, index_t index) {
 void log_applier::plan_configuration(const raft::entry& entry) {
   auto c = raft::decode_configuration(entry.data.view());
   if (!c.ok()) return;
-  use_configuration(*c);
+  use_configuration(*c, entry.id.index);
   if (planted(bug::stale_configuration) && !reached_.configured.is_none()) return;
   reached_.configured = entry.id.index;
   reached_.members = *std::move(c);
 }
 
-// The log decides which types exist, so replicas of different versions agree.
-void log_applier::use_configuration(const raft::configuration& c) {
-  if (format_1::is_in_use(c)) return;
+// The log decides which types and versions exist, so replicas with different programs agree.
+// Without an `index`, the resources are at these versions already.
+void log_applier::use_configuration(const raft::configuration& c, index_t index) {
   std::set<std::string, std::less<>> enabled;
-  for (const std::string& type : planner_.registry().type_names())
-    if (c.features.contains(feature_of_type(type))) enabled.insert(type);
+  for (const std::string& type : planner_.registry().type_names()) {
+    if (is_on(c, feature_of_type(type))) enabled.insert(type);
+    if (planted(bug::format_1_has_all_types) && format_1::is_in_use(c)) enabled.insert(type);
+    const resources::type_version in_force = version_in_force(c, type);
+    if (planner_.use_version(type, in_force) && !index.is_none()) upgrade(type, in_force, index);
+  }
   planner_.enable_only(std::move(enabled));
+  if (format_1::is_in_use(c)) return;
   snapshots_are_on_ = c.features.contains(feature_snapshots);
   tables_->sessions.use(resources::session_limits::from(c.limits));
+}
+
+void log_applier::upgrade(const std::string& type, resources::type_version to, index_t index) {
+  if (planted(bug::resources_not_upgraded)) return;
+  for (const auto& [name, number] : directory().names()) {
+    if (directory().at(number).type == type)
+      table_.add_task(number, {resources::task_kind::upgraded, index, {}, 0, {}, to});
+  }
 }
 
 void log_applier::dispatch(const resource_table::batch_sink& send) {
@@ -195,6 +216,7 @@ void log_applier::dispatch(const resource_table::batch_sink& send) {
 void log_applier::add_results(resource_results results) {
   ATOMIX_CHECK(!has_all_results(), "only busy resources have results");
   table_.update(results.resource, results.results.next_deadline, results.state_hash);
+  std::ranges::move(results.results.failures, std::back_inserter(failures_));
   results_.push_back(std::move(results));
 }
 
@@ -202,11 +224,14 @@ finished_run log_applier::finish_run(const replica_role& role) {
   ATOMIX_CHECK(has_all_results(), "a run ends when all its resources have answered");
   complete_replies(role);
   publish_events(role);
+  if (!results_.empty()) changed_ = reached_.id.index;
   results_.clear();
-  finished_run done{std::exchange(output_, {}), table_.end_run()};
+  finished_run done{std::exchange(output_, {}), table_.end_run(), std::exchange(failures_, {})};
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
   applied_ = reached_.id.index;
+  if (auto from = std::exchange(to_hash_, {}))
+    done.slice = hash_slice(table_, applied_, *std::move(from));
   // The backlog may contain the acknowledgements.
   if (!has_backlog()) done.output.overflowed = sessions().overflowed();
   done.output.awaited = tables_->sessions.take_half_full();
@@ -255,7 +280,8 @@ void log_applier::load(decoded_snapshot& from, bool with_hashes) {
   tables_->directory = std::move(from.directory);
   reached_ = from.start;
   applied_ = from.start.id.index;
-  use_configuration(from.start.members);
+  use_configuration(from.start.members, {});
+  if (!from.machines.empty()) changed_ = applied_;
   for (const auto& [number, host] : from.machines) {
     table_.add(number, directory().at(number).name, host);
     table_.update(number, host->next_deadline(), with_hashes ? host->state_hash() : 0);

@@ -42,6 +42,8 @@ struct replica_tables {
 struct finished_run {
   applied_output output;
   std::vector<resource_number> deleted;
+  std::vector<resources::machine_failure> failures = {};
+  std::optional<hashed_slice> slice = {};  ///< if the last entry asked for it
 };
 
 class log_applier {
@@ -83,6 +85,8 @@ class log_applier {
   [[nodiscard]] bool snapshots_are_on() const { return snapshots_are_on_; }
 
   [[nodiscard]] index_t applied() const { return applied_; }
+  /// No resource has changed since this entry. None: there never was one.
+  [[nodiscard]] index_t changed() const { return changed_; }
   /// The last entry that was planned, with its time and configuration.
   [[nodiscard]] const raft::log_start& reached() const { return reached_; }
   [[nodiscard]] std::uint64_t bytes_applied() const { return bytes_applied_; }
@@ -102,7 +106,8 @@ class log_applier {
   void plan_close(const log::CloseSession& c, index_t index);
   void end_session(gone_session gone, index_t index);
   void plan_configuration(const raft::entry& entry);
-  void use_configuration(const raft::configuration& c);
+  void use_configuration(const raft::configuration& c, index_t index);
+  void upgrade(const std::string& type, resources::type_version to, index_t index);
   void complete_replies(const replica_role& role);
   void publish_events(const replica_role& role);
 
@@ -112,6 +117,7 @@ class log_applier {
   raft::entry_id last_at_start_;
   raft::log_start reached_;
   index_t applied_;  // behind `reached_` during a run
+  index_t changed_;
   std::uint64_t bytes_applied_ = 0;
   bool snapshots_are_on_ = false;
   std::deque<raft::entry> backlog_;
@@ -120,6 +126,8 @@ class log_applier {
   std::vector<resource_number> created_;
   std::vector<resource_results> results_;
   applied_output output_;
+  std::vector<resources::machine_failure> failures_;
+  std::optional<slice_start> to_hash_;  // its entry ends the run
 };
 
 }  // namespace atomix::actors

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/resource.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <utility>
 
 namespace atomix::actors {
@@ -13,6 +15,8 @@ void run(resource_self self, const resources::batch& work) {
   resource_results out;
   out.resource = s.parts.number;
   out.results = s.host->run(work);
+  if (planted(bug::exception_stops_applier) && !out.results.failures.empty()) return;
+  name_failures(out.results, s.parts.name);
   if (s.parts.hash_states) out.state_hash = s.host->state_hash();
   self->send(s.parts.applier, std::move(out));
 }
@@ -24,11 +28,21 @@ void answer(resource_self self, const resource_queries& in) {
   for (const auto& q : in.queries) {
     out.answers.push_back(
         {q.connection, q.id, in.index, s.host->query(q.session, in.now, q.operation)});
+    name_failures(out.answers.back().result, s.parts.name);
   }
+  if (auto failures = failures_in(out); !failures.empty())
+    self->send(s.parts.applier, machines_failed{std::move(failures)});
   self->send(s.parts.gateway, std::move(out));
 }
 
 }  // namespace
+
+std::vector<resources::machine_failure> failures_in(const query_answers& all) {
+  std::vector<resources::machine_failure> found;
+  for (const query_answer& a : all.answers)
+    if (a.result.has_thrown) found.push_back({a.index, a.result.error});
+  return found;
+}
 
 resource_actor::behavior_type resource(
     resource_self self,

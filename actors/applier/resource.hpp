@@ -13,6 +13,7 @@ struct resource_parts {
   applier_actor applier;
   gateway_actor gateway;
   bool hash_states = false;  ///< an observer compares replicas
+  std::string name = {};
 };
 
 struct resource_state {
@@ -21,6 +22,9 @@ struct resource_state {
   resource_parts parts;
   std::shared_ptr<resources::machine_host> host;
 };
+
+/// The exceptions that these queries have caused.
+[[nodiscard]] std::vector<resources::machine_failure> failures_in(const query_answers& all);
 
 resource_actor::behavior_type resource(
     resource_actor::stateful_pointer<resource_state> self,

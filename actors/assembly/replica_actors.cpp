@@ -131,6 +131,8 @@ node_parts running_replica::parts_of_node() {
   parts.observer = world_.observer;
   parts.log = world_.log;
   parts.view = view_;
+  parts.compare_every = setup_.compare_every;
+  parts.compared_bytes = setup_.compared_bytes;
   parts.name_of = [view = view_](node_id id) {
     return name_in(*view, id);
   };

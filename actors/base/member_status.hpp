@@ -64,6 +64,18 @@ struct resource_holder {
   std::vector<std::string> members = {};  ///< of a group
 };
 
+/// A feature that some members have, and that is not on.
+struct pending_feature {
+  std::string name;
+  std::vector<std::string> lacking;  ///< members that are not known to have it
+};
+
+/// The state of a resource differs from that of another member.
+struct state_difference {
+  std::string member, resource;
+  std::uint64_t index = 0;  ///< of the entry after which they were compared
+};
+
 /// What only `replica::status` reports.
 struct local_figures {
   std::uint64_t connections = 0;  ///< of clients
@@ -72,6 +84,7 @@ struct local_figures {
   std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
   std::int64_t ca_expires_s = 0;
   bool tls_reload_failed = false;
+  std::uint64_t machine_exceptions = 0;  ///< since the process started
 };
 
 struct status_scope {
@@ -106,6 +119,8 @@ struct member_status {
   std::string trouble = {};        ///< why it is no member or has no leader, if it knows
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
   bool directory_is_gone = false;  ///< it was deleted or moved while the member runs
+  std::vector<pending_feature> pending_features = {};
+  std::vector<state_difference> differences = {};  ///< the first one for each other member
 };
 
 }  // namespace atomix

@@ -60,6 +60,10 @@ member_status read_status(const wire::StatusReply& r) {
   s.trouble = r.trouble();
   s.activity.recent_sync_ms = r.recent_sync_ms();
   s.directory_is_gone = r.directory_is_gone();
+  for (const auto& f : r.pending_features())
+    s.pending_features.push_back({f.name(), {f.lacking().begin(), f.lacking().end()}});
+  for (const auto& d : r.differences())
+    s.differences.push_back({d.member(), d.resource(), d.index()});
   return s;
 }
 

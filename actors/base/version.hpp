@@ -5,6 +5,6 @@
 
 namespace atomix {
 
-inline constexpr const char* version = "0.2.0";
+inline constexpr const char* version = "0.3.0";
 
 }  // namespace atomix

@@ -3,6 +3,8 @@
 
 #include "actors/base/escaped_text.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
@@ -34,18 +36,47 @@ void transfer_leadership(gateway_self self, net::connection_id connection, const
   self->send(self->state.actors.node, hand_over{successor, done});
 }
 
-void send_snapshot_part(
-    gateway_self self, const client_connection& client, const wire::SnapshotRequest& r) {
+void send_snapshot_part(gateway_self self, net::connection_id to, const wire::SnapshotRequest& r) {
   const auto& s = self->state;
+  if (!s.clients.contains(to)) return;
+  auto [wanted, refusal] = s.features.check({feature_snapshots});
+  if (!wanted.empty() && s.leads())
+    return await_features(self, std::move(wanted), [=] { send_snapshot_part(self, to, r); });
+  if (!wanted.empty())
+    refusal = "snapshots are not on yet: ask the leader, or use: atomix upgrade finish";
   // A member that has just started does not know the features yet. Its applier checks them later.
-  if (s.roster.features.contains(feature_snapshots) || s.roster.settled.is_none()) {
-    part_wanted what = wanted_by({node_id{r.client()}, client.id}, r);
-    what.remote = client.remote;
-    return self->send(s.actors.snapshots, std::move(what));
+  const bool may_be_on =
+      s.roster.features.contains(feature_snapshots) || s.roster.settled.is_none();
+  if (refusal.empty() && !may_be_on)
+    refusal = "the members run programs without snapshots: upgrade them first";
+  if (!refusal.empty()) return respond(self, to).mutable_snapshot()->set_error(refusal);
+  part_wanted what = wanted_by({node_id{r.client()}, to}, r);
+  what.remote = s.clients.at(to).remote;
+  self->send(s.actors.snapshots, std::move(what));
+}
+
+// `asked` are the features that this request has asked for so far.
+void finish_upgrade(gateway_self self, net::connection_id to, std::set<std::string> asked) {
+  const auto& s = self->state;
+  if (!s.clients.contains(to)) return;
+  for (const auto& [feature, lacking] : s.roster.pending)
+    asked.insert(feature);
+  auto [wanted, refusal] = s.features.check(asked);
+  const bool is_committed =
+      s.roster.settled >= s.roster.mine.configured || planted(bug::finish_answered_early);
+  absl::Status outcome;
+  if (!s.leads()) {
+    outcome = absl::UnavailableError(absl::StrCat(s.setup.name, " does not lead: ask the leader"));
+  } else if (!refusal.empty()) {
+    outcome = absl::FailedPreconditionError(refusal);
+  } else if (!wanted.empty() || !is_committed) {
+    return await_features(self, std::move(wanted), [=] { finish_upgrade(self, to, asked); });
   }
-  respond(self, client.id)
-      .mutable_snapshot()
-      ->set_error("some members run older programs that cannot read snapshots: upgrade them first");
+  auto* reply = respond(self, to).mutable_upgrade_finished();
+  reply->set_code(static_cast<std::uint32_t>(outcome.code()));
+  reply->set_error(std::string(outcome.message()));
+  for (const std::string& feature : asked)
+    if (s.roster.features.contains(feature)) reply->add_features(feature);
 }
 
 }  // namespace
@@ -60,8 +91,10 @@ absl::Status administer(
   } else if (r.has_remove_member()) {
     const auto done = report_as<member_removed>(self, client.id);
     self->send(s.actors.node, removal{r.remove_member().name(), done});
+  } else if (r.has_finish_upgrade()) {
+    finish_upgrade(self, client.id, {});
   } else {
-    send_snapshot_part(self, client, r.snapshot());
+    send_snapshot_part(self, client.id, r.snapshot());
   }
   return absl::OkStatus();
 }

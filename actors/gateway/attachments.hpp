@@ -31,6 +31,8 @@ class attachment {
   /// Compares the sequence number of a command with `expected()`. Reports each gap once.
   [[nodiscard]] order classify(std::uint64_t sequence);
   [[nodiscard]] absl::Status check_command(std::size_t size, const connection_limits& limits) const;
+  /// The expected command is dropped. Later ones are dropped too, without a report of the gap.
+  void drop_command() { is_gap_reported_ = true; }
   /// The expected command is in flight now.
   void add_command(std::size_t size);
   /// True: send the reply now. Otherwise nobody waits for it, or it is held until `resume`.

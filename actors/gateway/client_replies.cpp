@@ -2,6 +2,7 @@
 #include "actors/gateway/client_replies.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/rules/refused_command.hpp"
 #include "actors/rules/session_token.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -21,6 +22,13 @@ void expire_session(gateway_self self, session_id session, const std::string& wh
   propose(self, entry.SerializeAsString());
 }
 
+// A machine's error may have any size, and a frame may not.
+std::string bounded_error(std::string error) {
+  constexpr std::size_t error_bytes_max = 64U << 10U;
+  error.resize(std::min(error.size(), error_bytes_max));
+  return error;
+}
+
 void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
   auto* reply = respond(self, to).mutable_reply();
   reply->set_session(r.session.value());
@@ -28,7 +36,8 @@ void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
   reply->set_index(r.reply.index.value());
   reply->set_code(static_cast<std::uint32_t>(r.reply.code));
   // Setting an empty string allocates, too.
-  if (!r.reply.error.empty()) reply->set_error(std::move(r.reply.error));
+  if (!r.reply.error.empty())
+    reply->set_error(bounded_error(plain_error(std::move(r.reply.error))));
   if (!r.reply.result.empty()) reply->set_result(std::move(r.reply.result));
 }
 
@@ -150,7 +159,7 @@ void on_answers(gateway_self self, query_answers& in) {
     reply->set_id(a.id);
     reply->set_index(a.index.value());
     reply->set_code(static_cast<std::uint32_t>(a.result.code));
-    if (!a.result.error.empty()) reply->set_error(std::move(a.result.error));
+    if (!a.result.error.empty()) reply->set_error(bounded_error(std::move(a.result.error)));
     reply->set_result(std::move(a.result.result));
   }
 }

@@ -6,7 +6,7 @@
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_limits.hpp"
 #include "actors/gateway/status_requests.hpp"
-#include "actors/rules/format_1.hpp"
+#include "actors/rules/refused_command.hpp"
 
 #include "net/request_reader.hpp"
 #include "resources/session.pb.h"
@@ -15,6 +15,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -74,6 +75,32 @@ absl::Status attach(gateway_self self, const client_connection& client, const wi
   return absl::OkStatus();
 }
 
+void ask_to_resend(gateway_self self, session_id session) {
+  const attachment* const a = self->state.sessions.find(session);
+  if (a == nullptr || a->connection().is_none()) return;
+  auto* gap = respond(self, a->connection()).mutable_out_of_order();
+  gap->set_session(session.value());
+  gap->set_expected(a->expected());
+}
+
+// False: the command needs a feature that is being turned on. Its client then sends it again.
+bool pass_gate(gateway_self self, session_id session, std::string& entry) {
+  auto& s = self->state;
+  auto e = parse<log::Entry>(entry);
+  if (!e || !e->has_command()) return true;
+  log::Command& c = *e->mutable_command();
+  auto [wanted, refusal] = s.features.check(
+      s.setup.registry, c.type(), resources::operation_kind::command, c.operation());
+  if (!refusal.empty()) {
+    sometimes(probe::type_held_back);
+    refuse_command(c, refusal);
+    entry = e->SerializeAsString();
+  }
+  if (wanted.empty()) return true;
+  await_features(self, std::move(wanted), [self, session] { ask_to_resend(self, session); });
+  return false;
+}
+
 absl::Status command(gateway_self self, const client_connection& client, wire::Command& r) {
   auto& s = self->state;
   const session_id session{r.session()};
@@ -83,18 +110,19 @@ absl::Status command(gateway_self self, const client_connection& client, wire::C
   if (order == attachment::order::repeated) sometimes(probe::request_repeated);
   if (order == attachment::order::after_new_gap) {
     sometimes(probe::request_missing);
-    auto* gap = respond(self, client.id).mutable_out_of_order();
-    gap->set_session(r.session());
-    gap->set_expected(a->expected());
+    ask_to_resend(self, session);
   }
   if (order != attachment::order::next) return absl::OkStatus();
   std::string& entry = *r.mutable_entry();
   const std::size_t size = entry.size();
   if (auto ok = a->check_command(size, s.setup.connection); !ok.ok()) return ok;
   if (auto ok = s.access.authorize_command({client.principal, session}, entry); !ok.ok()) return ok;
+  if (!s.features.is_open() && !pass_gate(self, session, entry)) {
+    a->drop_command();
+    return absl::OkStatus();
+  }
   if (s.proposal.received == caf::actor_clock::time_point{})
     s.proposal.received = self->clock().now();
-  if (format_1::is_in_use(s.roster.mine)) format_1::hold_back_new_type(entry);
   a->add_command(size);
   propose(self, std::move(entry));
   return absl::OkStatus();
@@ -156,6 +184,44 @@ absl::Status read_query(const wire::Query& r, query_order& out) {
   return absl::OkStatus();
 }
 
+// Only this query fails: the connection stays open.
+void refuse_query(gateway_self self, const query_order& order, const absl::Status& why) {
+  auto* reply = respond(self, order.connection).mutable_query_reply();
+  reply->set_id(order.id);
+  reply->set_code(static_cast<std::uint32_t>(why.code()));
+  reply->set_error(std::string(why.message()));
+}
+
+// Requires: the query is in flight.
+void forward_query(gateway_self self, query_order order, bool is_atomic) {
+  auto& s = self->state;
+  auto [wanted, refusal] = s.features.check(
+      s.setup.registry, order.type, resources::operation_kind::query, order.operation);
+  if ((!wanted.empty() || !refusal.empty()) && !s.leads()) {
+    if (s.reads.complete(order.connection, order.id)) redirect(self, order.connection);
+    return;
+  }
+  if (!refusal.empty()) {
+    if (s.reads.complete(order.connection, order.id))
+      refuse_query(self, order, absl::InvalidArgumentError(refusal));
+    return;
+  }
+  if (!wanted.empty()) {
+    return await_features(self, std::move(wanted), [self, order = std::move(order), is_atomic] {
+      if (self->state.reads.is_in_flight(order)) forward_query(self, order, is_atomic);
+    });
+  }
+  // The gate goes by the newest configuration, which may not be applied yet.
+  if (s.leads()) order.seen = std::max(order.seen, s.roster.mine.configured);
+  if (is_atomic) {
+    s.reads.await_index(std::move(order));
+    return s.this_turn.gather();
+  }
+  query_orders one{order.seen, {}};
+  one.queries.push_back(std::move(order));
+  self->send(s.actors.applier, std::move(one));
+}
+
 absl::Status query(gateway_self self, const client_connection& client, const wire::Query& r) {
   auto& s = self->state;
   query_order order;
@@ -163,25 +229,16 @@ absl::Status query(gateway_self self, const client_connection& client, const wir
   order.id = r.id();
   absl::Status verdict = read_query(r, order);
   if (verdict.ok()) verdict = s.access.authorize_query(client.principal, order);
-  // Only this query fails: the connection stays open.
   if (!verdict.ok()) {
-    auto* reply = respond(self, client.id).mutable_query_reply();
-    reply->set_id(r.id());
-    reply->set_code(static_cast<std::uint32_t>(verdict.code()));
-    reply->set_error(std::string(verdict.message()));
+    refuse_query(self, order, verdict);
     return absl::OkStatus();
   }
   const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query().size(), s.setup.connection);
   if (!is_new.ok()) return is_new.status();
   if (!*is_new) {
     sometimes(probe::request_repeated);
-  } else if (r.consistency() == wire::ATOMIC) {
-    s.reads.await_index(std::move(order));
-    s.this_turn.gather();
   } else {
-    query_orders one{order.seen, {}};
-    one.queries.push_back(std::move(order));
-    self->send(s.actors.applier, std::move(one));
+    forward_query(self, std::move(order), r.consistency() == wire::ATOMIC);
   }
   return absl::OkStatus();
 }
@@ -224,6 +281,7 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
     case wire::Request::kTransferLeadership:
     case wire::Request::kRemoveMember:
     case wire::Request::kSnapshot:
+    case wire::Request::kFinishUpgrade:
       return administer(self, client, r);
     case wire::Request::BODY_NOT_SET:
       break;

@@ -50,6 +50,7 @@ void on_leadership(gateway_self self, leadership now) {
   s.reads.clear();
   for (const auto& [id, client] : s.clients)
     if (client.has_hello) redirect(self, id);
+  s.features.release();
 }
 
 void detach_foreign_sessions(gateway_self self) {
@@ -74,6 +75,8 @@ void on_roster(gateway_self self, roster& now) {
   s.roster = std::move(now);
   for (const auto& [id, client] : s.clients)
     if (has_changed && client.has_hello) send_hello(self, id);
+  s.features.update(s.roster.pending);
+  s.features.release();
 }
 
 void on_keep_alives_due(gateway_self self) {
@@ -115,7 +118,7 @@ gateway_actor::behavior_type gateway(
       [=](const keep_alives_due&) { in_turn([&] { on_keep_alives_due(self); }); },
       [=](access_guard& now) { in_turn([&] { on_access(self, now); }); },
       [=](status_wanted& wanted) { request_status(self, std::move(wanted)); },
-      [=](roster& now) { on_roster(self, now); },
+      [=](roster& now) { in_turn([&] { on_roster(self, now); }); },
       [=](const turn_ends&) { self->state.this_turn.ended([=] { flush(self); }); },
   };
 }

@@ -24,6 +24,12 @@ void propose(gateway_self self, std::string&& entry) {
   self->state.proposal.commands.emplace_back(std::move(entry));
 }
 
+void await_features(gateway_self self, std::set<std::string> wanted, feature_gate::retry again) {
+  flush(self);  // earlier commands are applied without these features
+  if (!wanted.empty()) self->send(self->state.actors.node, features_wanted{std::move(wanted)});
+  self->state.features.hold(std::move(again));
+}
+
 void end_message(gateway_self self) {
   self->state.this_turn.handled<turn_ends, gateway_actor>(self, [=] { flush(self); });
 }

@@ -6,6 +6,7 @@
 #include "actors/base/world.hpp"
 #include "actors/gateway/attachments.hpp"
 #include "actors/gateway/client_access.hpp"
+#include "actors/gateway/feature_gate.hpp"
 #include "actors/gateway/keep_alive_batch.hpp"
 #include "actors/gateway/read_queue.hpp"
 #include "actors/gateway/responses.hpp"
@@ -34,6 +35,7 @@ struct gateway_state {
   leadership announced;  ///< to clients
   std::map<net::connection_id, client_connection> clients;
   client_access access{setup};
+  feature_gate features;
   session_openings openings;
   attachments sessions;
   keep_alive_batch keep_alives;
@@ -60,6 +62,8 @@ using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
 [[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
 /// Proposes a log entry when the turn ends.
 void propose(gateway_self self, std::string&& entry);
+/// Asks the node for these features, and calls `again` when something has changed.
+void await_features(gateway_self self, std::set<std::string> wanted, feature_gate::retry again);
 /// Call after each message that may have added output. Flushes if the turn ends with it.
 void end_message(gateway_self self);
 void flush(gateway_self self);

@@ -20,6 +20,11 @@ absl::StatusOr<bool> read_queue::admit(
   return true;
 }
 
+bool read_queue::is_in_flight(const query_order& query) const {
+  const auto i = by_connection_.find(query.connection);
+  return i != by_connection_.end() && i->second.sizes.contains(query.id);
+}
+
 bool read_queue::complete(net::connection_id connection, std::uint64_t id) {
   const auto i = by_connection_.find(connection);
   if (i == by_connection_.end()) return false;

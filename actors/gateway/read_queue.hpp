@@ -18,6 +18,7 @@ class read_queue {
   /// repeat a query if the answer takes long. Errors: it exceeds a limit.
   [[nodiscard]] absl::StatusOr<bool> admit(
       const query_order& query, std::size_t size, const connection_limits& limits);
+  [[nodiscard]] bool is_in_flight(const query_order& query) const;
   /// False: the query was dropped, so its answer must not be sent.
   [[nodiscard]] bool complete(net::connection_id connection, std::uint64_t id);
 

@@ -35,12 +35,38 @@ void add_holders(
   }
 }
 
+void add_pending_features(const pending_features& pending, wire::StatusReply& out) {
+  for (const auto& [feature, lacking] : pending) {
+    wire::PendingFeature& row = *out.add_pending_features();
+    row.set_name(feature);
+    row.mutable_lacking()->Add(lacking.begin(), lacking.end());
+  }
+}
+
+void set_differences(
+    const gateway_state& s,
+    const status_scope& scope,
+    const node_view& node,
+    wire::StatusReply& out) {
+  out.clear_differences();
+  for (const state_difference& d : node.differences) {
+    const bool may_read = !scope.reader
+                          || (s.access.knows_rules(s.roster, s.elected.term)
+                              && s.access.guard().rules.may_read(*scope.reader, d.resource));
+    wire::StateDifference& row = *out.add_differences();
+    row.set_member(d.member);
+    row.set_resource(may_read ? d.resource : "(hidden by the access rules)");
+    row.set_index(d.index);
+  }
+}
+
 local_figures local_figures_of(
     const gateway_state& s, const node_view& node, const applier_view& applier) {
   queue_level statuses{"connection_status_requests", statuses_max};
   for (const auto& [id, client] : s.clients)
     statuses.note(client.status_requests);
   local_figures found{s.clients.size(), s.access.denied(), {}};
+  found.machine_exceptions = applier.machine_exceptions;
   for (const std::vector<queue_level>& more :
        {s.sessions.session_queues(s.setup.connection),
         s.reads.queues(s.setup.connection),
@@ -87,6 +113,7 @@ wire::StatusReply status_of(
   out.set_trouble(s.roster.trouble);
   out.set_recent_sync_ms(node.activity.recent_sync_ms);
   out.set_directory_is_gone(node.directory_is_gone);
+  add_pending_features(s.roster.pending, out);
   for (const known_member& m : s.roster.members) {
     auto* member = out.add_members();
     member->set_id(m.id.value());
@@ -112,6 +139,7 @@ void answer_round(
   std::set<net::connection_id> served;  // the holders may be large: once for each connection
   for (const status_wanted& wanted : round) {
     reply.clear_holders();
+    set_differences(s, wanted.scope, node, reply);
     if (wanted.scope.with_holders && (wanted.done || served.insert(wanted.connection).second))
       add_holders(s, wanted.scope, applier, reply);
     if (wanted.done) {

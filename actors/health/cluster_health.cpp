@@ -341,6 +341,8 @@ cluster_health judge_health(
   } else {
     found = health_rules::judge{now, earlier, between}.verdict();
   }
+  for (health_finding& f : health_rules::differing_states(health_rules::servers_in(now)))
+    found.problems.push_back(std::move(f));
   for (const auto& [endpoint, answer] : now)
     if (several.empty() && answer.ok() && found.uuid.empty()) found.uuid = answer->cluster_uuid;
   return found;

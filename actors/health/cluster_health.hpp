@@ -33,6 +33,7 @@ enum class health_issue : std::uint8_t {
   not_applying,
   slow_disk,
   directory_gone,
+  states_differ,
   catching_up,     ///< only in notes
   members_change,  ///< only in notes
 };
@@ -73,6 +74,9 @@ struct cluster_health {
 
 /// Whether both have the same leader in the same term.
 [[nodiscard]] bool are_comparable(const member_answers& now, const member_answers& earlier);
+
+/// What is left to do of an upgrade, as the leader knows. Empty: nothing.
+[[nodiscard]] std::string upgrade_sentences(const member_answers& given);
 
 /// "Healthy. The cluster survives 1 more failure. Its UUID is ..."
 [[nodiscard]] std::string verdict_sentences(const cluster_health& health);

@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <set>
 
@@ -59,6 +60,29 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
         " ", escaped(s.status->name), " says: ", escaped(s.status->trouble, sentence_bytes_max));
   }
   return {health_issue::no_leader, "", "", text};
+}
+
+std::vector<health_finding> differing_states(const std::vector<server>& servers) {
+  std::vector<health_finding> found;
+  std::set<std::set<std::string>> pairs;
+  for (const server& s : servers) {
+    for (const state_difference& d : s.status->differences) {
+      if (!pairs.insert({s.status->name, d.member}).second) continue;
+      found.push_back(about(
+          s,
+          health_issue::states_differ,
+          absl::StrCat(
+              "has another state of resource '",
+              escaped(d.resource),
+              "' than ",
+              escaped(d.member),
+              ", after entry ",
+              d.index,
+              ". A member that differs from a majority stops, and its log "
+              "says what to do. Otherwise correct the machine, and delete the resource.")));
+    }
+  }
+  return found;
 }
 
 health_finding lack_of_link(const server& s, const server& unheard) {
@@ -135,12 +159,32 @@ std::string_view name_of_issue(health_issue issue) {
       return "slow_disk";
     case health_issue::directory_gone:
       return "directory_gone";
+    case health_issue::states_differ:
+      return "states_differ";
     case health_issue::catching_up:
       return "catching_up";
     case health_issue::members_change:
       return "members_change";
   }
   return {};
+}
+
+std::string upgrade_sentences(const member_answers& given) {
+  const auto leader = latest_leader(given);
+  if (leader == given.end() || leader->second->pending_features.empty()) return {};
+  std::set<std::string> lacking;
+  for (const pending_feature& f : leader->second->pending_features) {
+    for (const std::string& name : f.lacking)
+      lacking.insert(escaped(name));
+  }
+  if (lacking.empty()) {
+    return "All members run a program with features that are not on yet. When you are sure that "
+           "none will go back, use: atomix upgrade finish";
+  }
+  return absl::StrCat(
+      "An upgrade is in progress: ",
+      absl::StrJoin(lacking, ", "),
+      " must still run the new program. See: atomix upgrade status");
 }
 
 std::string verdict_sentences(const cluster_health& health) {

@@ -24,7 +24,7 @@ using peers_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
     caf::reacts_to<outbox>,
     caf::reacts_to<redial_due>,
-    caf::reacts_to<snapshot_frames>,
+    caf::reacts_to<peer_frames>,
     caf::reacts_to<roster>,
     caf::reacts_to<turn_away>,
     caf::reacts_to<access_guard>,
@@ -81,6 +81,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<part_encoded>,
     caf::reacts_to<state_installed>,
     caf::reacts_to<load_done>,
+    caf::reacts_to<machines_failed>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -98,6 +99,9 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<removal>,
     caf::reacts_to<hand_over>,
     caf::reacts_to<snapshot_ready>,
+    caf::reacts_to<features_wanted>,
+    caf::reacts_to<hashed_slice>,
+    caf::reacts_to<peer_hashes>,
     caf::reacts_to<tick_due>,
     caf::reacts_to<turn_ends>,
     caf::replies_to<view_request>::with<node_view>>;
@@ -117,15 +121,16 @@ struct replica_refs {
 #define ATOMIX_REPLICA_MESSAGES(X) \
   X(access_guard) X(applied_output) X(applied_upto) X(applier_view) X(asker_gone) \
   X(client_frame) X(committed_entries) X(cut_order) X(deliveries_due) X(encode_state) \
-  X(expelled) X(hand_over) X(handed_over) X(keep_alives_due) X(leadership) X(load_done) \
-  X(load_order) X(log_failed) X(log_loaded) X(log_saved) X(member_removed) X(node_view) \
-  X(number_renewed) X(outbox) X(part_encoded) X(part_read) X(part_stored) X(part_wanted) \
-  X(peer_down) X(peer_greeted) X(peer_messages) X(prepare_done) X(proposals) X(query_answers) \
-  X(query_orders) X(read_granted) X(read_request) X(redial_due) X(removal) X(replica_refs) \
-  X(resource_queries) X(resource_results) X(resource_work) X(resume_session) X(roster) \
-  X(save_order) X(slice_due) X(snapshot_checked) X(snapshot_due) X(snapshot_fetched) \
-  X(snapshot_frames) X(snapshot_plan) X(snapshot_ready) X(snapshot_said) X(snapshot_view) \
-  X(snapshot_wanted) X(snapshot_written) X(state_encoded) X(state_installed) X(status_wanted) \
-  X(tick_due) X(turn_away) X(turn_ends) X(view_request) X(write_done)
+  X(expelled) X(features_wanted) X(hand_over) X(handed_over) X(hashed_slice) X(keep_alives_due) \
+  X(leadership) X(load_done) X(load_order) X(log_failed) X(log_loaded) X(log_saved) \
+  X(machines_failed) X(member_removed) X(node_view) X(number_renewed) X(outbox) X(part_encoded) \
+  X(part_read) X(part_stored) X(part_wanted) X(peer_down) X(peer_frames) X(peer_greeted) \
+  X(peer_hashes) X(peer_messages) X(prepare_done) X(proposals) X(query_answers) X(query_orders) \
+  X(read_granted) X(read_request) X(redial_due) X(removal) X(replica_refs) X(resource_queries) \
+  X(resource_results) X(resource_work) X(resume_session) X(roster) X(save_order) X(slice_due) \
+  X(snapshot_checked) X(snapshot_due) X(snapshot_fetched) X(snapshot_plan) X(snapshot_ready) \
+  X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \
+  X(state_installed) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) X(view_request) \
+  X(write_done)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

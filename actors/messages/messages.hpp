@@ -9,6 +9,7 @@
 #include "actors/rules/access_guard.hpp"
 #include "actors/rules/membership.hpp"
 #include "actors/rules/peer_hello.hpp"
+#include "actors/rules/state_hashes.hpp"
 
 #include "net/frame.hpp"
 #include "net/transport.hpp"
@@ -65,6 +66,16 @@ struct applied_upto {
   log_time deadline;  ///< none: nothing waits for time
   /// Sessions that this replica, if it leads, is to end through the log.
   std::vector<session_id> overdue;
+  index_t changed = {};  ///< no resource has changed since this entry; none: there never was one
+};
+/// From another member.
+struct peer_hashes {
+  node_id from;
+  state_hashes said;
+};
+/// A client needs them. The next `roster` says what has become of them.
+struct features_wanted {
+  std::set<std::string> features;
 };
 struct peer_down {
   node_id peer;
@@ -137,6 +148,7 @@ struct roster {
   std::set<std::string> features;  ///< that the cluster uses for certain
   std::string cluster;             ///< its UUID, once no other can take its place: for clients
   std::string trouble = {};        ///< why this member is none or has no leader, if that is known
+  pending_features pending = {};
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.
@@ -223,6 +235,10 @@ struct resource_results {
   std::uint64_t resource = 0;  ///< the applier's number of the resource
   resources::batch_results results;
   std::uint64_t state_hash = 0;  ///< only with an observer
+};
+/// Of queries; those of commands come with their results.
+struct machines_failed {
+  std::vector<resources::machine_failure> failures;
 };
 struct query_order {
   net::connection_id connection;

@@ -64,8 +64,8 @@ struct cut_order {
 
 // ---- to the peers actor, and to the gateway
 
-/// For the member `to`: frames about snapshots.
-struct snapshot_frames {
+/// For the member `to`: frames about snapshots, or hashes of states.
+struct peer_frames {
   node_id to;
   std::string bytes;
 };

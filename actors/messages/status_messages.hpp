@@ -32,6 +32,7 @@ struct node_view {
   member_activity activity = {};
   std::vector<queue_level> queues = {};
   bool directory_is_gone = false;
+  std::vector<state_difference> differences = {};
 };
 struct applier_view {
   index_t applied;
@@ -39,6 +40,7 @@ struct applier_view {
   std::uint64_t resources = 0;
   std::vector<resource_holder> holders = {};
   std::vector<queue_level> queues = {};
+  std::uint64_t machine_exceptions = 0;
 };
 
 }  // namespace atomix::actors

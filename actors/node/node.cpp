@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node.hpp"
 
+#include "actors/node/node_comparison.hpp"
 #include "actors/node/node_members.hpp"
+#include "actors/node/node_transfer.hpp"
 #include "actors/node/overdue_sessions.hpp"
 
 #include "raft/base/fault_point.hpp"
 #include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/message_check.hpp"
-
-#include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <chrono>
@@ -22,20 +21,6 @@ namespace {
 
 bool is_new_leadership(const leadership& told, const raft::status& now) {
   return now.state.term != told.term || now.leader != told.leader;
-}
-
-// Once another member leads, or this one goes on.
-void end_hand_over(node_self self) {
-  auto& s = self->state;
-  const raft::status now = s.core->view();
-  const bool leads = now.role == raft::role_name::leader;
-  if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
-  const auto done = std::exchange(s.handing_over, nullptr);
-  if (!leads) return done(absl::OkStatus());
-  done(absl::DeadlineExceededError(absl::StrCat(
-      "no other member took over within an election timeout; ",
-      s.parts.name_of(now.self),
-      " still leads")));
 }
 
 // What a node sends to itself (its own vote) never touches the network.
@@ -60,6 +45,7 @@ void publish_leadership(node_self self) {
   if (!is_new_leadership(s.told, now)) return;
   s.told = {now.state.term, now.leader};
   s.timing.leader_changed(now);
+  s.comparison.start_over();
   // The applier first: sessions that attach to a leader's gateway wait for what it applies.
   self->send(s.actors.applier, s.told);
   self->send(s.actors.gateway, s.told);
@@ -145,39 +131,6 @@ void on_peer_messages(node_self self, peer_messages& in) {
   if (s.core->view().has_forgotten) begin_renewal(self);
 }
 
-absl::Status start_hand_over(node_self self, node_id to) {
-  auto& s = self->state;
-  const raft::status now = s.core->view();
-  const auto name = [&](node_id id) {
-    return s.parts.name_of(id);
-  };
-  if (now.role != raft::role_name::leader)
-    return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
-  // A leader that is removed has chosen a successor by itself.
-  const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
-  if (s.handing_over || goes_to_another)
-    return absl::FailedPreconditionError("leadership is being handed over already");
-  // One that refuses its vote would keep the successor from being elected.
-  if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        old, " runs an older program that cannot hand over leadership: upgrade it first"));
-  }
-  step(self, raft::transfer{planted(bug::transfer_ignores_name) ? node_id{} : to});
-  if (!s.core->view().successor.is_none()) return absl::OkStatus();
-  return absl::UnavailableError(
-      to.is_none() ? "no other member can take over: none is connected"
-                   : absl::StrCat(name(to), " cannot take over: it is not connected"));
-}
-
-void on_transfer(node_self self, const hand_over& order) {
-  auto& s = self->state;
-  if (order.to == s.parts.options.self && s.core->view().role == raft::role_name::leader)
-    return order.done(absl::OkStatus());
-  if (const absl::Status started = start_hand_over(self, order.to); !started.ok())
-    return order.done(started);
-  s.handing_over = order.done;
-}
-
 void propose(node_self self, proposals& batch) {
   raft::propose in;
   in.proposals.reserve(batch.commands.size());
@@ -195,6 +148,7 @@ void note_applied(node_self self, const applied_upto& a) {
   auto& s = self->state;
   s.parts.view->applied = a.index;
   s.timing.applied(a.index);
+  s.comparison.note_change(a.changed);
   step(self, raft::applied{a.index, a.deadline});
   if (a.overdue.empty()) return;
   proposals closings{closings_of(a.overdue, s.core->unapplied())};
@@ -261,40 +215,12 @@ void after_ticks(node_self self, Act act) {
   end_message(self);
 }
 
-// The others can commit without this leader's disk, but whoever leads next should have one that
-// works. If all disks are slow, an election only adds an outage.
-void leave_slow_disk(node_self self) {
-  auto& s = self->state;
-  const auto oldest = std::find_if(
-      s.held.begin(), s.held.end(), [](const pending_save& p) { return !p.last.is_none(); });
-  if (oldest == s.held.end()) return;
-  const auto now = self->clock().now();
-  s.disks.look(now, oldest->since, oldest->last, s.core->peers());
-  const auto patience = ticks_to_ms(self, s.parts.options.election_ticks);
-  // A process that was stopped itself wakes once.
-  constexpr unsigned few_wakes = 3;
-  s.slow_wakes = now >= oldest->since + patience ? s.slow_wakes + 1 : 0;
-  if (s.slow_wakes < few_wakes || now < s.may_hand_over || s.handing_over) return;
-  const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
-  const auto faster =
-      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.disks.faster();
-  const auto takes_over = [self](node_id to) {
-    return start_hand_over(self, to).ok();
-  };
-  if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
-  s.may_hand_over = now + 4 * patience;
-  sometimes(probe::slow_disk_hands_over);
-  s.parts.log(
-      severity::warning,
-      absl::StrCat(
-          "the disk has not answered for ", waited.count(), " ms: leadership is handed over."));
-}
-
 void wake(node_self self, const tick_due& ring) {
   if (!self->state.next_ticks.rings(ring)) return;
   self->state.timing.set_time(self->clock().now());
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);
+  request_comparison(self);
   end_message(self);
 }
 
@@ -312,6 +238,7 @@ void on_peer_down(node_self self, const peer_down& p) {
 node_view view_of_node(const node_state& s) {
   node_view view{s.core->view(), s.core->peers(), s.timing.activity()};
   view.directory_is_gone = s.parts.view->directory_is_gone;
+  view.differences = differences_of(s);
   view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
   for (const auto& [id, peer] : view.peers)
     view.queues.back().note(peer.inflight_bytes);
@@ -383,6 +310,9 @@ node_actor::behavior_type node(
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },
       [=](snapshot_ready& ready) { after_ticks(self, [&] { use_snapshot(self, ready); }); },
+      [=](hashed_slice& own) { on_own_slice(self, std::move(own)); },
+      [=](peer_hashes& in) { on_peer_hashes(self, std::move(in)); },
+      [=](const features_wanted& in) { after_ticks(self, [&] { want_features(self, in); }); },
       [=](const view_request&) {
         after_ticks(self, [] {});
         return view_of_node(self->state);

@@ -14,10 +14,12 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/node/disk_comparison.hpp"
 #include "actors/node/request_timer.hpp"
+#include "actors/node/state_comparison.hpp"
 #include "actors/rules/core_observer.hpp"
 #include "actors/rules/member_notes.hpp"
 #include "actors/rules/replica_setup.hpp"
 
+#include <chrono>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -36,6 +38,8 @@ struct node_parts {
   core_observer* observer = nullptr;
   log_sink log;
   slow_request_log slow;
+  std::chrono::milliseconds compare_every{1'000};  ///< these two as in `replica_setup`
+  std::size_t compared_bytes = 0;
   std::shared_ptr<replica_view> view;           ///< kept up to date for the outside
   std::function<std::string(node_id)> name_of;  ///< for messages
   std::function<void(const absl::Status&)> on_failure;
@@ -85,6 +89,10 @@ struct node_state {
   roster told_roster;             // what the other actors know
   bool is_member = false;
   std::optional<configuration_state> configured;  // when members were looked at last
+  std::set<std::string> may_come_on;  // features that were pending, and are not certain to be on
+  std::string announced_upgrade;      // as a leader, in the operator's log
+  state_comparison comparison;
+  alarm::time_point next_comparison;
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_members.hpp"
 
+#include "actors/base/escaped_text.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
@@ -8,6 +9,7 @@
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <utility>
@@ -24,6 +26,40 @@ bool is_on_list(const std::vector<known_member>& members, const std::string& nam
       members.begin(), members.end(), [&](const known_member& m) { return m.name == name; });
 }
 
+/// Once for each set of features that all members have and do not use.
+void announce_upgrade(node_self self, const pending_features& pending) {
+  auto& s = self->state;
+  std::vector<std::string> ready;
+  for (const auto& [feature, lacking] : pending)
+    if (lacking.empty()) ready.push_back(escaped(feature));
+  const bool is_due = is_leader(self) && ready.size() == pending.size();
+  const std::string names = is_due ? absl::StrJoin(ready, "', '") : "";
+  if (std::exchange(s.announced_upgrade, names) == names || names.empty()) return;
+  s.parts.log(
+      severity::info,
+      absl::StrCat(
+          "all members have features that are not on yet: '",
+          names,
+          "' (",
+          s.members->programs(),
+          "). Until one is needed, members can go back to their earlier program. To turn them on, "
+          "use: atomix upgrade finish."));
+}
+
+void announce_features(node_self self, const std::set<std::string>& now) {
+  const auto& s = self->state;
+  std::vector<std::string> added;
+  for (const std::string& feature : now)
+    if (s.may_come_on.contains(feature)) added.push_back(escaped(feature));
+  if (added.empty()) return;
+  s.parts.log(
+      severity::info,
+      absl::StrCat(
+          "the cluster now uses '",
+          absl::StrJoin(added, "', '"),
+          "'. Programs without that cannot be members."));
+}
+
 void tell(node_self self) {
   auto& s = self->state;
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
@@ -36,13 +72,23 @@ void tell(node_self self) {
   now.features = is_settled ? s.core->members().features : s.told_roster.features;
   s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
   s.parts.view->heard = s.members->heard();
+  now.pending = s.members->pending(*s.core);
+  announce_features(self, now.features);
+  std::erase_if(s.may_come_on, [&now](const std::string& f) { return now.features.contains(f); });
+  for (const auto& [feature, lacking] : now.pending)
+    s.may_come_on.insert(feature);
+  announce_upgrade(self, now.pending);
   if (now == s.told_roster) return;
   const bool is_known = !format_1::is_in_use(s.core->members());
   if (is_known && now.members != s.told_roster.members && s.parts.on_members)
     s.parts.on_members(now.members);
   s.parts.view->members = now.members;
-  for (const known_member& m : now.members)
+  std::set<node_id> numbers;
+  for (const known_member& m : now.members) {
     if (!m.id.is_none()) s.parts.view->names[m.id] = m.name;
+    numbers.insert(m.id);
+  }
+  s.comparison.keep_only(numbers);
   self->send(s.actors.peers, now);
   self->send(s.actors.gateway, now);
   if (s.actors.snapshots) self->send(s.actors.snapshots, now);
@@ -118,10 +164,11 @@ void follow_members(node_self self) {
       s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
   const bool has_changed = std::exchange(s.configured, now) != now;
   // Any answer of a member may allow a change that waits. Only a leader makes changes.
-  const bool waits = !s.removals.empty()
+  const bool waits = !s.removals.empty() || s.members->wants_features()
                      || (s.core->may_reconfigure() && s.members->has_newcomer(s.core->members()));
   if (!has_changed && !waits) return;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
+  s.members->review_wanted(*s.core);
   const auto next = s.members->next_step(*s.core);
   if (next) change_members(self, *next);
   answer_removals(self);
@@ -175,6 +222,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
   s.parts.view->names[peer] = said.name;
   const bool is_confirmed = s.members->former_addresses().contains(said.address);
   s.members->greeted(std::move(said));
+  s.comparison.start_over();
   if (greeted.knows_us) s.members->reached_by(peer);
   // If this fails, the address is avoided again after a restart, until the next hello.
   if (is_confirmed) {
@@ -182,6 +230,10 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
         *s.parts.disk, note::former_addresses, s.members->former_addresses(), [](const auto&) {});
   }
   s.configured.reset();
+}
+
+void want_features(node_self self, const features_wanted& order) {
+  self->state.members->want(order.features);
 }
 
 void remove_member(node_self self, const removal& order) {

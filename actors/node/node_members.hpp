@@ -15,6 +15,7 @@ void begin_renewal(node_self self);
 void finish_renewal(node_self self, const number_renewed& now);
 
 void on_peer_hello(node_self self, peer_greeted greeted);
+void want_features(node_self self, const features_wanted& order);
 void remove_member(node_self self, const removal& order);
 
 }  // namespace atomix::actors

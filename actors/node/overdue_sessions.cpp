@@ -33,6 +33,7 @@ std::vector<session_id> sessions_of(const raft::entry& entry) {
       return {session_id{e.close_session().session()}};
     // The same token again finds its session, but its client counts from when it first asked.
     case body::kOpenSession:
+    case body::kCompare:
     case body::BODY_NOT_SET:
       return {};
   }

@@ -64,6 +64,15 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
   }
 }
 
+void on_hashes(peers_self self, node_id from, const net::frame& f) {
+  const auto said = parse<wire::StateHashes>(f);
+  if (!said || said->resources_size() != said->hashes_size()) return;
+  state_hashes hashes{index_t{said->index()}, {}};
+  for (int i = 0; i < said->resources_size(); ++i)
+    hashes.all.push_back({said->resources(i), said->hashes(i)});
+  self->send(self->state.actors.node, peer_hashes{from, std::move(hashes)});
+}
+
 void on_inbound(peers_self self, inbound& in) {
   using type = net::frame_type;
   auto& s = self->state;
@@ -78,6 +87,7 @@ void on_inbound(peers_self self, inbound& in) {
     if (caller == nullptr || !caller->knows_us) continue;
     if (f.type == type::snapshot_request || f.type == type::snapshot_part)
       self->send(s.actors.snapshots, snapshot_said{caller->hello.id, f});
+    if (f.type == type::state_hashes) on_hashes(self, caller->hello.id, f);
     if (f.type != type::raft_message) continue;
     auto message = net::decode_raft_message(f.payload);
     const absl::Status valid = message.ok() ? raft::check_message(*message) : message.status();
@@ -142,7 +152,7 @@ void refuse_newcomer(peers_self self, const turn_away& t) {
   }
 }
 
-void send_frames(peers_self self, snapshot_frames& out) {
+void send_frames(peers_self self, peer_frames& out) {
   const net::connection_id to = self->state.links.connection_to(out.to);
   if (!to.is_none()) self->state.world.network->send(to, std::move(out.bytes));
 }
@@ -183,7 +193,7 @@ peers_actor::behavior_type peers(
       [=](const outbox& out) { on_outbox(self, out); },
       [=](inbound& in) { on_inbound(self, in); },
       [=](replica_refs& actors) { self->state.actors = std::move(actors); },
-      [=](snapshot_frames& out) { send_frames(self, out); },
+      [=](peer_frames& out) { send_frames(self, out); },
       [=](roster& now) { on_roster(self, now); },
       [=](access_guard& now) {
         self->state.access = std::move(now);

@@ -6,6 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::resources {
+class machine_host;
+}  // namespace atomix::resources
 
 namespace atomix::actors {
 
@@ -15,6 +22,14 @@ struct applied_state {
   std::uint64_t hash = 0;       ///< of everything that replicas must agree on
   std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
   std::size_t sessions = 0;     ///< live sessions
+};
+
+/// One resource in that state. Valid during the call only.
+struct applied_resource {
+  std::uint64_t number = 0;
+  std::uint64_t hash_share = 0;
+  std::string_view name;
+  const resources::machine_host* host = nullptr;
 };
 
 /// Sees every step of a node's core. For the simulator's checks; must not change anything.
@@ -30,6 +45,17 @@ class core_observer {
       const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
   /// Everything up to `now.index` was applied.
   virtual void applied(node_id node, const applied_state& now) = 0;
+  /// The same, with the resources by number.
+  virtual void applied_to(
+      node_id node, const applied_state& now, const std::vector<applied_resource>& /*all*/) {
+    applied(node, now);
+  }
+  /// The state that follows is that of a snapshot.
+  virtual void loaded_snapshot(node_id /*node*/, index_t /*index*/) {}
+  /// The node has compared its state with that of another member, and reports this difference.
+  virtual void found_difference(node_id /*node*/, const std::string& /*text*/) {}
+  /// A machine has thrown an exception at or after this entry.
+  virtual void machine_threw(node_id /*node*/, index_t /*index*/, const std::string& /*text*/) {}
 };
 
 }  // namespace atomix::actors

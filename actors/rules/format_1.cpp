@@ -3,9 +3,6 @@
 
 #include "resources/access/machine.hpp"
 #include "resources/host/machine_registry.hpp"
-#include "resources/session.pb.h"
-
-#include "raft/base/probe.hpp"
 
 namespace atomix::actors::format_1 {
 
@@ -38,24 +35,18 @@ std::optional<raft::configuration> begin_format_2(
     c.members[m.id] = {hello.uuid, hello.name, hello.address};
     std::erase_if(c.features, [&](const std::string& f) { return !hello.features.contains(f); });
   }
+  std::erase_if(c.features, is_version_feature);
   return c;
 }
 
-void hold_back_new_type(std::string& entry) {
-  static const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
-  log::Entry e;
-  if (!e.ParseFromString(entry) || !e.has_command()) return;
-  const std::string type = e.command().type();
-  const bool is_ours =
-      resources::builtin_machines().knows(type) || type == resources::access::system_name;
-  if (first.contains(type) || !is_ours) return;
-  sometimes(probe::type_held_back);
-  e.mutable_command()->set_type(held_back(type));
-  entry = e.SerializeAsString();
-}
-
-std::string held_back(const std::string& type) {
-  return type + ", which can be used once all members run the present version";
+bool has(const std::string& feature) {
+  static const std::set<std::string> newer = [] {
+    auto ours = features_of(resources::access::with_rules(resources::builtin_machines()));
+    for (const char* type : {"value", "counter", "map", "lock", "election"})
+      ours.erase(feature_of_type(type));
+    return ours;
+  }();
+  return is_type_feature(feature) && !newer.contains(feature);
 }
 
 }  // namespace atomix::actors::format_1

@@ -34,17 +34,15 @@ namespace atomix::actors::format_1 {
     const peer_hello& mine, node_id to, bool is_listed);
 
 /// Adds the members to `c`, the first configuration of format 2, as they describe themselves. Keeps
-/// the features that all of them have. None if one has an old program, or is absent and needed.
+/// the features that all of them have, except for versions of types. None if one has an old
+/// program, or is absent and needed.
 [[nodiscard]] std::optional<raft::configuration> begin_format_2(
     raft::configuration c,
     const membership_setup& own,
     const std::map<node_id, peer_hello>& connected,
     absl::FunctionRef<bool(const std::string& name)> may_be_absent);
 
-/// Old programs may be among the members, and lack the newer resource types. So a command for such
-/// a type gets a type that no program has: it keeps its place in the session, and fails everywhere.
-void hold_back_new_type(std::string& entry);
-/// The type that `hold_back_new_type` writes instead of `type`.
-[[nodiscard]] std::string held_back(const std::string& type);
+/// Whether the feature is on in such a log: the five first types are, and those of users.
+[[nodiscard]] bool has(const std::string& feature);
 
 }  // namespace atomix::actors::format_1

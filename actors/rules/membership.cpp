@@ -22,12 +22,6 @@ std::set<std::string> common(const std::set<std::string>& a, const std::set<std:
   return both;
 }
 
-/// What the log names as used; how members talk to each other is not part of it.
-std::set<std::string> logged_features(std::set<std::string> features) {
-  features.erase(feature_takes_over);
-  return features;
-}
-
 raft::configuration as_new_cluster(raft::configuration c, const membership_setup& own) {
   c.cluster = own.new_cluster;
   c.limits = own.limits;
@@ -114,6 +108,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   if (!core.may_reconfigure()) return std::nullopt;
   raft::configuration next = core.members();
   if (format_1::is_in_use(next)) {
+    if (wanted_.empty() && to_remove_.empty() && !has_newcomer(next)) return std::nullopt;
     const auto is_leaving = [this](const std::string& name) {
       return is_wanted_without(name);
     };
@@ -122,6 +117,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
     if (!complete) return std::nullopt;
     return raft::reconfigure{*std::move(complete)};
   }
+  turn_on_wanted(core, next);
   refresh(next);
   drop_needless_successors(core, next);
   if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
@@ -162,22 +158,17 @@ bool membership::is_wanted_without(const std::string& name) const {
             });
 }
 
-/// New addresses, and what all members can do by now.
+/// New addresses and programs. What a member that is away has said last stays.
 void membership::refresh(raft::configuration& c) const {
-  std::set<std::string> features = logged_features(own_.features);
-  bool all_are_here = true;
   for (auto& [id, facts] : c.members) {
     const auto there = greeted_.find(id);
     if (id == own_.self) {
       facts.address = own_.address;
-    } else if (there == greeted_.end()) {
-      all_are_here = false;
-    } else {
-      if (!there->second.address.empty()) facts.address = there->second.address;
-      features = common(features, there->second.features);
+    } else if (there != greeted_.end() && !there->second.address.empty()) {
+      facts.address = there->second.address;
     }
+    facts.offers = offers_of(c, id);
   }
-  if (all_are_here) c.features.insert(features.begin(), features.end());
 }
 
 absl::Status membership::check_removal(const raft::core& core, const std::string& name) const {

@@ -46,6 +46,18 @@ class membership {
   void remove(const std::string& name, log_time now) { to_remove_.try_emplace(name, now); }
   void keep(const std::string& name) { to_remove_.erase(name); }
 
+  /// These features are to be turned on.
+  void want(const std::set<std::string>& features) {
+    wanted_.insert(features.begin(), features.end());
+  }
+  /// Forgets wanted features that are on or cannot be turned on; all, unless this member leads.
+  void review_wanted(const raft::core& core);
+  [[nodiscard]] bool wants_features() const { return !wanted_.empty(); }
+  /// According to the newest configuration in the log.
+  [[nodiscard]] pending_features pending(const raft::core& core) const;
+  /// "n1 0.3.0, n2 0.3.0": this member and those that are connected.
+  [[nodiscard]] std::string programs() const;
+
   /// What to do now; none: nothing, or it is not for this node to do.
   [[nodiscard]] std::optional<raft::input> next_step(const raft::core& core) const;
   /// Why a newcomer is not taken in by this leader; ok if it will be. Newcomers greet once a
@@ -60,6 +72,9 @@ class membership {
   [[nodiscard]] std::vector<known_member> members(const raft::core& core) const;
   /// The name of a connected one whose program lacks `feature`; empty: all have it.
   [[nodiscard]] std::string who_lacks(const std::string& feature) const;
+  /// The members that are connected and have `feature`. None unless this one has it, too.
+  [[nodiscard]] std::vector<node_id> peers_with(
+      const raft::core& core, const std::string& feature) const;
   /// A feature that the cluster uses and this program does not have; empty: none.
   [[nodiscard]] std::string lacks(const raft::configuration& c) const;
   /// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
@@ -77,6 +92,8 @@ class membership {
   [[nodiscard]] absl::Status check_name(const raft::core& core, const peer_hello& g) const;
   void drop_needless_successors(const raft::core& core, raft::configuration& c) const;
   void refresh(raft::configuration& c) const;
+  [[nodiscard]] std::set<std::string> offers_of(const raft::configuration& c, node_id member) const;
+  void turn_on_wanted(const raft::core& core, raft::configuration& c) const;
   [[nodiscard]] std::string usable_address(const raft::member_facts& facts) const;
   [[nodiscard]] std::string why_not_taken_in() const;
   [[nodiscard]] std::optional<raft::configuration> next_removal(
@@ -87,6 +104,7 @@ class membership {
   std::set<node_id> reached_by_;
   std::map<node_id, log_time> waiting_since_;  // newcomers, as this leader knows them
   std::map<std::string, log_time> to_remove_;  // and when that was asked for
+  std::set<std::string> wanted_;               // features
 };
 
 }  // namespace atomix::actors

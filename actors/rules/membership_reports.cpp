@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What other members, clients and the operator are told about the members.
+#include "actors/base/version.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/membership.hpp"
@@ -22,6 +23,7 @@ peer_hello membership::introduction(const raft::core& core) const {
   g.uuid = own_.uuid;
   g.address = own_.address;
   g.features = own_.features;
+  g.program = version;
   const bool is_member = core.is_member();
   if (is_member) g.cluster = c.cluster;
   g.configured = core.configured_by().index;
@@ -55,18 +57,6 @@ std::vector<known_member> membership::members(const raft::core& core) const {
   std::stable_sort(
       all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return all;
-}
-
-std::string membership::who_lacks(const std::string& feature) const {
-  for (const auto& [id, g] : greeted_)
-    if (!g.features.contains(feature)) return g.name;
-  return {};
-}
-
-std::string membership::lacks(const raft::configuration& c) const {
-  for (const std::string& feature : c.features)
-    if (!own_.features.contains(feature)) return feature;
-  return {};
 }
 
 std::string membership::why_not_taken_in() const {

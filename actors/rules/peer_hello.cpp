@@ -38,10 +38,6 @@ newcomer read_newcomer(const wire::Newcomer& in) {
 
 }  // namespace
 
-std::string feature_of_type(const std::string& type) {
-  return "type " + type;
-}
-
 void write(const peer_hello& g, wire::PeerHello& hello) {
   hello.set_from(g.id.value());
   hello.set_name(g.name);
@@ -54,6 +50,7 @@ void write(const peer_hello& g, wire::PeerHello& hello) {
   hello.set_configured(g.configured.value());
   if (g.is_new) write_newcomer(*g.is_new, *hello.mutable_newcomer());
   hello.set_founding(std::string(g.founding.view()));
+  hello.set_program(g.program);
 }
 
 peer_hello read_peer_hello(const wire::PeerHello& hello) {
@@ -68,6 +65,7 @@ peer_hello read_peer_hello(const wire::PeerHello& hello) {
   g.configured = index_t{hello.configured()};
   if (hello.has_newcomer()) g.is_new = read_newcomer(hello.newcomer());
   g.founding = shared_bytes{hello.founding()};
+  g.program = hello.program();
   return g;
 }
 

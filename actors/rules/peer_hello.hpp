@@ -2,6 +2,8 @@
 /// \file What members say of themselves when they meet, and again whenever it changes.
 #pragma once
 
+#include "actors/rules/features.hpp"
+
 #include "raft/base/ids.hpp"
 #include "raft/base/shared_bytes.hpp"
 
@@ -15,15 +17,6 @@ class PeerHello;  // NOLINT(readability-identifier-naming)
 }  // namespace atomix::wire
 
 namespace atomix::actors {
-
-// Features that are no types of resources.
-inline constexpr const char* feature_takes_over = "takes over leadership";
-inline constexpr const char* feature_format_2 = "format 2";
-inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";
-inline constexpr const char* feature_snapshots = "snapshots";
-inline constexpr const char* feature_successors = "learners replace voters";
-/// Types of resources are features, too.
-[[nodiscard]] std::string feature_of_type(const std::string& type);
 
 /// Of one that does not know itself to be a member.
 struct newcomer {
@@ -47,7 +40,8 @@ struct peer_hello {
   std::set<std::string> features;
   index_t configured;  ///< the entry with the newest configuration in its log
   std::optional<newcomer> is_new;
-  shared_bytes founding;  ///< the first configuration, as long as it is the only one
+  shared_bytes founding;     ///< the first configuration, as long as it is the only one
+  std::string program = {};  ///< its version; empty: before 0.3.0
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 

@@ -71,6 +71,9 @@ struct replica_setup {
   std::size_t part_bytes = 0;   ///< of a snapshot, in one frame; 0: follows `frame_bytes_max`
   std::optional<tls_mode> tls;  ///< of the transport; none: it has no TLS
   std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
+  /// How often a leader has the members compare a slice of their states.
+  std::chrono::milliseconds compare_every{1'000};
+  std::size_t compared_bytes = 256U << 10U;  ///< in one such slice
   /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
   /// unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;

@@ -229,14 +229,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   m.name = setup.name;
   m.uuid = identity->uuid;
   m.address = address_of(setup, known, m.self);
-  m.features = {
-      feature_takes_over,
-      feature_format_2,
-      feature_keep_alives,
-      feature_snapshots,
-      feature_successors};
-  for (const std::string& type : setup.registry.type_names())
-    m.features.insert(feature_of_type(type));
+  m.features = features_of(setup.registry);
   for (const std::string& feature : setup.withheld)
     m.features.erase(feature);
   m.limits = setup.sessions.by_name();

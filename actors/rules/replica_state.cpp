@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/replica_state.hpp"
 
+#include "actors/rules/features.hpp"
+
 #include "resources/state/state.hpp"
 
 #include "raft/base/fault_point.hpp"
 #include "raft/base/limit.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/text_file.hpp"
 
@@ -17,12 +20,22 @@
 namespace atomix::actors {
 namespace {
 
-absl::Status shape_mismatch(const std::string& path, const std::string& what) {
+absl::Status shape_mismatch(
+    const std::string& path, const std::string& what, const char* remedy = "") {
   return absl::FailedPreconditionError(absl::StrCat(
       path,
       ": this program describes the state of ",
       what,
-      " in another way than the one that wrote the snapshot. Use that program"));
+      " in another way than the one that wrote the snapshot. Use that program",
+      remedy));
+}
+
+absl::Status missing_feature(const std::string& path, const std::string& feature) {
+  return absl::FailedPreconditionError(absl::StrCat(
+      path,
+      ": the snapshot needs '",
+      feature,
+      "', which this program does not have. Run a program that has it"));
 }
 
 absl::Status malformed(const std::string& path) {
@@ -75,9 +88,18 @@ class state_loader {
     if (!resources::load_from(*bytes, label) || !into_.directory.has(label.number))
       return malformed(path_);
     const std::string& type = into_.directory.at(label.number).type;
-    std::shared_ptr<resources::machine_host> host = registry_.make(type);
-    if (host == nullptr || host->state_shape() != label.shape)
-      return shape_mismatch(path_, absl::StrCat("resources of type '", type, "'"));
+    const resources::type_version in_force = version_in_force(into_.start.members, type);
+    std::shared_ptr<resources::machine_host> host = registry_.make(type, in_force);
+    if (planted(bug::snapshot_needs_own_version)) host = registry_.make(type);
+    if (host == nullptr || host->own_version() < in_force)
+      return missing_feature(path_, feature_of_version(type, host == nullptr ? 0 : in_force));
+    if (host->state_shape() != label.shape) {
+      return shape_mismatch(
+          path_,
+          absl::StrCat("resources of type '", type, "'"),
+          ", or declare the change as a new version of the type: since<N>() for added fields, "
+          "'earlier' and migrate() for others");
+    }
     if (!into_.machines.emplace(label.number, host).second) return malformed(path_);
     return read_into(*host);
   }

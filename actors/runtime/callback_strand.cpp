@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/runtime/callback_strand.hpp"
 
+#include "resources/handle/callback_guard.hpp"
+
 #include <utility>
 
 namespace atomix::actors {
@@ -9,7 +11,7 @@ void callback_strand::post(std::function<void()> callback) {
   std::unique_lock lock{mutex_};
   if (finished_) {
     lock.unlock();
-    return callback();
+    return resources::run_callback({"A callback", {}, this}, callback);
   }
   queued_.push_back(std::move(callback));
   if (finishing_ || std::exchange(scheduled_, true)) return;
@@ -52,9 +54,14 @@ void callback_strand::finish() {
   finished_ = true;
 }
 
-void callback_strand::call(callbacks taken) {
+void callback_strand::log_exception(const std::string& sentence) const {
+  if (log_ != nullptr) return log_->log_exception(sentence);
+  callback_queue::log_exception(sentence);
+}
+
+void callback_strand::call(callbacks taken) const {
   for (; !taken.empty(); taken.pop_front())
-    taken.front()();
+    resources::run_callback({"A callback", {}, this}, taken.front());
 }
 
 }  // namespace atomix::actors

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <utility>
 
 namespace atomix::actors {
@@ -16,22 +17,27 @@ namespace atomix::actors {
 class callback_strand final : public callback_queue,
                               public std::enable_shared_from_this<callback_strand> {
  public:
-  explicit callback_strand(std::shared_ptr<callback_queue> thread) : thread_(std::move(thread)) {}
+  /// `log` gets the exceptions of callbacks; null: standard error.
+  explicit callback_strand(
+      std::shared_ptr<callback_queue> thread, std::shared_ptr<const callback_log> log = nullptr)
+      : thread_(std::move(thread)), log_(std::move(log)) {}
 
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
   /// Waits for callbacks that run, and runs those that wait itself: others on the thread do not
   /// hold it up. Requires: not called by a callback.
   void finish();
+  void log_exception(const std::string& sentence) const override;
 
  private:
   using callbacks = std::deque<std::function<void()>>;
 
   void schedule();
   void run();
-  static void call(callbacks taken);
+  void call(callbacks taken) const;
 
   const std::shared_ptr<callback_queue> thread_;
+  const std::shared_ptr<const callback_log> log_;
   std::mutex mutex_;  // guards all below
   std::condition_variable idle_;
   callbacks queued_;

@@ -3,6 +3,7 @@
 
 #include "actors/runtime/callback_thread.hpp"
 #include "actors/runtime/disk_threads.hpp"
+#include "actors/runtime/loop_log.hpp"
 #include "actors/runtime/reactor.hpp"
 
 #include "net/tcp.hpp"
@@ -34,6 +35,7 @@ struct runtime::parts {
   // Shared with futures and handles, which may outlive this.
   const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>();
   const std::shared_ptr<callback_thread> notices = std::make_shared<callback_thread>();
+  const std::shared_ptr<loop_log> log = std::make_shared<loop_log>(loop, world.log);
 
   std::function<void(const std::exception_ptr&)> on_exception;
 
@@ -122,6 +124,7 @@ void runtime::parts::live() {
 }
 
 runtime::~runtime() {
+  parts_->log->close();
   parts_->scheduler->request_stop();
   parts_->thread.join();
   parts_->callbacks->finish();
@@ -149,8 +152,8 @@ bool runtime::is_within() const {
 
 user_queues runtime::queues() const {
   return {
-      std::make_shared<callback_strand>(parts_->callbacks),
-      std::make_shared<callback_strand>(parts_->notices)};
+      std::make_shared<callback_strand>(parts_->callbacks, parts_->log),
+      std::make_shared<callback_strand>(parts_->notices, parts_->log)};
 }
 
 void runtime::on_exception(std::function<void(const std::exception_ptr&)> listener) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/delivery_order.hpp"
 
+#include "actors/session/complete_call.hpp"
+
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
 
@@ -55,7 +57,7 @@ bool delivery_order::deliver_answer() {
   }
   auto answer = std::move(answers_.front());
   answers_.pop_front();
-  answer.done(std::move(answer.result));
+  complete_call(answer.done, std::move(answer.result));
   return true;
 }
 
@@ -77,7 +79,7 @@ void delivery_order::replace_held_answers(const absl::Status& error) {
 
 void delivery_order::complete_held_answers() {
   for (auto& answer : answers_)
-    answer.done(std::move(answer.result));
+    complete_call(answer.done, std::move(answer.result));
 }
 
 bool delivery_order::has_events(std::uint64_t last) const {

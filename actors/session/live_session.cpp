@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/live_session.hpp"
 
+#include "actors/session/complete_call.hpp"
+
 #include "resources/session.pb.h"
 
 #include "raft/base/planted.hpp"
@@ -23,18 +25,20 @@ constexpr std::uint64_t close_ms_max = 1000;
 void live_session::add(session_call&& call, std::uint64_t now) {
   const session_options& limits = mailbox_.options();
   const auto bytes = call.bytes();
-  if (is_closing()) return call.done(session_has_ended());
+  if (is_closing()) return complete_call(call.done, session_has_ended());
   if (bytes > limits.operation_bytes_max) {
-    return call.done(absl::InvalidArgumentError(absl::StrCat(
-        "an operation of ",
-        bytes,
-        " bytes exceeds the limit of ",
-        limits.operation_bytes_max,
-        ": store large things elsewhere and keep their place here")));
+    return complete_call(
+        call.done,
+        absl::InvalidArgumentError(absl::StrCat(
+            "an operation of ",
+            bytes,
+            " bytes exceeds the limit of ",
+            limits.operation_bytes_max,
+            ": store large things elsewhere and keep their place here")));
   }
   if (call_count() >= limits.outstanding_max
       || calls_.bytes() + bytes > limits.outstanding_bytes_max)
-    return call.done(too_many_calls(limits));
+    return complete_call(call.done, too_many_calls(limits));
   auto* const out = link_.is_attached() ? &link_.out() : nullptr;
   if (call.is_query) return calls_.add_query(std::move(call), now, out);
   calls_.add_command(std::move(call), order_.acknowledge(), now, out);

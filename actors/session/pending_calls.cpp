@@ -2,6 +2,7 @@
 #include "actors/session/pending_calls.hpp"
 
 #include "actors/base/refusal.hpp"
+#include "actors/session/complete_call.hpp"
 
 #include "resources/session.pb.h"
 
@@ -28,7 +29,8 @@ wire::Consistency consistency_to_wire(consistency level) {
 
 template <class Reply>
 absl::StatusOr<outcome> take_outcome(Reply& reply) {
-  if (reply.code() != 0) return status_from_wire(reply.code(), reply.error());
+  if (reply.code() != 0)
+    return error_of_reply(status_from_wire(reply.code(), {}).code(), reply.error());
   return outcome{index_t{reply.index()}, std::move(*reply.mutable_result())};
 }
 
@@ -137,7 +139,7 @@ void pending_calls::complete_next() {
   auto c = std::move(commands_.front());
   commands_.pop_front();
   release_bytes(c.entry.size());
-  c.done(std::move(*c.result));
+  complete_call(c.done, std::move(*c.result));
 }
 
 void pending_calls::release_bytes(std::size_t bytes) {
@@ -147,7 +149,7 @@ void pending_calls::release_bytes(std::size_t bytes) {
 
 void pending_calls::complete_held_replies() {
   for (auto& c : commands_)
-    if (c.result) c.done(std::move(*c.result));
+    if (c.result) complete_call(c.done, std::move(*c.result));
 }
 
 void pending_calls::discard_held_replies() {
@@ -157,9 +159,9 @@ void pending_calls::discard_held_replies() {
 
 void pending_calls::fail_unanswered(const absl::Status& why) {
   for (auto& c : commands_)
-    if (!c.result) c.done(c.was_sent ? unknown_outcome(why) : why);
+    if (!c.result) complete_call(c.done, c.was_sent ? unknown_outcome(why) : why);
   for (auto& [id, q] : queries_)
-    q.done(why);
+    complete_call(q.done, why);
 }
 
 std::uint64_t pending_calls::first_unanswered() const {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/session_mailbox.hpp"
 
+#include "actors/session/complete_call.hpp"
+
+#include "resources/handle/callback_guard.hpp"
+
 #include "raft/base/check.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -15,11 +19,11 @@ namespace atomix::actors {
 class session_mailbox::watcher {
  public:
   explicit watcher(state_listener listener) : listener_(std::move(listener)) {}
-  void notify(std::uint64_t version, session_state state) {
+  void notify(std::uint64_t version, session_state state, const callback_log* log) {
     const std::lock_guard lock{mutex_};
     if (version <= version_) return;
     version_ = version;
-    listener_(state);
+    resources::run_callback({"A session state listener", {}, log}, [&] { listener_(state); });
   }
 
  private:
@@ -30,7 +34,7 @@ class session_mailbox::watcher {
 
 void session_mailbox::unsent_calls::fail(const absl::Status& why) const {
   for (const auto& call : calls)
-    call.done(why);
+    complete_call(call.done, why);
   for (const auto& then : waiting_for_room)
     then(why);
 }
@@ -44,7 +48,7 @@ void session_mailbox::add(session_call&& call, waker wake) {
   const bool ends = is_over_locked() || is_closing_;
   if (ends || !fits) {
     lock.unlock();
-    return call.done(ends ? session_has_ended() : too_many_calls(options_));
+    return complete_call(call.done, ends ? session_has_ended() : too_many_calls(options_));
   }
   calls_.push_back(std::move(call));
   calls_bytes_ = bytes;
@@ -87,7 +91,7 @@ listener_id session_mailbox::watch_state(state_listener listener) {
   const auto state = state_;
   if (!is_over_locked()) watchers_[id] = added;
   lock.unlock();
-  added->notify(version, state);
+  added->notify(version, state, options_.notices.get());
   return id;
 }
 
@@ -160,10 +164,12 @@ void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
     calls_bytes_ -= call.bytes();
   lock.unlock();
   for (const auto& call : overdue) {
-    call.done(absl::UnavailableError(absl::StrCat(
-        "the cluster has been out of reach for ",
-        options_.timeout_ms,
-        " ms since this call, which was not sent: call again")));
+    complete_call(
+        call.done,
+        absl::UnavailableError(absl::StrCat(
+            "the cluster has been out of reach for ",
+            options_.timeout_ms,
+            " ms since this call, which was not sent: call again")));
   }
 }
 
@@ -190,8 +196,9 @@ void session_mailbox::publish(
   for (const auto& [id, listener] : found->second)
     listeners.push_back(listener);
   lock.unlock();
+  const callback_site site{"A listener", resource, options_.callbacks.get()};
   for (const auto& listener : listeners)
-    listener(index, event);
+    resources::run_callback(site, [&] { listener(index, event); });
 }
 
 void session_mailbox::set_state(session_state next, session_id id) {
@@ -211,7 +218,7 @@ void session_mailbox::set_state(session_state next, session_id id) {
   }
   lock.unlock();
   for (const auto& each : watchers)
-    each->notify(version, next);
+    each->notify(version, next, options_.notices.get());
 }
 
 void session_mailbox::record_error(const net::address& server, std::string why) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/state_notifier.hpp"
 
+#include "resources/handle/callback_guard.hpp"
+
 #include <utility>
 
 namespace atomix::actors {
@@ -20,7 +22,8 @@ void state_notifier::notify_here() {
     const session_state next = pending_.front();
     pending_.pop_front();
     lock.unlock();
-    listener_(next);
+    resources::run_callback(
+        {"A session state listener", {}, notices_.get()}, [&] { listener_(next); });
     lock.lock();
   }
   is_notifying_ = false;

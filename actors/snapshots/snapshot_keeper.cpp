@@ -49,7 +49,7 @@ class keeper_port final : public transfer_port {
   void send(const snapshot_asker& to, std::string frames) override {
     const replica_refs& actors = self_->state.actors;
     if (to.client.is_none())
-      return self_->send(actors.peers, snapshot_frames{to.member, std::move(frames)});
+      return self_->send(actors.peers, peer_frames{to.member, std::move(frames)});
     self_->send(actors.gateway, client_frame{to.client, std::move(frames)});
   }
   void run(disk_lane lane, std::function<disk_result()> work) override {

@@ -81,6 +81,25 @@ groups:
         annotations:
           summary: "{{ $labels.queue }} at {{ $labels.instance }} is nearly full"
           description: A client or member sends too much or reads too slowly.
+      - alert: AtomixStatesDiffer
+        expr: atomix_state_differences > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of {{ $labels.instance }} differs from that of another member"
+          description: atomix status names the resource. A member that differs from a majority stops.
+      - alert: AtomixMachineThrows
+        expr: increase(atomix_machine_exceptions_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A state machine at {{ $labels.instance }} throws exceptions"
+          description: Its log names resource, operation and entry.
+      - alert: AtomixUpgradeUnfinished
+        expr: atomix_pending_features > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "The upgrade of {{ $labels.instance }} is not finished"
+          description: See atomix upgrade status, then run atomix upgrade finish.
       - alert: AtomixFewFilesLeft
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) atomix_info
         for: 5m

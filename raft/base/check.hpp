@@ -9,6 +9,9 @@ namespace atomix {
 /// Prints file, line, the sentence and advice to standard error, then aborts.
 [[noreturn]] void check_failed(const char* file, int line, std::string_view sentence);
 
+/// The base of what a `check_listener` throws. Code that catches all exceptions lets it pass.
+struct check_abort {};
+
 #ifdef ATOMIX_SIMULATION
 /// Who hears of broken invariants on this thread instead of the process's end: the simulator, which
 /// counts them as findings. `on_broken` throws; the caller that stepped the actors catches.

@@ -90,6 +90,14 @@ enum class bug : std::uint8_t {
   old_release_forgets_grant,
   refilled_cache_keeps_keys,
   bus_message_sent_twice,
+  own_version_applied,
+  resources_not_upgraded,
+  features_come_unasked,
+  format_1_has_all_types,
+  absent_member_ignored,
+  exception_stops_applier,
+  snapshot_needs_own_version,
+  finish_answered_early,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -11,9 +11,14 @@ namespace {
 constexpr char who_counts = 1;
 constexpr char all_facts = 2;
 constexpr const char* restored_at_name = "restored at";
+constexpr const char* offer_prefix = "offer ";
 
 std::string name_of_successor(node_id learner) {
   return "successor " + std::to_string(learner.value());
+}
+
+std::string prefix_of_offers(node_id member) {
+  return offer_prefix + std::to_string(member.value()) + " ";
 }
 
 std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
@@ -21,7 +26,22 @@ std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
   if (!c.restored_at.is_none()) numbers[restored_at_name] = c.restored_at.value();
   for (const auto& [learner, voter] : c.successors)
     numbers[name_of_successor(learner)] = voter.value();
+  for (const auto& [member, facts] : c.members) {
+    for (const std::string& feature : facts.offers)
+      numbers[prefix_of_offers(member) + feature] = 1;
+  }
   return numbers;
+}
+
+/// Moves them out of the limits. An older leader keeps those of a member that it removes.
+void take_offers(configuration& c) {
+  auto i = c.limits.lower_bound(offer_prefix);
+  for (; i != c.limits.end() && i->first.starts_with(offer_prefix); i = c.limits.erase(i)) {
+    for (auto& [member, facts] : c.members) {
+      const std::string prefix = prefix_of_offers(member);
+      if (i->first.starts_with(prefix)) facts.offers.insert(i->first.substr(prefix.size()));
+    }
+  }
 }
 
 /// Removes the number from the limits. 0 if there is none.
@@ -144,6 +164,7 @@ class reader {
     c.features = texts();
     c.limits = named_numbers();
     c.restored_at = index_t{take_number(c, restored_at_name)};
+    take_offers(c);
     for (const node_id learner : c.learners) {
       const node_id voter{take_number(c, name_of_successor(learner))};
       if (!voter.is_none()) c.successors[learner] = voter;

@@ -11,8 +11,8 @@
 ///     text, uuid, name, address = count *OCTET
 ///     count, node, value = varint                    ; 7 bits a byte, low bits first
 ///
-/// Two more fields are stored among the limits, so that older programs carry them along:
-/// "restored at", and "successor N" for the learner with the decimal number N.
+/// More fields are stored among the limits, so that older programs carry them along: "restored at",
+/// "successor N" for the learner with the decimal number N, and "offer N FEATURE" for member N.
 #pragma once
 
 #include "raft/core/entry.hpp"

@@ -48,7 +48,8 @@ struct hard_state {
 struct member_facts {
   std::string uuid;  ///< of its data directory; empty: never heard of
   std::string name;
-  std::string address;  ///< where others reach it, "host:port"
+  std::string address;                ///< where others reach it, "host:port"
+  std::set<std::string> offers = {};  ///< features that its program has, and that are not on
   friend bool operator==(const member_facts&, const member_facts&) = default;
 };
 

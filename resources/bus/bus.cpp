@@ -2,6 +2,7 @@
 #include "resources/bus/bus.hpp"
 
 #include "resources/bus/machine.hpp"
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/direct_port.hpp"
 #include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
@@ -31,6 +32,14 @@ route_list routes_of(const bus_proto::Consumers& reply) {
   return all;
 }
 
+constexpr std::string_view consumer_kind = "A consumer";
+
+// A reply has only a code and a text, so the text tells that the consumer ran.
+bool has_consumer_thrown(const absl::Status& how) {
+  return absl::IsInternal(how)
+         && std::string{how.message()}.starts_with(std::string{consumer_kind} + " threw ");
+}
+
 absl::Status no_port() {
   return absl::UnimplementedError("This session has no direct connections to other clients.");
 }
@@ -54,6 +63,15 @@ struct bus::exchange {
 
   [[nodiscard]] std::string service_of(const std::string& topic) const {
     return absl::StrCat(resource.name.size(), " ", resource.name, " ", topic);
+  }
+  [[nodiscard]] absl::StatusOr<std::string> ask(
+      const consumer& answer, const std::string& message) const {
+    const auto log = session->callbacks();
+    absl::StatusOr<std::string> said = std::string{};
+    absl::Status thrown = resources::try_callback(
+        {consumer_kind, resource.name, log.get()}, [&] { said = answer(message); });
+    if (!thrown.ok()) return thrown;
+    return said;
   }
   /// The next consumer of a topic is the one whose last turn is longest ago.
   [[nodiscard]] std::deque<std::string> in_turn(const std::string& topic) {
@@ -114,6 +132,8 @@ struct delivery : std::enable_shared_from_this<delivery> {
       const bool is_repeated =
           planted(bug::bus_message_sent_twice) && absl::IsAborted(answer.status());
       if (is_untouched || is_repeated) return self->go_on(answer.status());
+      if (has_consumer_thrown(answer.status()))
+        return self->answered.set(unknown_outcome(answer.status()));
       self->answered.set(answer);
     });
   }
@@ -159,7 +179,9 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
           // It may have stopped while this was on its way.
           const auto by = here.lock();
           const bool consumes = by != nullptr && by->is_consuming(topic, number);
-          reply(consumes ? answer(message) : absl::NotFoundError("The consumer has stopped."));
+          reply(
+              consumes ? by->ask(answer, message)
+                       : absl::NotFoundError("The consumer has stopped."));
         });
   }
   return {

@@ -62,7 +62,8 @@ class bus : public handle {
 
   /// Sends a message to one consumer and returns its answer. One that is not reached is passed
   /// over. Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;
-  ///         deadline_exceeded – no answer in time; and what the consumer answered.
+  ///         deadline_exceeded – no answer in time; internal – the consumer threw; and what the
+  ///         consumer answered.
   /// Certainty: unknown if a consumer may have handled the message.
   [[nodiscard]] future<std::string> send(
       const std::string& topic,

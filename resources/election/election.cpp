@@ -2,6 +2,7 @@
 #include "resources/election/election.hpp"
 
 #include "resources/election/machine.hpp"
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
@@ -36,8 +37,8 @@ struct election::candidacy final : resources::resource_observer {
     std::function<void(index_t)> elected;
   };
 
-  explicit candidacy(std::shared_ptr<callback_queue> notices)
-      : lost(std::make_shared<resources::loss_notifier<index_t>>(std::move(notices))) {}
+  candidacy(std::shared_ptr<callback_queue> notices, const std::string& resource)
+      : lost(std::make_shared<resources::loss_notifier<index_t>>(std::move(notices), resource)) {}
 
   void on_entered(const election_proto::Entered& reply, entry with) {
     id_ = index_t{reply.candidacy()};
@@ -50,12 +51,13 @@ struct election::candidacy final : resources::resource_observer {
     epoch_ = epoch;
     lost->hold(epoch);
     const auto by = session();
+    const auto queue = by == nullptr ? nullptr : by->callbacks();
     // The leadership may be lost before the callback begins.
-    run_on(
-        by == nullptr ? nullptr : by->callbacks(),
-        [this, alive = shared_from_this(), epoch, elected = entry_.elected] {
-          if (elected && lost->is_held(epoch)) elected(epoch);
-        });
+    run_on(queue, [this, alive = shared_from_this(), queue, epoch, elected = entry_.elected] {
+      if (!elected || !lost->is_held(epoch)) return;
+      resources::run_callback(
+          {"An elected callback", name(), queue.get()}, [&] { elected(epoch); });
+    });
   }
   void on_resigned(const absl::Status& how) {
     // If the session ended before the answer, it may have resigned: it does not enter again.
@@ -144,7 +146,7 @@ struct election::candidacy final : resources::resource_observer {
 
 election::election(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(session, name, type_name),
-      candidacy_(std::make_shared<candidacy>(session->notices())) {
+      candidacy_(std::make_shared<candidacy>(session->notices(), name)) {
   candidacy_->start(session, {name, type()});
 }
 

@@ -47,6 +47,7 @@ class election : public handle {
   /// `elected` is called with the epoch if, and when, it is elected, unless that was lost by then.
   /// It may lead for as long as it likes; other callbacks of this client wait for it, `on_lost`
   /// does not. Epochs are larger than all before, even if the election was deleted meanwhile.
+  /// If `elected` throws, this candidate still leads, as if it had returned.
   ///
   /// If the session expires while this candidate waits for its turn, it enters again in the next
   /// one. Errors: failed_precondition – this session is a candidate already.

@@ -73,7 +73,7 @@ std::string message_to(
 
 group::group(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      presence_(std::make_shared<presence>(session->notices())) {
+      presence_(std::make_shared<presence>(session->notices(), name)) {
   presence_->start(this->session(), {name, type()});
 }
 

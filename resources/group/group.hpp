@@ -58,6 +58,7 @@ struct group_membership {
   std::chrono::milliseconds stays{0};
   static constexpr std::chrono::milliseconds always = std::chrono::milliseconds::max();
   /// Handles a message, in the order of sending, and returns the answer. Without it messages fail.
+  /// So does a message for which it throws.
   std::function<absl::StatusOr<std::string>(const group_message&)> on_message = nullptr;
 };
 

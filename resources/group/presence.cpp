@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/presence.hpp"
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/reply.hpp"
 
 #include "raft/base/planted.hpp"
@@ -69,10 +70,15 @@ void group::presence::handle(const proto_message& m) {
   const auto [known, fresh] = received_.try_emplace(message);
   if (by == nullptr || (!fresh && known->second.empty())) return;
   if (!fresh) return answer(message, known->second);
-  run_on(by->callbacks(), [this, alive = shared_from_this(), handler = on_message_, m] {
-    const absl::StatusOr<std::string> said =
-        handler ? handler({m.topic(), m.content(), index_t{m.message()}})
-                : absl::UnimplementedError("The member takes no messages.");
+  const auto queue = by->callbacks();
+  run_on(queue, [this, alive = shared_from_this(), queue, handler = on_message_, m] {
+    absl::StatusOr<std::string> said = std::string{};
+    const absl::Status thrown =
+        resources::try_callback({"A message handler", name(), queue.get()}, [&] {
+          said = handler ? handler({m.topic(), m.content(), index_t{m.message()}})
+                         : absl::UnimplementedError("The member takes no messages.");
+        });
+    if (!thrown.ok()) said = thrown;
     presence_proto::Reply op;
     op.set_message(m.message());
     op.set_member(m.member());

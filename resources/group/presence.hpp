@@ -26,8 +26,9 @@ struct group::presence final : resources::resource_observer {
   using proto_handled = resources::group::proto::Handled;
   using handled_listener = std::function<void(const absl::StatusOr<proto_handled>&)>;
 
-  explicit presence(std::shared_ptr<callback_queue> notices)
-      : removed(std::make_shared<resources::loss_notifier<std::string>>(std::move(notices))) {}
+  presence(std::shared_ptr<callback_queue> notices, const std::string& resource)
+      : removed(std::make_shared<resources::loss_notifier<std::string>>(
+          std::move(notices), resource, "An on_removed listener")) {}
 
   void joined(proto_join as, const proto_joined& answer, decltype(group_membership::on_message));
   void left();

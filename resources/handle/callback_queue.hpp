@@ -2,6 +2,8 @@
 /// \file Where callbacks of users run: continuations of futures, and listeners.
 #pragma once
 
+#include "resources/handle/callback_guard.hpp"
+
 #include <functional>
 #include <memory>
 #include <utility>
@@ -9,12 +11,13 @@
 namespace atomix {
 
 /// Runs callbacks one at a time, in the order of `post`. A callback may take as long as it likes.
-class callback_queue {
+/// What it throws is written to the log of its queue.
+class callback_queue : public callback_log {
  public:
   callback_queue() = default;
   callback_queue(const callback_queue&) = delete;
   callback_queue& operator=(const callback_queue&) = delete;
-  virtual ~callback_queue() = default;
+  ~callback_queue() override = default;
 
   /// Thread-safe; does not wait.
   virtual void post(std::function<void()> callback) = 0;
@@ -22,7 +25,7 @@ class callback_queue {
 
 /// On `queue`, or at once if there is none.
 inline void run_on(const std::shared_ptr<callback_queue>& queue, std::function<void()> callback) {
-  if (queue == nullptr) return callback();
+  if (queue == nullptr) return resources::run_callback({"A callback"}, callback);
   queue->post(std::move(callback));
 }
 

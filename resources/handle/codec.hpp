@@ -18,6 +18,8 @@ namespace atomix {
 
 /// Requires: `static std::string encode(const T&)` and
 /// `static absl::StatusOr<T> decode(std::string_view)`, each undoing the other.
+/// What `encode` throws reaches the caller, and nothing is sent. What `decode` throws is logged,
+/// and counts as an error that it returned: internal.
 template <class T>
 struct codec;
 

@@ -2,6 +2,7 @@
 /// \file What the typed handles share: they convert bytes to values of the user, and filter events.
 #pragma once
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/codec.hpp"
 #include "resources/handle/future.hpp"
 
@@ -9,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -19,16 +21,24 @@ template <class T>
   return from ? std::optional<std::string>{codec<T>::encode(*from)} : std::nullopt;
 }
 
+/// Errors: those of the codec; internal – it threw.
 template <class T>
 [[nodiscard]] absl::StatusOr<T> decode_one(const std::string& stored) {
-  return codec<T>::decode(stored);
+  if constexpr (std::is_same_v<T, std::string>) {
+    return stored;
+  } else {
+    std::optional<absl::StatusOr<T>> found;
+    absl::Status thrown = try_codec([&] { found.emplace(codec<T>::decode(stored)); });
+    if (!found) return thrown;
+    return *std::move(found);
+  }
 }
 
 template <class T>
 [[nodiscard]] absl::StatusOr<std::optional<T>> decode_optional(
     const std::optional<std::string>& stored) {
   if (!stored) return std::optional<T>{};
-  absl::StatusOr<T> decoded = codec<T>::decode(*stored);
+  absl::StatusOr<T> decoded = decode_one<T>(*stored);
   if (!decoded.ok()) return decoded.status();
   return std::optional<T>{*std::move(decoded)};
 }
@@ -36,9 +46,9 @@ template <class T>
 template <class K, class V>
 [[nodiscard]] absl::StatusOr<std::pair<K, V>> decode_pair(
     const std::pair<std::string, std::string>& stored) {
-  absl::StatusOr<K> key = codec<K>::decode(stored.first);
+  absl::StatusOr<K> key = decode_one<K>(stored.first);
   if (!key.ok()) return key.status();
-  absl::StatusOr<V> value = codec<V>::decode(stored.second);
+  absl::StatusOr<V> value = decode_one<V>(stored.second);
   if (!value.ok()) return value.status();
   return std::pair<K, V>{*std::move(key), *std::move(value)};
 }
@@ -55,6 +65,21 @@ template <class T, class Stored, class Decode>
     all.push_back(*std::move(decoded));
   }
   return all;
+}
+
+/// For what was decoded from the reply to a command. The command took effect, so an error must not
+/// say `not_done`.
+template <class T>
+[[nodiscard]] absl::StatusOr<T> after_command(absl::StatusOr<T> found) {
+  if (!found.ok()) return unknown_outcome(std::move(found).status());
+  return found;
+}
+
+/// `decode_optional` for the reply to a command.
+template <class T>
+[[nodiscard]] absl::StatusOr<std::optional<T>> decode_previous(
+    const std::optional<std::string>& stored) {
+  return after_command(decode_optional<T>(stored));
 }
 
 /// As `transform`, but `decode` only sees a value: errors are passed on.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/consistency.hpp"
 
+#include "resources/machine/failed_commands.hpp"
+
 #include "raft/base/check.hpp"
 
 #include <absl/strings/cord.h>
@@ -23,6 +25,11 @@ absl::Status unknown_outcome(absl::Status status) {
   ATOMIX_CHECK(!status.ok(), "only a failure can have an unknown outcome");
   status.SetPayload(unknown_mark, absl::Cord());
   return status;
+}
+
+absl::Status error_of_reply(absl::StatusCode code, const std::string& text) {
+  const absl::Status error{code, text};
+  return resources::may_have_changed(code, text) ? unknown_outcome(error) : error;
 }
 
 absl::Status too_many_at_once(absl::Status status) {

@@ -30,6 +30,10 @@ enum class certainty : std::uint8_t {
 /// Marks `status` (not ok) as a failure of a call that may have taken effect.
 [[nodiscard]] absl::Status unknown_outcome(absl::Status status);
 
+/// The error in a machine's reply to a command. Its outcome is unknown if the machine has thrown an
+/// exception, or its answer was too large to be sent.
+[[nodiscard]] absl::Status error_of_reply(absl::StatusCode code, const std::string& text);
+
 /// Marks `status` (not ok) as a refusal because too many calls of this client are under way.
 [[nodiscard]] absl::Status too_many_at_once(absl::Status status);
 [[nodiscard]] bool is_too_many_at_once(const absl::Status& status);

@@ -2,6 +2,7 @@
 /// \file The result of an asynchronous call: wait for it, chain on it, or `co_await` it.
 #pragma once
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
 
@@ -15,6 +16,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 namespace atomix {
@@ -67,10 +69,11 @@ class future {
     return shared_->value.has_value();
   }
   /// Calls `next` with the result, where callbacks run (`callback_queue`), or at once if the result
-  /// is there. Several are called in the order given.
+  /// is there. Several are called in the order given. What `next` throws is logged and goes no
+  /// further, also if it is called at once: the caller cannot know which will happen.
   void then(std::function<void(result)> next) const {
     const std::shared_ptr<shared> s = shared_;
-    if (!s->attach(next)) next(*s->value);
+    if (!s->attach(next)) s->call(next);
   }
 
   [[nodiscard]] bool await_ready() const { return is_ready(); }
@@ -103,6 +106,11 @@ class future {
     std::function<void(result)> next;
     bool handing_out = false;  // `next` is being called: what comes now is called after it
 
+    // Requires: the value is there.
+    void call(const std::function<void(result)>& continuation) const {
+      resources::run_callback(
+          {"A continuation", {}, callbacks.get()}, [&] { continuation(*value); });
+    }
     // False if the value is there already; then `added` is untouched.
     bool attach(std::function<void(result)>& added) {
       const std::lock_guard lock{mutex};
@@ -116,7 +124,7 @@ class future {
         const std::lock_guard lock{mutex};
         if (!value) return append(at_once, added);
       }
-      added(*value);
+      call(added);
     }
     void set(result r) {
       std::function<void(result)> now;
@@ -129,7 +137,7 @@ class future {
         is_awaited = handing_out = next != nullptr;
       }
       ready.notify_all();
-      if (now) now(*value);
+      if (now) call(now);
       if (is_awaited) run_on(callbacks, [self = this->shared_from_this()] { self->hand_out(); });
     }
     void hand_out() {
@@ -141,16 +149,16 @@ class future {
           handing_out = attached != nullptr;
         }
         if (!attached) return;
-        attached(*value);
+        call(attached);
       }
     }
-    static void append(std::function<void(result)>& to, std::function<void(result)>& added) {
+    void append(std::function<void(result)>& to, std::function<void(result)>& added) const {
       if (!to) {
         to = std::move(added);
         return;
       }
-      to = [first = std::move(to), second = std::move(added)](const result& r) {
-        first(r);
+      to = [this, first = std::move(to), second = std::move(added)](const result& r) {
+        call(first);
         second(r);
       };
     }
@@ -175,6 +183,13 @@ class promise {
     // What runs next may destroy the last promise.
     const auto shared = held_->shared;
     shared->set(std::move(value));
+  }
+  /// Runs `work`, a user's code that is to set this. If it throws, that is logged and the future
+  /// fails: see `resources::try_callback`. `kind` begins the sentence.
+  void fail_if_throws(std::string_view kind, absl::FunctionRef<void()> work) const {
+    const auto shared = held_->shared;
+    absl::Status thrown = resources::try_callback({kind, {}, shared->callbacks.get()}, work);
+    if (!thrown.ok()) shared->set(std::move(thrown));
   }
 
  private:
@@ -203,25 +218,29 @@ template <class T>
 }
 
 /// What `change` makes of the result of `source`: from `result_t<T>` to `result_t<U>`. `change`
-/// must not wait: it may run on the session's thread.
+/// must not wait: it may run on the session's thread. If it throws, the result is internal, with
+/// unknown certainty.
 template <class U, class T, class F>
 [[nodiscard]] future<U> transform(const future<T>& source, F change) {
   const promise<U> p{source.shared_->callbacks};
   source.shared_->attach_at_once(
       // `change` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
-      [p, change = std::move(change)](result_t<T> r) { p.set(change(std::move(r))); });
+      [p, change = std::move(change)](result_t<T> r) {
+        p.fail_if_throws("A function of transform", [&] { p.set(change(std::move(r))); });
+      });
   return p.get_future();
 }
 
 /// The result of the call that `next` makes with the result of `source`; its error if it has one.
-/// `next` takes a `T` and returns a `future<U>`. It must not wait.
+/// `next` takes a `T` and returns a `future<U>`. It must not wait. If it throws: as `transform`.
 template <class U, class T, class F>
 [[nodiscard]] future<U> chain(const future<T>& source, F next) {
   const promise<U> p{source.shared_->callbacks};
   source.shared_->attach_at_once([p, next = std::move(next)](const result_t<T>& first) {
     if (!first.ok()) return p.set(first.status());
-    const future<U> second = next(*first);
-    second.shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
+    std::optional<future<U>> second;
+    p.fail_if_throws("A function of chain", [&] { second.emplace(next(*first)); });
+    if (second) second->shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
   });
   return p.get_future();
 }

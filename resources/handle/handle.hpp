@@ -3,6 +3,7 @@
 /// thin, cheap to copy, and may be used from any thread.
 #pragma once
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/future.hpp"
 #include "resources/handle/invoker.hpp"
@@ -75,8 +76,15 @@ class handle {
   }
   // NOLINTEND(performance-unnecessary-value-param)
   /// For calls that may end later than their command. `done` runs on the session's thread.
-  void send_command(std::string operation, completion done) const {
-    session_->command(resource_, std::move(operation), std::move(done));
+  /// It is a template so that the guard around `done` needs no allocation of its own.
+  template <class Done = completion>
+  void send_command(std::string operation, Done done) const {
+    session_->command(
+        resource_,
+        std::move(operation),
+        [log = callbacks(), done = std::move(done)](absl::StatusOr<outcome>&& reply) mutable {
+          resources::run_callback({"A completion", {}, log.get()}, [&] { done(std::move(reply)); });
+        });
   }
 
   [[nodiscard]] const std::shared_ptr<invoker>& session() const { return session_; }
@@ -103,7 +111,7 @@ class handle {
   static completion completing(const promise<T>& p, Decode decode) {
     // `decode` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
     return [p, decode = std::move(decode)](absl::StatusOr<outcome> reply) {
-      p.set(decode(std::move(reply)));
+      p.fail_if_throws("A decoder of replies", [&] { p.set(decode(std::move(reply))); });
     };
   }
 

@@ -2,6 +2,7 @@
 /// \file Notifies listeners when a handle loses a lock, a leadership or a membership.
 #pragma once
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
 #include "resources/handle/listening.hpp"
 
@@ -11,6 +12,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace atomix::resources {
@@ -23,9 +25,13 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
  public:
   using listener = std::function<void(T)>;
 
-  /// Listeners run on `notices`; null: on the thread that calls `lose`.
-  explicit loss_notifier(std::shared_ptr<callback_queue> notices = nullptr)
-      : notices_(std::move(notices)) {}
+  /// Listeners run on `notices`; null: on the thread that calls `lose`. `resource` and `kind`
+  /// describe a listener that throws. Requires: `kind` is a string literal.
+  explicit loss_notifier(
+      std::shared_ptr<callback_queue> notices = nullptr,
+      std::string resource = {},
+      const char* kind = "An on_lost listener")
+      : notices_(std::move(notices)), resource_(std::move(resource)), kind_(kind) {}
 
   /// From now on `what` is held. An earlier loss that was not reported is dropped.
   void hold(T what) {
@@ -54,7 +60,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   /// loss that was not reported yet.
   [[nodiscard]] listening listen(const listener& callback) {
     const auto [id, missed] = add(callback);
-    if (missed) callback(*missed);
+    if (missed) call(callback, *missed);
     return listening{[weak = this->weak_from_this(), number = id] {
       if (const auto self = weak.lock()) self->forget(number);
     }};
@@ -63,6 +69,9 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
  private:
   using all = std::map<std::uint64_t, listener>;
 
+  void call(const listener& callback, const T& what) const {
+    run_callback({kind_, resource_, notices_.get()}, [&] { callback(what); });
+  }
   std::pair<std::optional<T>, std::uint64_t> end() {
     const std::lock_guard lock{mutex_};
     return {std::exchange(held_, std::nullopt), holdings_};
@@ -75,7 +84,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
       if (listeners.empty()) return;
       for (const auto& [id, callback] : listeners) {
         if (!is_listening(id)) continue;
-        callback(what);
+        call(callback, what);
         notified = true;
       }
     }
@@ -102,6 +111,8 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   }
 
   const std::shared_ptr<callback_queue> notices_;
+  const std::string resource_;
+  const char* const kind_;
   mutable std::mutex mutex_;  // guards all below
   std::optional<T> held_;
   std::uint64_t holdings_ = 0;  // until now, for the order of holdings and notices

@@ -42,6 +42,7 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   /// `done` has run.
   void send_with_retry(
       const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
+  [[nodiscard]] const std::string& name() const { return resource_.name; }
   /// Null if it is destroyed.
   [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/subscription.hpp"
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
@@ -16,6 +17,7 @@ namespace atomix {
 
 struct subscription::body : std::enable_shared_from_this<body> {
   std::shared_ptr<invoker> session;
+  std::shared_ptr<callback_queue> callbacks;  // of the session
   resource_name resource;
   listen_operations operations;
   event_listener listener;
@@ -73,11 +75,14 @@ struct subscription::body : std::enable_shared_from_this<body> {
 
   void on_event(index_t index, std::string_view event) {
     if (operations.is_dismissal && operations.is_dismissal(events, event)) listen(false);
-    const auto callbacks = session->callbacks();
-    if (callbacks == nullptr) return listener(index, event);
+    if (callbacks == nullptr) return notify(index, event);
     callbacks->post([weak = weak_from_this(), index, event = std::string(event)] {
-      if (const auto self = weak.lock()) self->listener(index, event);
+      if (const auto self = weak.lock()) self->notify(index, event);
     });
+  }
+  void notify(index_t index, std::string_view event) const {
+    resources::run_callback(
+        {"A listener", resource.name, callbacks.get()}, [&] { listener(index, event); });
   }
   // The listener ends with an expired session, so it is registered again in the next one.
   void on_state(session_state state) {
@@ -94,8 +99,10 @@ subscription::subscription(
     listen_operations operations,
     event_listener listener)
     : body_(std::make_shared<body>()) {
-  body_->ready = promise<void>{session->callbacks()};
-  body_->missed = std::make_shared<resources::loss_notifier<std::uint64_t>>(session->callbacks());
+  body_->callbacks = session->callbacks();
+  body_->ready = promise<void>{body_->callbacks};
+  body_->missed = std::make_shared<resources::loss_notifier<std::uint64_t>>(
+      body_->callbacks, resource.name, "An on_missed listener");
   body_->session = std::move(session);
   body_->resource = std::move(resource);
   body_->operations = std::move(operations);

@@ -2,6 +2,7 @@
 #include "resources/host/command_planner.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 namespace atomix::resources {
@@ -26,11 +27,13 @@ query_result failed_query(const absl::Status& status) {
   return {status.code(), std::string(status.message()), {}};
 }
 
-task_reply run_alone(machine_host& host, const task& command, log_time now) {
+command_plan run_alone(
+    machine_host& host, std::string_view name, const task& command, log_time now) {
   auto clock = std::make_shared<const std::vector<clock_mark>>(1, clock_mark{command.index, now});
   batch_results done = host.run({std::move(clock), {command}});
   ATOMIX_CHECK(done.replies.size() == 1, "a command has one reply");
-  return std::move(done.replies.front());
+  name_failures(done, name);
+  return {std::move(done.replies.front()), 0, {}, nullptr, std::move(done.failures)};
 }
 
 }  // namespace
@@ -39,8 +42,15 @@ absl::Status command_planner::missing_name() {
   return absl::InvalidArgumentError("a resource needs a name");
 }
 
+bool command_planner::use_version(const std::string& type, type_version version) {
+  type_version& in_force = versions_.try_emplace(type, newest_version).first->second;
+  return std::exchange(in_force, version) != version;
+}
+
 std::unique_ptr<machine_host> command_planner::make(std::string_view type) const {
-  if (!enabled_ || enabled_->contains(type)) return registry_.make(type);
+  const auto in_force = planted(bug::own_version_applied) ? versions_.end() : versions_.find(type);
+  if (!enabled_ || enabled_->contains(type))
+    return registry_.make(type, in_force == versions_.end() ? newest_version : in_force->second);
   if (registry_.knows(type)) sometimes(probe::type_held_back);
   return nullptr;
 }
@@ -57,7 +67,7 @@ command_plan command_planner::plan(
     if (command.operation.empty()) return {reply_with(command, absl::OkStatus())};
     if (created->undoes(command.operation.view())) {
       sometimes(probe::undo_without_resource);
-      return {run_alone(*created, command, now)};
+      return run_alone(*created, target.name, command, now);
     }
     number = names.add(std::string(target.name), std::string(target.type));
   } else if (const std::string& type = names.at(*number).type; type != target.type) {
@@ -85,7 +95,9 @@ std::variant<resource_number, query_result> command_planner::plan_query(
   }
   const auto fresh = make(target.type);
   if (fresh == nullptr) return failed_query(unknown_type(target));
-  return fresh->query(session, now, operation);
+  query_result result = fresh->query(session, now, operation);
+  name_failures(result, target.name);
+  return result;
 }
 
 }  // namespace atomix::resources

@@ -7,6 +7,7 @@
 #include "resources/host/directory.hpp"
 #include "resources/host/machine_registry.hpp"
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -14,6 +15,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace atomix::resources {
 
@@ -23,6 +25,7 @@ struct command_plan {
   resource_number resource = 0;  ///< runs `work`; 0: none
   task work = {};
   std::unique_ptr<machine_host> created = nullptr;  ///< the machine of `resource`, if that is new
+  std::vector<machine_failure> failures = {};       ///< while `reply` was made
 };
 
 /// A call's resource, as the client names it.
@@ -37,6 +40,8 @@ class command_planner {
 
   /// From now on, other types count as unknown.
   void enable_only(std::set<std::string, std::less<>> types) { enabled_ = std::move(types); }
+  /// New resources of this type begin at `version`. False: they did so before.
+  bool use_version(const std::string& type, type_version version);
   [[nodiscard]] const machine_registry& registry() const { return registry_; }
 
   /// Records creation, use and deletion in `names`. An empty operation deletes the resource.
@@ -57,6 +62,7 @@ class command_planner {
 
   machine_registry registry_;
   std::optional<std::set<std::string, std::less<>>> enabled_;  // none: all
+  std::map<std::string, type_version, std::less<>> versions_;  // not there: the newest
 };
 
 }  // namespace atomix::resources

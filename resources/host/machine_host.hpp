@@ -20,6 +20,7 @@
 
 namespace atomix::resources {
 
+class state_slice;
 class state_walk;
 
 /// Index and log time of one applied entry.
@@ -32,6 +33,7 @@ enum class task_kind : std::uint8_t {
   command,         ///< apply `operation` for `session`
   session_closed,  ///< `session` closed or expired
   deleted,         ///< the resource was deleted: nothing comes after this
+  upgraded,        ///< `version` of its type is in force from here on
 };
 
 struct task {
@@ -40,6 +42,7 @@ struct task {
   session_id session;
   std::uint64_t sequence = 0;
   shared_bytes operation;
+  type_version version = 0;
 };
 
 /// A run of the log as one resource sees it.
@@ -65,17 +68,31 @@ struct task_event {
   std::string event;
 };
 
+/// A call of a machine has thrown an exception.
+struct machine_failure {
+  index_t index;
+  std::string text;
+};
+
 struct batch_results {
   std::vector<task_reply> replies;        ///< by index
   std::vector<task_event> events;         ///< by index, then in the order published
   std::optional<log_time> next_deadline;  ///< earliest timer still set
+  std::vector<machine_failure> failures = {};
 };
 
 struct query_result {
   absl::StatusCode code = absl::StatusCode::kOk;
   std::string error;
   std::string result;
+  bool has_thrown = false;
 };
+
+/// Adds the resource's name, which a host does not know, to what it says of exceptions.
+void name_failures(batch_results& results, std::string_view resource);
+void name_failures(query_result& result, std::string_view resource);
+
+enum class operation_kind : std::uint8_t { command, query };
 
 class machine_host {
  public:
@@ -87,7 +104,8 @@ class machine_host {
   [[nodiscard]] virtual std::string_view type_name() const = 0;
   /// At each entry, in this order: timers that are due by its time (by deadline, then key), session
   /// closings and what follows of them (`settle`), the command or the deletion. Malformed
-  /// operations are answered with invalid_argument.
+  /// operations are answered with invalid_argument. If the machine throws, the call fails with
+  /// internal and the batch goes on; only lack of memory is thrown from here.
   [[nodiscard]] virtual batch_results run(const batch& work) = 0;
   [[nodiscard]] virtual query_result query(
       session_id session, log_time now, std::string_view operation) const = 0;
@@ -99,6 +117,18 @@ class machine_host {
   [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
+  /// Shows the next part of the same. A host that cannot cut its state shows all of it.
+  virtual void walk_slice(state_slice& slice) const;
+  /// The newest version of the type that this program has.
+  [[nodiscard]] virtual type_version own_version() const { return 0; }
+  /// The first version that has the operation; more than `own_version` if the host knows none.
+  [[nodiscard]] virtual type_version version_with(
+      operation_kind /*kind*/, std::string_view /*operation*/) const {
+    return 0;
+  }
+  /// Behaves like this version instead of `own_version`, until a task upgrades it.
+  /// Requires: nothing was run or loaded here.
+  virtual void begin_at(type_version /*version*/) {}
   /// The earliest timer that is set.
   [[nodiscard]] std::optional<log_time> next_deadline() {
     return run({std::make_shared<const std::vector<clock_mark>>(), {}}).next_deadline;

@@ -4,6 +4,7 @@
 
 #include "resources/host/machine_host.hpp"
 #include "resources/host/typed_machine_host.hpp"
+#include "resources/machine/machine_check.hpp"
 
 #include <functional>
 #include <map>
@@ -22,11 +23,13 @@ class machine_registry {
   using factory = std::function<std::unique_ptr<machine_host>()>;
 
   /// Adds a machine of the user's under its `type_name`; it replaces one of the same name.
-  template <replicated_machine M>
+  template <class M>
   machine_registry& add() {
-    factories_.insert_or_assign(
-        std::string(M::type_name), [] { return std::make_unique<typed_machine_host<M>>(); });
-    return *this;
+    return add_machine<M>();
+  }
+  template <has_unordered_state M>
+  ATOMIX_WARN_OF_UNORDERED_STATE machine_registry& add() {
+    return add_machine<M>();
   }
   /// The same with a host of another kind around the machine, for tests.
   machine_registry& add(std::string type_name, factory make_one) {
@@ -37,6 +40,13 @@ class machine_registry {
   [[nodiscard]] std::unique_ptr<machine_host> make(std::string_view type_name) const {
     const auto found = factories_.find(type_name);
     return found == factories_.end() ? nullptr : found->second();
+  }
+  /// The same, as it is at an earlier version of the type.
+  [[nodiscard]] std::unique_ptr<machine_host> make(
+      std::string_view type_name, type_version version) const {
+    std::unique_ptr<machine_host> host = make(type_name);
+    if (host != nullptr) host->begin_at(version);
+    return host;
   }
   [[nodiscard]] bool knows(std::string_view type_name) const {
     return factories_.find(type_name) != factories_.end();
@@ -50,6 +60,14 @@ class machine_registry {
   }
 
  private:
+  template <class M>
+  machine_registry& add_machine() {
+    // After a mistake nothing more is compiled, so the message stays short.
+    if constexpr (check_machine<M>())
+      add(std::string(M::type_name), [] { return std::make_unique<typed_machine_host<M>>(); });
+    return *this;
+  }
+
   std::map<std::string, factory, std::less<>> factories_;
 };
 

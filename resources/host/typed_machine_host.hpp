@@ -3,10 +3,14 @@
 /// replies and events.
 #pragma once
 
+#include "resources/host/machine_contexts.hpp"
 #include "resources/host/machine_host.hpp"
 #include "resources/host/timers.hpp"
+#include "resources/host/versioned_machine.hpp"
 #include "resources/machine/machine.hpp"
 #include "resources/machine/state_hash.hpp"
+#include "resources/machine/versions.hpp"
+#include "resources/state/state_slice.hpp"
 
 #include "raft/base/check.hpp"
 
@@ -14,85 +18,14 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 namespace atomix::resources {
-
-/// What a machine sees while a batch is run.
-class run_context final : public commit_context {
- public:
-  run_context(timers& clocks, batch_results& results) : timers_(&clocks), results_(&results) {}
-
-  void enter(clock_mark mark, const task* command) {
-    mark_ = mark;
-    command_ = command;
-    answered_ = false;
-    if (command == nullptr) return;
-    results_->replies.push_back(
-        {command->index, command->session, command->sequence, absl::StatusCode::kOk, {}, {}});
-  }
-
-  [[nodiscard]] index_t index() const override { return mark_.index; }
-  [[nodiscard]] log_time now() const override { return mark_.time; }
-  [[nodiscard]] session_id session() const override {
-    return command_ == nullptr ? session_id{} : command_->session;
-  }
-  void reply(const google::protobuf::MessageLite& result) override {
-    if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
-    result.SerializeToString(&answer().result);
-  }
-  void fail(const absl::Status& status) override {
-    ATOMIX_CHECK(!status.ok(), "a machine fails a command with an error");
-    task_reply& reply = answer();
-    reply.code = status.code();
-    reply.error = std::string(status.message().data(), status.message().size());
-  }
-  void publish(session_id to, std::string event) override {
-    results_->events.push_back({mark_.index, to, std::move(event)});
-  }
-  void schedule(timer_key key, log_time at) override { timers_->schedule(key, at); }
-  void cancel(timer_key key) override { timers_->cancel(key); }
-
- private:
-  task_reply& answer() {
-    ATOMIX_CHECK(command_ != nullptr, "a machine answers commands, not timers or closings");
-    ATOMIX_CHECK(!answered_, "a machine answers a command once");
-    answered_ = true;
-    return results_->replies.back();
-  }
-
-  timers* timers_;
-  batch_results* results_;
-  clock_mark mark_;
-  const task* command_ = nullptr;
-  bool answered_ = false;
-};
-
-/// What a machine sees of a query.
-class ask_context final : public query_context {
- public:
-  ask_context(session_id session, log_time now) : session_(session), now_(now) {}
-
-  [[nodiscard]] log_time now() const override { return now_; }
-  [[nodiscard]] session_id session() const override { return session_; }
-  void reply(const google::protobuf::MessageLite& result) override {
-    if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
-    result.SerializeToString(&result_.result);
-  }
-  void fail(const absl::Status& status) override {
-    result_.code = status.code();
-    result_.error = std::string(status.message().data(), status.message().size());
-  }
-  [[nodiscard]] query_result take() { return std::move(result_); }
-
- private:
-  session_id session_;
-  log_time now_;
-  query_result result_;
-};
 
 template <replicated_machine M>
 class typed_machine_host final : public machine_host {
@@ -101,7 +34,7 @@ class typed_machine_host final : public machine_host {
 
   [[nodiscard]] batch_results run(const batch& work) override {
     batch_results results;
-    run_context context{timers_, results};
+    run_context context{timers_, results, version_};
     const auto& clock = *work.clock;
     auto mark = clock.begin();
     for (auto i = work.tasks.begin(); i != work.tasks.end(); ++i) {
@@ -122,17 +55,28 @@ class typed_machine_host final : public machine_host {
 
   [[nodiscard]] query_result query(
       session_id session, log_time now, std::string_view operation) const override {
-    ask_context context{session, now};
-    const auto ask = [&](const auto& question) {
-      machine_.query(context, question);
+    if (!exists<queries_of<M>>(operation)) return malformed();
+    ask_context context{session, now, version_};
+    const auto ask = [&]<class Running>(const Running& machine) {
+      return decode_op(queries_of<Running>{}, operation, [&](const auto& question) {
+        query_machine(machine, context, question);
+      });
     };
-    if (!decode_op(typename M::queries{}, operation, ask)) return malformed();
+    try {
+      if (!machine_.visit(ask)) return malformed();
+    } catch (...) {
+      context.record_exception(M::type_name, name_of(queries_of<M>{}, operation));
+    }
     return context.take();
   }
 
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     using commands = typename M::commands;
-    if constexpr (has_undo<M>) return resources::undoes<commands>(typename M::undo{}, operation);
+    // A program that lacks the command creates the resource, and so must this one.
+    if constexpr (has_undo<M>) {
+      return exists<commands>(operation)
+             && resources::undoes<commands>(typename M::undo{}, operation);
+    }
     return false;
   }
 
@@ -144,41 +88,75 @@ class typed_machine_host final : public machine_host {
   }
 
   [[nodiscard]] std::optional<holder_view> holder() const override {
-    if constexpr (has_holder<M>) return machine_.holder();
-    return std::nullopt;
+    return machine_.visit([]<class Running>(const Running& machine) -> std::optional<holder_view> {
+      if constexpr (has_holder<Running>) return machine.holder();
+      return std::nullopt;
+    });
   }
 
-  [[nodiscard]] const M& machine() const { return machine_; }
+  [[nodiscard]] const M& machine() const { return machine_.newest(); }
+
+  [[nodiscard]] type_version own_version() const override { return version_of<M>; }
+  [[nodiscard]] type_version version_with(
+      operation_kind kind, std::string_view operation) const override {
+    return kind == operation_kind::query
+               ? resources::version_with<M, queries_of<M>>(operation)
+               : resources::version_with<M, typename M::commands>(operation);
+  }
+  void begin_at(type_version version) override {
+    version_ = std::min(version, version_of<M>);
+    machine_.begin_at(version_);
+  }
 
   [[nodiscard]] std::uint64_t state_hash() const override {
     hashing_walk hash;
-    walk_machine(machine_, hash);
+    hash.use_version(version_);
+    machine_.visit([&](const auto& machine) { walk_machine(machine, hash); });
     walk_state(timers_, hash);
     return hash.value();
   }
+  void walk_slice(state_slice& slice) const override {
+    slice.use_version(version_);
+    machine_.visit([&]<class Running>(const Running& machine) {
+      if constexpr (walks_state<Running>) {
+        machine_host::walk_slice(slice);
+      } else {
+        resources::walk_slice(std::tie(machine, timers_), slice);
+      }
+    });
+  }
   [[nodiscard]] std::optional<std::string> save() const override {
-    if constexpr (describes_state<M>) return saved(std::tie(machine_, timers_));
-    return std::nullopt;
+    state_writer writer;
+    return walk_saved(writer) ? std::optional{writer.take()} : std::nullopt;
   }
   [[nodiscard]] bool walk_saved(state_walk& walk) const override {
-    if constexpr (describes_state<M>) walk_state(std::tie(machine_, timers_), walk);
-    return describes_state<M>;
+    walk.use_version(version_);
+    return machine_.visit([&]<class Running>(const Running& machine) {
+      if constexpr (describes_state<Running>) walk_state(std::tie(machine, timers_), walk);
+      return describes_state<Running>;
+    });
   }
   [[nodiscard]] std::string state_shape() const override {
-    if constexpr (describes_state<M>) return shape_of<std::tuple<M&, timers&>>();
-    return {};
+    return machine_.visit([&]<class Running>(const Running&) {
+      if constexpr (describes_state<Running>)
+        return shape_of<std::tuple<Running&, timers&>>(version_);
+      return std::string{};
+    });
   }
   [[nodiscard]] bool load(std::string_view bytes) override {
     state_reader from{bytes};
     return read(from);
   }
   [[nodiscard]] bool read(state_reader& from) override {
-    if constexpr (describes_state<M>) {
-      auto all = std::tie(machine_, timers_);
-      load_state(all, from);
-      return from.ended_well();
-    }
-    return false;
+    from.use_version(version_);
+    return machine_.visit([&]<class Running>(Running& machine) {
+      if constexpr (describes_state<Running>) {
+        auto all = std::tie(machine, timers_);
+        load_state(all, from);
+        return from.ended_well();
+      }
+      return false;
+    });
   }
 
  private:
@@ -191,6 +169,27 @@ class typed_machine_host final : public machine_host {
         "The " + std::string(M::type_name)
             + " does not know this operation. The client may be newer" + " than the server.",
         {}};
+  }
+
+  // False: a later version has added it. It is then refused as older programs refuse it.
+  template <class List>
+  [[nodiscard]] bool exists(std::string_view operation) const {
+    return version_ == version_of<M> || resources::version_with<M, List>(operation) <= version_;
+  }
+  template <class... Messages>
+  static std::string name_of(op_list<Messages...>, std::string_view operation) {
+    const std::vector<std::string> names{Messages::default_instance().GetTypeName()...};
+    return names.at(static_cast<unsigned char>(operation.front()));
+  }
+
+  // Calls a hook of the machine that holds the state.
+  template <class Hook>
+  void call(run_context& context, std::string_view name, const Hook& hook) {
+    try {
+      machine_.visit(hook);
+    } catch (...) {
+      context.record_exception(M::type_name, name);
+    }
   }
 
   // Fires what is due at each entry from `mark` up to the one at `last`, and moves `mark` behind
@@ -208,7 +207,7 @@ class typed_machine_host final : public machine_host {
       for (const timers::due_timer& timer : timers_.due(mark->time)) {
         if (!timers_.take(timer)) continue;
         context.enter(*mark, nullptr);
-        machine_.on_timer(context, timer.second);
+        fire(context, timer.second);
       }
       ++mark;
     }
@@ -229,29 +228,69 @@ class typed_machine_host final : public machine_host {
         return apply(context, next);
       case task_kind::session_closed:
         context.enter(mark, nullptr);
-        return machine_.on_session_closed(context, next.session);
+        return close(context, next.session);
       case task_kind::deleted:
         context.enter(mark, nullptr);
         return end(context);
+      case task_kind::upgraded:
+        context.enter(mark, nullptr);
+        return upgrade(context, next.version);
     }
   }
   void apply(run_context& context, const task& command) {
-    const auto decoded = [&](const auto& operation) {
-      machine_.apply(context, operation);
+    const std::string_view operation = command.operation.view();
+    const auto decode = [&]<class Running>(Running& machine) {
+      return decode_op(typename Running::commands{}, operation, [&](const auto& decoded) {
+        machine.apply(context, decoded);
+      });
     };
-    if (decode_op(typename M::commands{}, command.operation.view(), decoded)) return;
+    try {
+      if (exists<typename M::commands>(operation) && machine_.visit(decode)) return;
+    } catch (...) {
+      return context.record_exception(M::type_name, name_of(typename M::commands{}, operation));
+    }
     context.fail(absl::InvalidArgumentError(malformed().error));
   }
+  void fire(run_context& context, timer_key key) {
+    call(context, "on_timer", [&]<class Running>(Running& machine) {
+      if constexpr (hears_timers<Running>) {
+        machine.on_timer(context, key);
+      } else {
+        throw std::logic_error("the machine has set a timer, and lacks on_timer()");
+      }
+    });
+  }
+  void close(run_context& context, session_id session) {
+    call(context, "on_session_closed", [&]<class Running>(Running& machine) {
+      if constexpr (hears_closings<Running>) machine.on_session_closed(context, session);
+    });
+  }
   void settle(run_context& context) {
-    if constexpr (settles<M>) machine_.settle(context);
+    call(context, "settle", [&]<class Running>(Running& machine) {
+      if constexpr (settles<Running>) machine.settle(context);
+    });
   }
   void end(run_context& context) {
-    if constexpr (hears_deletion<M>) machine_.on_deleted(context);
+    call(context, "on_deleted", [&]<class Running>(Running& machine) {
+      if constexpr (hears_deletion<Running>) machine.on_deleted(context);
+    });
     timers_ = {};  // nothing that was set fires any more
   }
+  void upgrade(run_context& context, type_version to) {
+    while (version_ < std::min(to, version_of<M>)) {
+      context.use_version(++version_);
+      try {
+        machine_.upgrade(context);
+      } catch (...) {
+        context.record_exception(
+            M::type_name, "the upgrade to version " + std::to_string(version_));
+      }
+    }
+  }
 
-  M machine_;
+  versioned_machine<M> machine_;
   timers timers_;
+  type_version version_ = version_of<M>;  // that is in force
 };
 
 }  // namespace atomix::resources

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/local/local_invoker.hpp"
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/machine/state_hash.hpp"
 
+#include <absl/cleanup/cleanup.h>
 #include <absl/status/status.h>
 
 #include <algorithm>
@@ -56,16 +58,20 @@ void local_invoker::enter(session_state state) {
   state_ = state;
   // A watcher may add and remove others.
   const auto watchers = watchers_;
-  for (const auto& [id, watcher] : watchers)
-    if (watchers_.contains(id)) watcher(state);
+  for (const auto& each : watchers) {
+    if (!watchers_.contains(each.first)) continue;
+    resources::run_callback({"A session state listener"}, [&] { each.second(state); });
+  }
 }
 
 void local_invoker::deliver(const resources::session_event& event) {
   events_seen_ = event.number;
   const auto listeners = listeners_;
   for (const auto& [id, entry] : listeners) {
-    if (entry.first == event.resource && listeners_.contains(id))
-      entry.second(event.index, event.event);
+    if (entry.first != event.resource || !listeners_.contains(id)) continue;
+    const event_listener& listener = entry.second;
+    resources::run_callback(
+        {"A listener", event.resource}, [&] { listener(event.index, event.event); });
   }
 }
 
@@ -138,12 +144,15 @@ void local_replica::enqueue(std::function<void()> work) {
   waiting_.push_back(std::move(work));
   if (working_) return;
   working_ = true;
+  const absl::Cleanup rest = [this] {
+    working_ = false;
+  };
   while (!waiting_.empty()) {
     const std::function<void()> next = std::move(waiting_.front());
     waiting_.pop_front();
-    next();
+    // The events of a command follow its completion.
+    if (!resources::try_callback({"A completion"}, next).ok()) deliver_events();
   }
-  working_ = false;
 }
 
 void local_replica::command(const call& c) {
@@ -159,8 +168,10 @@ void local_replica::query(const call& c) {
   if (const absl::Status refused = check(c); !refused.ok()) return c.done(refused);
   auto to = planner_.plan_query(
       directory_, {c.resource.name, c.resource.type}, c.from->id_, now_, c.operation);
-  if (std::holds_alternative<resources::resource_number>(to))
+  if (std::holds_alternative<resources::resource_number>(to)) {
     to = hosts_.at(c.resource.name)->query(c.from->id_, now_, c.operation);
+    name_failures(std::get<resources::query_result>(to), c.resource.name);
+  }
   auto& found = std::get<resources::query_result>(to);
   if (found.code != absl::StatusCode::kOk) return c.done(absl::Status(found.code, found.error));
   c.done(outcome{index_, std::move(found.result)});
@@ -190,7 +201,7 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
   }
   resources::task_reply reply = plan.reply ? *std::move(plan.reply) : run_command(name, plan.work);
   sessions_.complete(from.id_, {sequence, index_, reply.code, {}, {}});
-  if (reply.code != absl::StatusCode::kOk) return absl::Status(reply.code, reply.error);
+  if (reply.code != absl::StatusCode::kOk) return error_of_reply(reply.code, reply.error);
   return outcome{reply.index, std::move(reply.result)};
 }
 
@@ -231,6 +242,9 @@ std::vector<resources::task_reply> local_replica::run_host(
   using resources::clock_mark;
   const auto clock = std::make_shared<const std::vector<clock_mark>>(1, clock_mark{index_, now_});
   resources::batch_results results = host.run({clock, std::move(tasks)});
+  name_failures(results, name);
+  for (resources::machine_failure& failure : results.failures)
+    failures_.push_back(std::move(failure.text));
   for (resources::task_event& event : results.events)
     sessions_.publish(event.to, event.index, name, std::move(event.event));
   return std::move(results.replies);

@@ -85,6 +85,8 @@ class local_replica {
   [[nodiscard]] log_time now() const { return now_; }
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] std::uint64_t state_hash() const;
+  /// What machines have thrown in commands, timers and hooks: a server would log it.
+  [[nodiscard]] const std::vector<std::string>& failures() const { return failures_; }
 
  private:
   friend class local_invoker;
@@ -119,6 +121,7 @@ class local_replica {
   index_t index_;
   log_time now_;
   std::deque<std::function<void()>> waiting_;
+  std::vector<std::string> failures_;
   bool working_ = false;
 };
 

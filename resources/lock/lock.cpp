@@ -26,9 +26,9 @@ using optional_grant = std::optional<lock_grant>;
 
 /// What a handle and its copies wait for or hold.
 struct lock::requests final : resources::pending_requests<optional_grant> {
-  explicit requests(std::shared_ptr<callback_queue> notices)
+  requests(std::shared_ptr<callback_queue> notices, const std::string& name)
       : pending_requests("while it waited for the lock"),
-        lost(std::make_shared<resources::loss_notifier<lock_grant>>(std::move(notices))) {}
+        lost(std::make_shared<resources::loss_notifier<lock_grant>>(std::move(notices), name)) {}
 
   void on_asked(const promise<optional_grant>& result, const absl::StatusOr<outcome>& reply) {
     const absl::StatusOr<lock_proto::Asked> answer = parse_reply<lock_proto::Asked>(reply);
@@ -103,7 +103,8 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
 };
 
 lock::lock(const std::shared_ptr<invoker>& session, const std::string& name)
-    : handle(session, name, type_name), requests_(std::make_shared<requests>(session->notices())) {
+    : handle(session, name, type_name),
+      requests_(std::make_shared<requests>(session->notices(), name)) {
   requests_->start(session, {name, type()});
 }
 

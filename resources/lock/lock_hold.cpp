@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/lock/lock.hpp"
 
@@ -54,8 +55,12 @@ bool lock_hold::is_held() const {
 
 void lock_hold::on_lost(std::function<void()> listener) {
   if (!body_) return;
-  body_->listener =
-      body_->losses->listen([listener = std::move(listener)](lock_grant) { listener(); });
+  // `losses` calls it at once, without a queue, and so has no log.
+  body_->listener = body_->losses->listen([listener = std::move(listener),
+                                           name = body_->held.name(),
+                                           log = body_->held.callbacks()](lock_grant) {
+    resources::run_callback({"An on_lost listener", name, log.get()}, listener);
+  });
 }
 
 future<bool> lock_hold::release() {

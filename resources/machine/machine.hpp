@@ -66,9 +66,12 @@ class commit_context {
   [[nodiscard]] virtual log_time now() const = 0;
   /// Whose command it is; none for timers, closings and deletion.
   [[nodiscard]] virtual session_id session() const = 0;
+  /// The version of the type that is in force. It may be older than the machine's own.
+  [[nodiscard]] virtual type_version version() const { return newest_version; }
 
   /// Answers the command. Requires: at most one of `reply` and `fail`, once, and a command to
-  /// answer (not a timer, closing or deletion). Without either the answer is empty.
+  /// answer (not a timer, closing or deletion). Without either the answer is empty. One of
+  /// more than `answer_bytes_max` is not sent: the caller learns that the command took effect.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
   /// Answers with an error; the machine has not changed.
   virtual void fail(const absl::Status& status) = 0;
@@ -95,6 +98,8 @@ class query_context {
 
   [[nodiscard]] virtual log_time now() const = 0;
   [[nodiscard]] virtual session_id session() const = 0;
+  /// As in `commit_context`.
+  [[nodiscard]] virtual type_version version() const { return newest_version; }
   /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; fail early if the size is
   /// known, because other calls wait meanwhile.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
@@ -119,7 +124,7 @@ template <class... Messages, class Visitor>
   const auto tag = static_cast<unsigned char>(bytes.front());
   bytes.remove_prefix(1);
   std::size_t position = 0;
-  const auto try_one = [&]<class Message>(Message message) {
+  [[maybe_unused]] const auto try_one = [&]<class Message>(Message message) {
     if (position++ != tag) return false;
     if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
     visit(message);
@@ -148,6 +153,41 @@ template <class Reply>
   reply.set_yes(yes);
   return reply;
 }
+
+/// Optional: `using queries = op_list<...>`.
+template <class M>
+concept has_queries = requires {
+  typename M::queries;
+};
+template <class M>
+struct query_list {
+  using type = op_list<>;
+};
+template <has_queries M>
+struct query_list<M> {
+  using type = typename M::queries;
+};
+template <class M>
+using queries_of = typename query_list<M>::type;
+
+/// Calls `machine.query`. As a template, it lets code compile for a machine without queries.
+template <class M, class Query>
+void query_machine(const M& machine, query_context& context, const Query& question) {
+  machine.query(context, question);
+}
+
+/// Optional: `void on_session_closed(commit_context&, session_id)`, for each session that ends and
+/// has sent a command to this resource.
+template <class M>
+concept hears_closings = requires(M m, commit_context& context, session_id session) {
+  m.on_session_closed(context, session);
+};
+
+/// Optional: `void on_timer(commit_context&, timer_key)`.
+template <class M>
+concept hears_timers = requires(M m, commit_context& context, timer_key key) {
+  m.on_timer(context, key);
+};
 
 /// Optional: `void settle(commit_context&)`, called once after all closings of one entry. Several
 /// sessions may end at one entry: what they leave is passed on here and not in `on_session_closed`,
@@ -206,18 +246,13 @@ concept walks_state = requires(const M& m, state_walk& walk) {
 ///   void query(query_context&, const Query&) const;
 /// and its state, see `resources/state/state.hpp`:
 ///   auto state() { return std::tie(...); }
-/// It may also have `settle` (see `settles`), `on_deleted` (see `hears_deletion`), `undo` (see
-/// `has_undo`) and `holder` (see `has_holder`).
+/// The concepts above are optional, as are `events`, `holder` (see `has_holder`) and versions (see
+/// resources/machine/versions.hpp).
 template <class M>
-concept replicated_machine =
-    std::default_initializable<M> &&(describes_state<M> || walks_state<M>)&&requires(
-        M m, commit_context& context, session_id session, timer_key key) {
+concept replicated_machine = std::default_initializable<M> && requires {
   { M::type_name } -> std::convertible_to<std::string_view>;
   typename M::commands;
-  typename M::queries;
-  typename M::events;
-  m.on_session_closed(context, session);
-  m.on_timer(context, key);
+  requires describes_state<M> || walks_state<M>;
 };
 
 /// Shows the state of a machine of either kind.

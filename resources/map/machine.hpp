@@ -5,6 +5,7 @@
 
 #include "resources/machine/expiring_keys.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/versions.hpp"
 #include "resources/map/interest.hpp"
 #include "resources/map/map.pb.h"
 #include "resources/state/large_map.hpp"
@@ -32,6 +33,8 @@ class machine {
       proto::Listen,
       proto::Unlisten,
       proto::Follow>;
+  static constexpr type_version version = 1;
+  using added = op_list<added_in<1, proto::Follow>>;
   using read_commands = op_list<proto::Listen, proto::Unlisten, proto::Follow>;
   using undo = op_list<proto::Unlisten>;
   using queries =

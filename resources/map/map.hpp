@@ -44,13 +44,14 @@ class map : public map_base {
     return contains_value_bytes(codec<V>::encode(value), level);
   }
   [[nodiscard]] future<std::optional<V>> get(const K& key, freshness level = {}) const {
-    return typed(get_bytes(codec<K>::encode(key), level));
+    return resources::decoded<std::optional<V>>(
+        get_bytes(codec<K>::encode(key), level), resources::decode_optional<V>);
   }
   [[nodiscard]] future<V> get_or_default(const K& key, V otherwise, freshness level = {}) const {
     return transform<V>(
         get(key, level),
         [otherwise =
-             std::move(otherwise)](absl::StatusOr<std::optional<V>> r) -> absl::StatusOr<V> {
+             std::move(otherwise)](absl::StatusOr<std::optional<V>>&& r) -> absl::StatusOr<V> {
           if (!r.ok()) return r.status();
           return r->has_value() ? **std::move(r) : otherwise;
         });
@@ -59,7 +60,7 @@ class map : public map_base {
   /// The value before.
   [[nodiscard]] future<std::optional<V>> put(
       const K& key, const V& value, time_to_live ttl = {}) const {
-    return typed(put_bytes(encoded(key, value), ttl));
+    return previous(put_bytes(encoded(key, value), ttl));
   }
   /// As `put`, but does not send the value before: less to do for clients and servers.
   [[nodiscard]] future<void> set(const K& key, const V& value, time_to_live ttl = {}) const {
@@ -68,11 +69,11 @@ class map : public map_base {
   /// Absent if it was written, else the value that is there.
   [[nodiscard]] future<std::optional<V>> put_if_absent(
       const K& key, const V& value, time_to_live ttl = {}) const {
-    return typed(put_if_absent_bytes(encoded(key, value), ttl));
+    return previous(put_if_absent_bytes(encoded(key, value), ttl));
   }
   /// The value removed.
   [[nodiscard]] future<std::optional<V>> remove(const K& key) const {
-    return typed(remove_bytes(codec<K>::encode(key)));
+    return previous(remove_bytes(codec<K>::encode(key)));
   }
   /// Removes the entry if its value is `value` (as encoded); true if it did.
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
@@ -81,7 +82,7 @@ class map : public map_base {
   /// The value before; without one, nothing is written.
   [[nodiscard]] future<std::optional<V>> replace(
       const K& key, const V& value, time_to_live ttl = {}) const {
-    return typed(replace_bytes(encoded(key, value), ttl));
+    return previous(replace_bytes(encoded(key, value), ttl));
   }
   /// Writes `update` if the value is `expect` (as encoded); true if it did.
   [[nodiscard]] future<bool> replace(
@@ -146,8 +147,8 @@ class map : public map_base {
   static entry_bytes encoded(const K& key, const V& value) {
     return {codec<K>::encode(key), codec<V>::encode(value)};
   }
-  static future<std::optional<V>> typed(const future<bytes>& stored) {
-    return resources::decoded<std::optional<V>>(stored, resources::decode_optional<V>);
+  static future<std::optional<V>> previous(const future<bytes>& stored) {
+    return resources::decoded<std::optional<V>>(stored, resources::decode_previous<V>);
   }
   static absl::StatusOr<std::vector<K>> decode_keys(const scanned& from) {
     return resources::decode_all<K>(from.keys, resources::decode_one<K>);

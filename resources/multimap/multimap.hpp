@@ -41,11 +41,15 @@ class multimap : public multimap_base {
   }
   /// The values of a key, in the order of the configuration.
   [[nodiscard]] future<std::vector<V>> get(const K& key, freshness level = {}) const {
-    return typed(get_bytes(codec<K>::encode(key), level));
+    return resources::all_decoded<V>(
+        get_bytes(codec<K>::encode(key), level), resources::decode_one<V>);
   }
   /// Removes all values of a key, and returns them.
   [[nodiscard]] future<std::vector<V>> remove(const K& key) const {
-    return typed(remove_key_bytes(codec<K>::encode(key)));
+    return resources::all_decoded<V>(
+        remove_key_bytes(codec<K>::encode(key)), [](const std::string& each) {
+          return resources::after_command(resources::decode_one<V>(each));
+        });
   }
   /// True if the key had this value.
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
@@ -95,9 +99,6 @@ class multimap : public multimap_base {
  private:
   static entry_bytes encoded(const K& key, const V& value) {
     return {codec<K>::encode(key), codec<V>::encode(value)};
-  }
-  static future<std::vector<V>> typed(const future<byte_strings>& stored) {
-    return resources::all_decoded<V>(stored, resources::decode_one<V>);
   }
 };
 

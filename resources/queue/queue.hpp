@@ -41,21 +41,23 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes the first element; absent if there is none.
-  [[nodiscard]] future<maybe> poll() const { return typed(poll_bytes()); }
+  [[nodiscard]] future<maybe> poll() const { return removed(poll_bytes()); }
   /// Removes the first element, or waits for one. Those that wait are served in order.
   [[nodiscard]] future<T> take() const {
     return resources::decoded<T>(take_bytes({}), [](const bytes& taken) -> absl::StatusOr<T> {
       if (!taken) return absl::InternalError("The wait ended without an element.");
-      return codec<T>::decode(*taken);
+      return resources::after_command(resources::decode_one<T>(*taken));
     });
   }
   /// The same, but gives up after `patience`, in log time: absent then.
   /// Errors: invalid_argument – it is negative.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
-    return typed(take_bytes(patience));
+    return removed(take_bytes(patience));
   }
   /// The first element, which stays.
-  [[nodiscard]] future<maybe> peek(freshness level = {}) const { return typed(peek_bytes(level)); }
+  [[nodiscard]] future<maybe> peek(freshness level = {}) const {
+    return resources::decoded<maybe>(peek_bytes(level), resources::decode_optional<T>);
+  }
   /// Removes the first element that is equal; false if there is none.
   [[nodiscard]] future<bool> remove(const T& element) const {
     return remove_bytes(codec<T>::encode(element));
@@ -69,7 +71,7 @@ class queue : public queue_base {
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<queued<T>>(
         scan(after, count, level), [](const auto& each) -> absl::StatusOr<queued<T>> {
-          absl::StatusOr<T> element = codec<T>::decode(each.element);
+          absl::StatusOr<T> element = resources::decode_one<T>(each.element);
           if (!element.ok()) return element.status();
           return queued<T>{each.place, *std::move(element)};
         });
@@ -90,8 +92,8 @@ class queue : public queue_base {
   }
 
  private:
-  static future<maybe> typed(const future<bytes>& stored) {
-    return resources::decoded<maybe>(stored, resources::decode_optional<T>);
+  static future<maybe> removed(const future<bytes>& stored) {
+    return resources::decoded<maybe>(stored, resources::decode_previous<T>);
   }
 };
 

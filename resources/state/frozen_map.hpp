@@ -20,13 +20,16 @@ class frozen_map final : public frozen_entries {
   using key_type = typename Map::key_type;
 
   /// Requires: `entries` is not empty.
-  explicit frozen_map(const Map& entries)
-      : entries_(&entries), next_(entries.begin()->first), last_(entries.rbegin()->first) {}
+  frozen_map(const Map& entries, type_version version)
+      : entries_(&entries),
+        next_(entries.begin()->first),
+        last_(entries.rbegin()->first),
+        version_(version) {}
 
   void before_change(const typename Map::value_type& entry) {
     if (!is_unwritten(entry.first)) return;
     const auto [old, is_first] = originals_.try_emplace(entry.first);
-    if (is_first) old->second = saved(entry);
+    if (is_first) old->second = saved(entry, version_);
   }
   void after_insert(const key_type& key) {
     if (is_unwritten(key)) originals_.try_emplace(key);
@@ -40,6 +43,7 @@ class frozen_map final : public frozen_entries {
 
   [[nodiscard]] bool write_some(state_writer& to, std::size_t budget) override {
     if (!next_) return true;
+    to.use_version(version_);
     constexpr std::size_t entry_cost = 64;  // reaching an entry, in bytes that take as long to copy
     auto live = entries_->lower_bound(*next_);
     const auto end = entries_->upper_bound(last_);
@@ -73,6 +77,7 @@ class frozen_map final : public frozen_entries {
   Map adopted_;
   std::optional<key_type> next_;  // none: all are written
   key_type last_;
+  type_version version_;
   std::map<key_type, std::string, std::less<>> originals_;  // encoded; empty: the key is new
 };
 

@@ -91,9 +91,10 @@ class large_map {
   }
 
   /// For snapshots. Requires: it is not empty, and the result of an earlier call is gone.
-  [[nodiscard]] std::shared_ptr<frozen_entries> freeze() const {
+  [[nodiscard]] std::shared_ptr<frozen_entries> freeze(
+      type_version version = newest_version) const {
     ATOMIX_CHECK(!empty() && frozen_.expired(), "a map is frozen for one snapshot at a time");
-    auto frozen = std::make_shared<detail::frozen_map<tree>>(entries_);
+    auto frozen = std::make_shared<detail::frozen_map<tree>>(entries_, version);
     frozen_ = frozen;
     return frozen;
   }

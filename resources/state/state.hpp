@@ -8,14 +8,17 @@
 /// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, pairs, optionals,
 /// containers of the standard library, and classes that have a `state()` too. A member that follows
 /// from others is left out; `void on_loaded()`, if there is one, makes it again after loading.
+/// Later versions of a type add members with `since` (resources/state/state_fields.hpp).
 /// For many thousands of entries, prefer `large_map` (resources/state/large_map.hpp).
 #pragma once
 
+#include "resources/state/state_fields.hpp"
 #include "resources/state/state_reader.hpp"
 
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,7 +43,7 @@ class frozen_entries {
 };
 
 /// Takes a state piece by piece, in a fixed order.
-class state_walk {
+class state_walk : public state_version {
  public:
   state_walk() = default;
   state_walk(const state_walk&) = delete;
@@ -56,50 +59,11 @@ class state_walk {
   [[nodiscard]] virtual std::shared_ptr<frozen_entries>* place_for_frozen() { return nullptr; }
 };
 
-/// Members that are saved and loaded, but in which replicas may differ for a while: a part of what
-/// `state` returns, behind those that are compared.
-template <class... Members>
-struct not_compared {
-  explicit not_compared(Members&... members) : all(members...) {}
-  std::tuple<Members&...> all;
-};
-
 namespace detail {
 
 template <class T>
-inline constexpr bool is_tuple = false;
-template <class... T>
-inline constexpr bool is_tuple<std::tuple<T...>> = true;
-template <class T>
-inline constexpr bool is_not_compared = false;
-template <class... T>
-inline constexpr bool is_not_compared<not_compared<T...>> = true;
-
-template <class T>
-concept plain_number = std::integral<T> || std::is_enum_v<T>;
-template <class T>
-concept pair = requires(T value) {
-  value.first;
-  value.second;
-};
-template <class T>
-inline constexpr bool is_optional = false;
-template <class T>
-inline constexpr bool is_optional<std::optional<T>> = true;
-/// Of `raft/base/strong.hpp`.
-template <class T>
-concept strong_number = !is_optional<T> && requires(const T& value) {
-  { value.value() } -> std::same_as<std::uint64_t>;
-};
-template <class T>
-concept container = requires(T& value, typename T::value_type item) {
-  value.clear();
-  value.insert(value.end(), std::move(item));
-};
-
-template <class T>
 concept freezes = requires(const T& value) {
-  { value.freeze() } -> std::same_as<std::shared_ptr<frozen_entries>>;
+  { value.freeze(newest_version) } -> std::same_as<std::shared_ptr<frozen_entries>>;
 };
 
 /// False: `walk` needs the entries now.
@@ -107,33 +71,16 @@ template <class T>
 bool defer_entries(const T& entries, state_walk& walk) {
   if constexpr (freezes<T>) {
     auto* const place = entries.empty() ? nullptr : walk.place_for_frozen();
-    if (place != nullptr) *place = entries.freeze();
+    if (place != nullptr) *place = entries.freeze(walk.version());
     return place != nullptr;
   }
   return false;
 }
 
-// Of a map, with a key that can be written.
 template <class T>
-struct element {
-  using type = typename T::value_type;
-};
-template <class T>
-requires requires {
-  typename T::mapped_type;
-}
-struct element<T> {
-  using type = std::pair<typename T::key_type, typename T::mapped_type>;
-};
+void walk_sorted(const T& entries, state_walk& walk);
 
 }  // namespace detail
-
-/// It has a `state()` as described above.
-template <class T>
-concept describes_state = requires(T& it) {
-  it.state();
-  requires detail::is_tuple<decltype(it.state())>;
-};
 
 /// Shows `value` to `walk`.
 template <class T>
@@ -145,6 +92,8 @@ void walk_state(const T& value, state_walk& walk) {
     std::apply([&walk](const auto&... member) { (walk_state(member, walk), ...); }, value);
   } else if constexpr (detail::is_not_compared<T>) {
     if (walk.takes_all()) walk_state(value.all, walk);
+  } else if constexpr (detail::is_added<T>) {
+    if (walk.version() >= T::version) walk_state(value.all, walk);
   } else if constexpr (detail::plain_number<T>) {
     walk.number(static_cast<std::uint64_t>(value));
   } else if constexpr (std::same_as<T, std::string>) {
@@ -161,6 +110,9 @@ void walk_state(const T& value, state_walk& walk) {
     static_assert(detail::container<T>, "a member of this type needs a state() of its own");
     walk.number(value.size());
     if (detail::defer_entries(value, walk)) return;
+    if constexpr (detail::unordered<T>) {
+      if (!walk.takes_all()) return detail::walk_sorted(value, walk);
+    }
     for (const auto& item : value) {
       if (walk.has_stopped()) return;
       walk_state(item, walk);
@@ -171,6 +123,12 @@ void walk_state(const T& value, state_walk& walk) {
 /// Writes a state down.
 class state_writer final : public state_walk {
  public:
+  enum class scope : std::uint8_t { saved, compared };
+  state_writer() = default;
+  explicit state_writer(type_version version, scope what = scope::saved) : scope_(what) {
+    use_version(version);
+  }
+
   void number(std::uint64_t value) override {
     for (; value >= 0x80; value >>= 7U)
       written_ += static_cast<char>(value | 0x80U);
@@ -180,7 +138,7 @@ class state_writer final : public state_walk {
     number(value.size());
     written_ += value;
   }
-  [[nodiscard]] bool takes_all() const override { return true; }
+  [[nodiscard]] bool takes_all() const override { return scope_ == scope::saved; }
   /// Adds what another writer wrote.
   void append(std::string_view written) { written_ += written; }
   [[nodiscard]] std::size_t size() const { return written_.size(); }
@@ -188,7 +146,21 @@ class state_writer final : public state_walk {
 
  private:
   std::string written_;  // numbers with seven bits a byte, the lowest first
+  scope scope_ = scope::saved;
 };
+
+/// Shows the entries of a hash table in an order that depends on their values alone.
+template <class T>
+void detail::walk_sorted(const T& entries, state_walk& walk) {
+  std::multimap<std::string, const typename T::value_type*> sorted;
+  state_writer writer{walk.version(), state_writer::scope::compared};
+  for (const auto& item : entries) {
+    walk_state(item, writer);
+    sorted.emplace(writer.take(), &item);
+  }
+  for (const auto& [bytes, item] : sorted)
+    walk_state(*item, walk);
+}
 
 /// Puts what `from` has in place of `value`. Whether it fits is known by `from` in the end.
 template <class T>
@@ -203,6 +175,8 @@ void load_state(T& value, state_reader& from) {
     std::apply([&from](auto&... member) { (load_state(member, from), ...); }, value);
   } else if constexpr (detail::is_not_compared<T>) {
     load_state(value.all, from);
+  } else if constexpr (detail::is_added<T>) {
+    if (from.version() >= T::version) load_state(value.all, from);
   } else if constexpr (detail::plain_number<T>) {
     const std::uint64_t number = from.number();
     value = static_cast<T>(number);
@@ -232,53 +206,62 @@ void load_state(T& value, state_reader& from) {
 }
 
 /// What the state of a T is made of, as text: equal for types that read each other's bytes.
-template <class T>
-void append_shape(std::string& out) {
-  if constexpr (describes_state<T>) {
-    append_shape<decltype(std::declval<T&>().state())>(out);
+/// `Outer` are the classes that contain it.
+template <class T, class... Outer>
+void append_shape(std::string& out, type_version version = newest_version) {
+  [[maybe_unused]] const auto append_all =
+      [&]<class... Member>(std::type_identity<std::tuple<Member...>>) {
+        (append_shape<std::remove_cvref_t<Member>, Outer...>(out, version), ...);
+      };
+  if constexpr ((std::same_as<T, Outer> || ...)) {
+    out += '^';  // it contains itself, like the node of a tree
+  } else if constexpr (describes_state<T>) {
+    append_shape<detail::fields_of<T>, T, Outer...>(out, version);
   } else if constexpr (detail::is_tuple<T>) {
     out += '{';
-    [&out]<class... Member>(std::type_identity<std::tuple<Member...>>) {
-      (append_shape<std::remove_cvref_t<Member>>(out), ...);
-    }(std::type_identity<T>{});
+    append_all(std::type_identity<T>{});
     out += '}';
   } else if constexpr (detail::is_not_compared<T>) {
-    append_shape<decltype(T::all)>(out);
+    append_shape<decltype(T::all), Outer...>(out, version);
+  } else if constexpr (detail::is_added<T>) {
+    if (version >= T::version) append_all(std::type_identity<decltype(T::all)>{});
   } else if constexpr (detail::plain_number<T> || detail::strong_number<T>) {
     out += 'n';
   } else if constexpr (std::same_as<T, std::string>) {
     out += 's';
   } else if constexpr (detail::pair<T>) {
-    append_shape<std::remove_cvref_t<decltype(std::declval<T>().first)>>(out);
-    append_shape<std::remove_cvref_t<decltype(std::declval<T>().second)>>(out);
+    append_shape<detail::first_of<T>, Outer...>(out, version);
+    append_shape<detail::second_of<T>, Outer...>(out, version);
   } else if constexpr (detail::is_optional<T>) {
     out += '?';
-    append_shape<typename T::value_type>(out);
+    append_shape<typename T::value_type, Outer...>(out, version);
   } else {
     static_assert(detail::container<T>, "a member of this type needs a state() of its own");
     out += '*';
-    append_shape<typename detail::element<T>::type>(out);
+    append_shape<typename detail::element<T>::type, Outer...>(out, version);
   }
 }
 template <class T>
-[[nodiscard]] std::string shape_of() {
+[[nodiscard]] std::string shape_of(type_version version = newest_version) {
   std::string shape;
-  append_shape<T>(shape);
+  append_shape<T>(shape, version);
   return shape;
 }
 
 /// `value` as bytes, for `load_from`.
 template <class T>
-[[nodiscard]] std::string saved(const T& value) {
-  state_writer writer;
+[[nodiscard]] std::string saved(const T& value, type_version version = newest_version) {
+  state_writer writer{version};
   walk_state(value, writer);
   return writer.take();
 }
 
 /// False if `bytes` are malformed: then `value` is of no use any more.
 template <class T>
-[[nodiscard]] bool load_from(std::string_view bytes, T& value) {
+[[nodiscard]] bool load_from(
+    std::string_view bytes, T& value, type_version version = newest_version) {
   state_reader reader{bytes};
+  reader.use_version(version);
   load_state(value, reader);
   return reader.ended_well();
 }

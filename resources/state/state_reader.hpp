@@ -2,6 +2,8 @@
 /// \file Reads what a `state_writer` of resources/state/state.hpp wrote.
 #pragma once
 
+#include "resources/state/state_version.hpp"
+
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -11,7 +13,7 @@
 namespace atomix::resources {
 
 /// Malformed input is detected, and read as 0 or "".
-class state_reader {
+class state_reader : public state_version {
  public:
   /// The next piece of the input, valid until the next call. Empty at the end.
   using source = std::function<std::string_view()>;

@@ -5,7 +5,6 @@
 #include "resources/handle/collection.hpp"
 #include "resources/tasks/tasks_base.hpp"
 
-#include <exception>
 #include <functional>
 #include <memory>
 #include <string>
@@ -47,7 +46,8 @@ class tasks : public tasks_base {
   [[nodiscard]] future<void> run(const T& task) const { return run_bytes(codec<T>::encode(task)); }
 
   /// Calls `work` with one task after the other, on the thread of callbacks. A task is done if it
-  /// returns ok, and has failed if it returns an error or throws.
+  /// returns ok, and has failed if it returns an error or throws. The reason is then the
+  /// exception's `what()`, or else its type.
   template <returns_status<T> Work>
   [[nodiscard]] task_worker work(Work work) const {
     return work_on([work = std::move(work)](const assigned_task<T>& task) {
@@ -66,7 +66,7 @@ class tasks : public tasks_base {
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<failed_task<T>>(
         scan_failed(after, count, level), [](const auto& each) -> absl::StatusOr<failed_task<T>> {
-          absl::StatusOr<T> content = codec<T>::decode(each.content);
+          absl::StatusOr<T> content = resources::decode_one<T>(each.content);
           if (!content.ok()) return content.status();
           return failed_task<T>{each.number, *std::move(content), each.tries, each.reason};
         });
@@ -76,13 +76,9 @@ class tasks : public tasks_base {
   [[nodiscard]] task_worker work_on(
       std::function<future<void>(const assigned_task<T>&)> work) const {
     return work_on_bytes([work = std::move(work)](const assigned_task<std::string>& raw) {
-      absl::StatusOr<T> content = codec<T>::decode(raw.content);
+      absl::StatusOr<T> content = resources::decode_one<T>(raw.content);
       if (!content.ok()) return ready_future<void>(content.status());
-      try {
-        return work({raw.number, raw.tries, *std::move(content)});
-      } catch (const std::exception& e) {
-        return ready_future<void>(absl::UnknownError(e.what()));
-      }
+      return work({raw.number, raw.tries, *std::move(content)});
     });
   }
 };

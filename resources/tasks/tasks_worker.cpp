@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_worker.hpp"
 
+#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
@@ -10,6 +11,7 @@
 #include "raft/base/check.hpp"
 
 #include <mutex>
+#include <optional>
 #include <utility>
 
 namespace atomix {
@@ -39,10 +41,18 @@ struct task_worker::state : std::enable_shared_from_this<state> {
     worker_proto::Finish end;
     end.set_task(e->task());
     end.set_listener(worker);
-    work({index_t{e->task()}, e->tries(), e->content()})
+    start({index_t{e->task()}, e->tries(), e->content()})
         .then([self = shared_from_this(), end](const absl::Status& how) {
           self->finished(end, how);
         });
+  }
+  [[nodiscard]] future<void> start(const assigned_task<std::string>& task) const {
+    const auto log = session->callbacks();
+    std::optional<future<void>> ended;
+    const absl::Status thrown = resources::try_callback(
+        {.kind = "A task handler", .resource = tasks.name, .log = log.get(), .may_throw = true},
+        [&] { ended = work(task); });
+    return ended ? *ended : ready_future<void>(thrown);
   }
   void finished(worker_proto::Finish end, const absl::Status& how) {
     end.set_failed(!how.ok());

@@ -2,7 +2,7 @@
 /// \file `atomix::topic<T>`: publish and subscribe.
 #pragma once
 
-#include "resources/handle/codec.hpp"
+#include "resources/handle/collection.hpp"
 #include "resources/topic/topic_base.hpp"
 
 #include <functional>
@@ -46,7 +46,7 @@ class topic : public topic_base {
   /// Calls `listener` with each message from now on.
   [[nodiscard]] subscription subscribe(std::function<void(const message&)> listener) const {
     return listen([listener = std::move(listener)](index_t number, const std::string& content) {
-      listener({number, codec<T>::decode(content)});
+      listener({number, resources::decode_one<T>(content)});
     });
   }
 };

@@ -92,7 +92,7 @@ class value : public value_base {
   [[nodiscard]] future<std::optional<T>> get_and_set(
       const std::optional<T>& to, time_to_live ttl = {}) const {
     return resources::decoded<std::optional<T>>(
-        get_and_set_bytes(resources::encode_optional(to), ttl), resources::decode_optional<T>);
+        get_and_set_bytes(resources::encode_optional(to), ttl), resources::decode_previous<T>);
   }
   /// Sets `update` if the value is `expect` (as encoded); true if it did. Absent means unset.
   [[nodiscard]] future<bool> compare_and_set(

@@ -2,7 +2,6 @@
 #include "sim/cluster/cluster.hpp"
 
 #include "actors/rules/peer_hello.hpp"
-#include "sim/cluster/tiny_machines.hpp"
 #include "sim/disk/snapshot_audit.hpp"
 #include "sim/recording/recorder.hpp"
 
@@ -29,21 +28,17 @@ bool blames_device(const absl::Status& why) {
 }  // namespace
 
 cluster::cluster(
-    world& w,
-    network& n,
-    findings& f,
-    const cluster_options& options,
-    resources::machine_registry machines)
+    world& w, network& n, findings& f, const cluster_options& options, program_machines machines)
     : world_(w),
       network_(n),
       findings_(f),
       options_(options),
-      machines_(
-          options.tiny_limits != 0 ? with_tiny_types(std::move(machines)) : std::move(machines)),
+      programs_(options, std::move(machines)),
       properties_(f),
       audit_(f, properties_.given()) {
   properties_.audit_by(audit_);
   properties_.know_timing(options.timing);
+  properties_.know_machines({&programs_.machines(), &programs_.older_machines()});
   properties_.know_waking([this](node_id one) -> quorum_properties::waking {
     const machine& m = machine_of(replica_of(one));
     return {m.is_running() ? world_.time_awake(m.id()) : world_.now(), m.clock_jumps()};
@@ -78,7 +73,7 @@ void cluster::add_replica(std::size_t number) {
   added->manner.has_tiny_steps = options_.slice_bytes != 0;
   added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", number);
   if (options_.format_1 != 0) added->format = 1;
-  added->is_old = ((options_.older_programs >> number) & 1U) != 0;
+  if (((options_.older_programs >> number) & 1U) != 0) added->installed = program_age::older;
   added->observer = std::make_unique<replica_observer>(
       properties_, [this, number](node_id renewed) { on_renumbered(number, renewed); });
   register_node(*added);
@@ -108,10 +103,12 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   // Clients use at most half of it, so only a leak in the gateway reaches this limit.
   setup.connection.bytes_max = 2 * options_.calls_bytes_max;
   setup.frame_bytes_max = options_.frame_bytes_max;
-  setup.registry = machines_;
+  setup.registry = machines();
   setup.snapshot_bytes = options_.snapshot_bytes;
   setup.slice_bytes = options_.slice_bytes;
   setup.part_bytes = options_.part_bytes;
+  setup.compare_every = std::chrono::milliseconds{options_.compare_ms};
+  setup.compared_bytes = options_.compared_bytes;
   setup.timing = options_.timing;
   return setup;
 }
@@ -122,12 +119,11 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   setup.members = setup.no_new_cluster ? std::vector{members_[replica]} : members_;
   setup.uuid = replicas_[replica]->uuid;
   setup.replaces = replicas_[replica]->replaces;
-  if (replicas_[replica]->is_old) setup.withheld = newest_features();
-  if (replicas_[replica]->is_old && options_.format_1 != 0)
-    setup.withheld.insert(actors::feature_format_2);
+  if (replicas_[replica]->is_old) programs_.make_older(setup);
   for (std::size_t i = 0; replicas_[replica]->joins && i < members_.size(); ++i)
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {
+    if (upgrade_if_too_old(replica, why)) return;
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
       return on_removed(replica);
     const bool harmed = replicas_[replica]->harm.current() && absl::IsDataLoss(why);
@@ -159,6 +155,8 @@ void cluster::start(std::size_t replica) {
   if (m.harm.forget_if_unused(*m.media)) audit_.set_damage(m.number, std::nullopt);
   interrupt_start(m);
   m.box.start();
+  m.is_old = m.installed == program_age::older;
+  m.ran_newer = m.ran_newer || !m.is_old;
   if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.box.id());
   // Members dial its address under its former name.
   if (members_[replica].name != m.box.name()) network_.expect_refusals(m.box.id());
@@ -181,11 +179,11 @@ void cluster::start(std::size_t replica) {
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);
-    if (m.is_old) upgrade_later(replica);
     if (is_doomed(replica))
       findings_.add("recovery", "starts although " + m.harm.current()->words(), m.box.name());
     return;
   }
+  if (upgrade_if_too_old(replica, started.status())) return;
   if (m.harm.current()) return on_damage_found(replica, started.status());
   // After a device error it is started again. Any other error is a violation.
   if (!blames_device(started.status())) {
@@ -296,6 +294,20 @@ void cluster::on_failed(std::size_t replica) {
     end(replica, ending::killed);
     start_after(replica, restart_after_failure);
   });
+}
+
+void cluster::install(std::size_t replica, program_age which) {
+  replicas_[replica]->installed = which;
+  has_gone_back_ = has_gone_back_ || which == program_age::older;
+}
+
+bool cluster::upgrade_if_too_old(std::size_t replica, const absl::Status& why) {
+  if (!is_old(replica) || !programs_.is_lack_of_feature(why)) return false;
+  world_.remark(
+      trace_kind::fault, machine_of(replica).name() + " lacks a feature, and is upgraded");
+  install(replica, program_age::newer);
+  on_failed(replica);
+  return true;
 }
 
 std::optional<std::string> cluster::damage_log(

@@ -6,6 +6,7 @@
 #include "actors/assembly/replica_actors.hpp"
 #include "sim/cluster/client_pool.hpp"
 #include "sim/cluster/replica_observer.hpp"
+#include "sim/cluster/server_programs.hpp"
 #include "sim/disk/disk_damage.hpp"
 #include "sim/disk/disk_worker.hpp"
 #include "sim/invariants/disk_audit.hpp"
@@ -42,7 +43,7 @@ class cluster {
       network& n,
       findings& f,
       const cluster_options& options,
-      resources::machine_registry machines = resources::builtin_machines());
+      program_machines machines = {});
   cluster(const cluster&) = delete;
   cluster& operator=(const cluster&) = delete;
   ~cluster();
@@ -71,8 +72,18 @@ class cluster {
   void kill_all();
   /// While it is held, it is not started again.
   void hold(std::size_t replica, bool is_held) { replicas_[replica]->is_held = is_held; }
-  /// It runs an older program, until its next start.
+
+  // Programs.
+  [[nodiscard]] const server_programs& programs() const { return programs_; }
+  /// For its next start. An older one that stops because it lacks a feature is replaced.
+  void install(std::size_t replica, program_age which);
+  /// It runs the older program.
   [[nodiscard]] bool is_old(std::size_t replica) const { return replicas_[replica]->is_old; }
+  [[nodiscard]] bool ever_ran_newer(std::size_t replica) const {
+    return replicas_[replica]->ran_newer;
+  }
+  /// Some replica got the older program after the newer one.
+  [[nodiscard]] bool has_gone_back() const { return has_gone_back_; }
 
   // Disks.
   [[nodiscard]] disk_manner& manner_of(std::size_t replica) { return replicas_[replica]->manner; }
@@ -132,13 +143,15 @@ class cluster {
   void list_only_itself(std::size_t replica);
   /// Two members that are not connected, "n1 and n3"; empty if there are none.
   [[nodiscard]] std::string disconnected_pair() const;
+  /// They are connected, for so long that `one` must know it.
+  [[nodiscard]] bool are_linked(node_id one, node_id other) const;
   /// All replicas run, and each is connected to all others.
   [[nodiscard]] bool are_all_linked() const;
 
   // State.
   [[nodiscard]] const cluster_options& options() const { return options_; }
   /// The types that the replicas know.
-  [[nodiscard]] const resources::machine_registry& machines() const { return machines_; }
+  [[nodiscard]] const resources::machine_registry& machines() const { return programs_.machines(); }
   [[nodiscard]] node_id number_of(std::size_t replica) const { return replicas_[replica]->number; }
   /// Requires: one of the replicas has or had this number.
   [[nodiscard]] std::size_t replica_of(node_id node) const { return numbers_.at(node); }
@@ -177,7 +190,9 @@ class cluster {
     bool joins = false;            // it was removed: the others do not know it any more
     sim_duration away = 0;         // between its removal and joining
     bool is_stopping = false;      // its actors were told to end
+    program_age installed = program_age::newer;
     bool is_old = false;
+    bool ran_newer = false;
     bool is_held = false;
     bool lists_only_itself = false;
     std::unique_ptr<replica_observer> observer = {};
@@ -197,6 +212,7 @@ class cluster {
   void after_if_alive(std::size_t replica, sim_duration wait, action act);
   void stop(std::size_t replica);
   void on_failed(std::size_t replica);
+  [[nodiscard]] bool upgrade_if_too_old(std::size_t replica, const absl::Status& why);
   void on_damage_found(std::size_t replica, const absl::Status& why);
   void audit_soon();
   void check_snapshots(const replica_state& m);
@@ -208,19 +224,18 @@ class cluster {
   void on_renumbered(std::size_t replica, node_id number);
   void on_removed(std::size_t replica);
   void stop_once_removed(std::size_t replica, node_id number);
-  void upgrade_later(std::size_t replica);
-  [[nodiscard]] bool are_linked(node_id one, node_id other) const;
 
   world& world_;
   network& network_;
   findings& findings_;
   cluster_options options_;
-  resources::machine_registry machines_;
+  server_programs programs_;
   raft_properties properties_;
   disk_audit audit_;
   bool audit_due_ = false;
   bool are_members_reserved_ = false;
   bool are_names_kept_ = false;
+  bool has_gone_back_ = false;
   std::vector<actors::member> members_;
   std::map<node_id, std::size_t> numbers_;      // all that a replica ever had
   std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks: the audit still reads them

@@ -41,13 +41,7 @@ raft::configuration cluster_age::first_configuration(
   raft::configuration first;
   first.cluster = "00000000-0000-4000-8000-000000000000";
   first.limits = limits.by_name();
-  first.features = {
-      actors::feature_format_2,
-      actors::feature_keep_alives,
-      actors::feature_snapshots,
-      actors::feature_successors};
-  for (const std::string& type : machines.type_names())
-    first.features.insert(actors::feature_of_type(type));
+  first.features = actors::logged_features(actors::features_of(machines));
   for (const founder& f : founders) {
     first.voters.insert(f.number);
     first.members[f.number] = f.facts;

@@ -34,11 +34,9 @@ void cluster::write_first_entries() {
     founders.push_back({m->number, {m->uuid, m->box.name(), address}});
   }
   raft::configuration first =
-      cluster_age::first_configuration(founders, machines_, options_.sessions);
-  if (options_.older_programs != 0) {
-    for (const std::string& feature : newest_features())
-      first.features.erase(feature);
-  }
+      cluster_age::first_configuration(founders, machines(), options_.sessions);
+  for (const std::string& feature : programs_.added_features())
+    first.features.erase(feature);
   for (const auto& m : replicas_)
     options_.before.leave_on(*m->media, log_options_of(*m), first);
 }
@@ -63,6 +61,7 @@ void cluster::empty_disk(std::size_t replica) {
   m.media = std::make_unique<disk>(world_.chance_for(absl::StrFormat("new media %d", number)));
   m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.box.host());
   m.format = raft::format_with_members;
+  m.installed = program_age::newer;
   m.lists_only_itself = false;
   m.replaces.clear();
   register_node(m);
@@ -161,14 +160,6 @@ void cluster::on_removed(std::size_t replica) {
   });
 }
 
-void cluster::upgrade_later(std::size_t replica) {
-  const sim_duration wait = machine_of(replica).chance().between(1'000, 20'000) * millisecond;
-  after_if_alive(replica, wait, [this, replica] {
-    end(replica, ending::stopped);
-    start_after(replica, 1 * second);
-  });
-}
-
 bool cluster::may_move(std::size_t replica) const {
   const auto away = std::count_if(members_.begin(), members_.end(), [](const actors::member& m) {
     return m.address.port != member_port;
@@ -183,8 +174,7 @@ void cluster::move(std::size_t replica) {
   port = port == member_port ? member_port + 1 : member_port;
 }
 
-/// For long enough that `one` must know it: news of a connection may wait for `moment` in a
-/// mailbox, and longer after a pause.
+/// News of a connection may wait for `moment` in a mailbox, and longer after a pause.
 bool cluster::are_linked(node_id one, node_id other) const {
   constexpr sim_duration moment = 100 * millisecond;
   if (!numbers_.contains(other)) return false;  // a server of the operator

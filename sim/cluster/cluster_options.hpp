@@ -16,7 +16,12 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
-inline constexpr std::uint64_t scripted_drills = 8;
+inline constexpr std::uint64_t scripted_drills = 11;
+
+/// When the operator finishes an upgrade. The numbers are in scenario files.
+inline constexpr std::uint64_t finish_soon = 0;
+inline constexpr std::uint64_t finish_after_faults = 1;
+inline constexpr std::uint64_t finish_never = 2;
 
 struct cluster_options {
   std::size_t replicas = 5;
@@ -38,21 +43,31 @@ struct cluster_options {
   std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
   std::uint64_t format_1 = 0;        ///< 1: the log is one of programs that knew format 1 only
   std::uint64_t blank = 0;  ///< 1: no disk holds anything, and the replicas form the cluster first
-  /// Replicas (bits) whose first process runs an older program, without `newest_features` and, if
+  /// Replicas (bits) that begin with an older program, without `newest_features` and, if
   /// the log is of format 1, without format 2. They are upgraded one after the other.
   std::uint64_t older_programs = 0;
-  std::uint64_t snapshot_bytes = 64U << 10U;  ///< see `replica_setup`
-  std::uint64_t slice_bytes = 0;              ///< see `replica_setup`
-  std::uint64_t part_bytes = 0;               ///< see `replica_setup`
-  std::uint64_t container_entries = 0;        ///< see `operator_client`. 0: it writes none
-  std::uint64_t tiny_limits = 0;              ///< 1: the replicas have the tiny types too
-  std::uint64_t storage_steps = 0;            ///< of the storage drill. 0: there is none
-  std::uint64_t core_rounds = 0;              ///< of the core drill. 0: there is none
-  std::uint64_t scripted_drill = 0;           ///< see `run_scripted_drill`. 0: there is none
-  std::uint64_t starts_until_cut = 0;         ///< one start in so many loses power. 0: none
-  sim_duration grain = 1;                     ///< time passes in steps of so much
-  sim_duration step = 0;                      ///< what a step of an actor takes, about
-  bool disks_lie = false;                     ///< for tests of the checks, see `disk_manner::lies`
+  /// 1: the older program has earlier machines. It lacks nothing else, unless it is of format 1.
+  std::uint64_t older_types = 0;
+  std::uint64_t upgrade_ms = 20'000;  ///< a replica runs the older program for at most so long
+  std::uint64_t rollbacks = 0;        ///< replicas (bits) that go back to it once
+  std::uint64_t finish = finish_soon;
+  std::uint64_t compare_ms = 1'000;            ///< see `replica_setup::compare_every`
+  std::uint64_t compared_bytes = 256U << 10U;  ///< see `replica_setup`
+  std::uint64_t snapshot_bytes = 64U << 10U;   ///< see `replica_setup`
+  std::uint64_t slice_bytes = 0;               ///< see `replica_setup`
+  std::uint64_t part_bytes = 0;                ///< see `replica_setup`
+  std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
+  std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
+  std::uint64_t storage_steps = 0;             ///< of the storage drill. 0: there is none
+  std::uint64_t core_rounds = 0;               ///< of the core drill. 0: there is none
+  std::uint64_t scripted_drill = 0;            ///< see `run_scripted_drill`. 0: there is none
+  std::uint64_t starts_until_cut = 0;          ///< one start in so many loses power. 0: none
+  sim_duration grain = 1;                      ///< time passes in steps of so much
+  sim_duration step = 0;                       ///< what a step of an actor takes, about
+  bool disks_lie = false;                      ///< for tests of the checks, see `disk_manner::lies`
+
+  /// Whether the cluster may begin without some features.
+  [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
 };
 
 }  // namespace atomix::sim

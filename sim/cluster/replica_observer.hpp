@@ -7,8 +7,10 @@
 #include "actors/rules/core_observer.hpp"
 
 #include <functional>
+#include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -43,6 +45,21 @@ class replica_observer final : public actors::core_observer {
   }
   void applied(node_id /*node*/, const actors::applied_state& now) override {
     if (!is_muted_) checks_.applied(number_, now);
+  }
+  void applied_to(
+      node_id /*node*/,
+      const actors::applied_state& now,
+      const std::vector<actors::applied_resource>& all) override {
+    if (!is_muted_) checks_.applied_to(number_, now, all);
+  }
+  void loaded_snapshot(node_id /*node*/, index_t index) override {
+    checks_.loaded_snapshot(number_, index);
+  }
+  void machine_threw(node_id /*node*/, index_t index, const std::string& text) override {
+    checks_.machine_threw(number_, index, text);
+  }
+  void found_difference(node_id /*node*/, const std::string& text) override {
+    checks_.found_difference(number_, text);
   }
 
  private:

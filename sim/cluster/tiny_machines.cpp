@@ -29,6 +29,7 @@ class tiny_machine_host final : public resources::machine_host {
     return usual_->undoes(operation);
   }
   [[nodiscard]] std::uint64_t state_hash() const override { return usual_->state_hash(); }
+  void walk_slice(resources::state_slice& slice) const override { usual_->walk_slice(slice); }
   [[nodiscard]] std::optional<std::string> save() const override { return usual_->save(); }
   [[nodiscard]] bool walk_saved(resources::state_walk& walk) const override {
     return usual_->walk_saved(walk);

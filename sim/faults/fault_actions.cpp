@@ -286,6 +286,7 @@ void fault_actions::heal() {
     cluster_.manner_of(i).sync_takes = 0;
     cluster_.disk_of(i).forget_faults();
     cluster_.machine_of(i).set_clock_rate(1'000'000);
+    cluster_.install(i, program_age::newer);
     if (cluster_.is_old(i)) cluster_.end(i, ending::killed);
     cluster_.start_again(i);
   }

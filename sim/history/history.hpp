@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -100,12 +101,15 @@ class history {
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);
   void add_event(std::size_t session, recorded_event heard);
   void add_barrier(std::size_t session, index_t covers, index_t index);
+  /// A client calls `events_handled` of a resource of this type.
+  void add_barrier_type(const std::string& type) { barrier_types_.insert(type); }
   /// Nothing is written down any more: what ends because the run does is no news.
   void close() { closed_ = true; }
 
   [[nodiscard]] const std::vector<recorded_call>& calls() const { return calls_; }
   [[nodiscard]] const std::vector<recorded_session>& sessions() const { return sessions_; }
   [[nodiscard]] const std::vector<recorded_barrier>& barriers() const { return barriers_; }
+  [[nodiscard]] const std::set<std::string>& barrier_types() const { return barrier_types_; }
   [[nodiscard]] const std::string& client_of(const recorded_call& call) const {
     return clients_[sessions_[call.session].client];
   }
@@ -133,6 +137,7 @@ class history {
   std::vector<recorded_session> sessions_;
   std::vector<recorded_call> calls_;
   std::vector<recorded_barrier> barriers_;
+  std::set<std::string> barrier_types_;
   std::uint64_t order_ = 0;
   bool closed_ = false;
   index_t told_;                // highest index that any client was told

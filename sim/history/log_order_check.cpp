@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/log_order_check.hpp"
 
-#include "actors/rules/format_1.hpp"
 #include "actors/rules/peer_hello.hpp"
+#include "actors/rules/refused_command.hpp"
 #include "sim/history/fault_free_checks.hpp"
 #include "sim/history/log_time.hpp"
+#include "sim/history/needed_features.hpp"
 #include "sim/history/session_end.hpp"
 #include "sim/history/session_events.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -39,6 +41,7 @@ class log_order_check {
         log_(log),
         around_(around),
         quiet_(book, around.quiet),
+        machines_(replicas.machines),
         states_(replicas.states),
         replayed_(replicas.machines) {
     places_.calls.resize(book.calls().size());
@@ -169,10 +172,7 @@ class log_order_check {
         continue;
       }
       const reference_command* const c = next < log.commands.size() ? &log.commands[next] : nullptr;
-      const std::string& type = call.resource.type;
-      const bool same = c != nullptr && c->operation == call.operation
-                        && c->resource == call.resource.name
-                        && (c->type == type || c->type == actors::format_1::held_back(type));
+      const bool same = c != nullptr && is_entry_of(call, *c);
       const bool refused = call.returned && call.outcome == certainty::not_done;
       if (refused && (!same || c->code != call.code)) continue;
       ++next;
@@ -197,6 +197,19 @@ class log_order_check {
            book_.client_of(s),
            {}});
     }
+  }
+
+  // A gateway that refuses a command writes its reason instead of the resource. The reason must be
+  // a feature that the call needs.
+  [[nodiscard]] bool is_entry_of(const recorded_call& call, const reference_command& c) const {
+    if (c.operation != call.operation) return false;
+    if (!actors::is_refused_type(c.type))
+      return c.resource == call.resource.name && c.type == call.resource.type;
+    const auto is_named = [&c](const std::string& feature) {
+      return absl::StrContains(c.type, "'" + feature + "'");
+    };
+    return std::ranges::any_of(
+        features_needed_by(machines_, call.resource.type, false, call.operation), is_named);
   }
 
   void check_command(std::size_t position, const reference_command* c) {
@@ -283,6 +296,7 @@ class log_order_check {
   const std::vector<committed_entry>& log_;
   circumstances around_;
   fault_free_checks quiet_;
+  const resources::machine_registry& machines_;
   const replica_states* states_;
   index_t next_state_;  // the first one to look at again
   bool wrong_state_ = false;

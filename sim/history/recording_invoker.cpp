@@ -57,8 +57,10 @@ void recording_invoker::command(
 void recording_invoker::query(
     const resource_name& resource, std::string operation, consistency level, completion done) {
   // It asks about clients, not about the state of the cluster.
-  if (operation == until_events_are_handled)
+  if (operation == until_events_are_handled) {
+    book_.add_barrier_type(resource.type);
     return session_->query(resource, std::move(operation), level, record_barrier(std::move(done)));
+  }
   recorded_call call;
   call.resource = resource;
   call.is_query = true;

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/reference_replay.hpp"
 
+#include "resources/access/machine.hpp"
 #include "resources/machine/state_hash.hpp"
 
 #include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <map>
@@ -16,6 +19,13 @@ namespace {
 constexpr std::uint64_t timeout_ms_min = 500;
 constexpr std::uint64_t timeout_ms_max = 3'600'000;
 
+// The first programs had five types, and those of their users.
+bool exists_in_format_1(const std::string& type) {
+  static const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
+  static const resources::machine_registry catalog = resources::builtin_machines();
+  return first.contains(type) || (!catalog.knows(type) && type != resources::access::system_name);
+}
+
 }  // namespace
 
 void reference_replay::apply(const raft::entry& e) {
@@ -25,7 +35,7 @@ void reference_replay::apply(const raft::entry& e) {
   expire();
   if (e.kind == raft::entry_kind::configuration) {
     const auto c = raft::decode_configuration(e.data.view());
-    if (c.ok() && !c->cluster.empty()) features_ = c->features;
+    if (c.ok() && !c->cluster.empty()) turn_on(c->features);
   }
   log::Entry body;
   const auto bytes = e.data.view();
@@ -39,6 +49,24 @@ void reference_replay::apply(const raft::entry& e) {
     if (body.has_close_session()) close(body.close_session());
   }
   run_machines();
+}
+
+void reference_replay::turn_on(const std::set<std::string>& features) {
+  features_ = features;
+  for (const auto& r : resources_) {
+    const resources::type_version now = version_of(r->type);
+    if (now != r->machine.version())
+      r->tasks.push_back({resources::task_kind::upgraded, applied_, {}, 0, {}, now});
+  }
+}
+
+// Version 1 of the map came with format 2.
+resources::type_version reference_replay::version_of(const std::string& type) const {
+  if (!features_) return 0;
+  resources::type_version version = type == "map" && features_->contains("format 2") ? 1 : 0;
+  while (features_->contains(absl::StrCat("version ", version + 1, " of ", type)))
+    ++version;
+  return version;
 }
 
 std::optional<log_time> reference_replay::next_deadline() const {
@@ -149,7 +177,7 @@ void reference_replay::perform(
       return;
     }
     if (c.operation().empty()) return;
-    specified_machine fresh{c.resource(), std::move(machine)};
+    specified_machine fresh{c.resource(), std::move(machine), version_of(c.type())};
     const bool is_undo = fresh.is_undo(c.operation());
     note(c.resource(), fresh);
     if (is_undo) {
@@ -182,8 +210,8 @@ void reference_replay::perform(
 }
 
 std::unique_ptr<resources::machine_host> reference_replay::make(const std::string& type) const {
-  const bool is_on = !features_ || features_->contains("type " + type);
-  return is_on ? registry_.make(type) : nullptr;
+  const bool is_on = features_ ? features_->contains("type " + type) : exists_in_format_1(type);
+  return is_on ? registry_.make(type, version_of(type)) : nullptr;
 }
 
 resources::task reference_replay::task_of(session_id session, const log::Command& c) const {
@@ -260,7 +288,7 @@ resources::query_result reference_replay::query(
   }
   auto made = make(type);
   if (made == nullptr) return {absl::StatusCode::kInvalidArgument, {}, {}};
-  specified_machine fresh{name, std::move(made)};
+  specified_machine fresh{name, std::move(made), version_of(type)};
   return ask(fresh);
 }
 

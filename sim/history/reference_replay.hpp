@@ -108,6 +108,8 @@ class reference_replay {
     bool deleted = false;
   };
 
+  void turn_on(const std::set<std::string>& features);
+  [[nodiscard]] resources::type_version version_of(const std::string& type) const;
   void expire();
   void keep(const log::KeepAlive& k);
   void end_session(session_id session);
@@ -126,7 +128,7 @@ class reference_replay {
   void note(const std::string& name, const specified_machine& machine);
 
   resources::machine_registry registry_;
-  std::optional<std::set<std::string>> features_;  // that are on; none: all that there are
+  std::optional<std::set<std::string>> features_;  // that are on; none: the log is of format 1
   std::map<session_id, live_session> alive_;
   std::map<session_id, reference_session> sessions_;
   std::vector<std::unique_ptr<resource>> resources_;  // in the order in which they were made

@@ -53,6 +53,7 @@ void raft_properties::restarted(node_id id) {
   node.last = {};
   node.committed = {};
   node.applied = {};
+  node.snapshot = {};
 }
 
 void raft_properties::started(const raft::status& now) {
@@ -343,29 +344,13 @@ void raft_properties::add(std::string property, std::string sentence, const node
 
 // --- Nodes that have applied the same entries are in the same state
 
-namespace {
-
-std::string difference(
-    const actors::applied_state& here,
-    const actors::applied_state& there,
-    const std::string& other) {
-  const std::string place = absl::StrCat("after index ", here.index.value(), " it has ");
-  if (here.sessions != there.sessions) {
-    return absl::StrCat(place, here.sessions, " sessions, and ", other, " has ", there.sessions);
-  }
-  const bool in_resources = here.resources != there.resources;
-  const char* const what = in_resources ? "resources" : "sessions";
-  return absl::StrCat(place, what, " in another state than ", other);
-}
-
-}  // namespace
-
 index_t raft_properties::applied_by(node_id node) const {
   const auto found = nodes_.find(node);
   return found == nodes_.end() ? index_t{} : found->second.applied;
 }
 
-void raft_properties::applied(node_id id, const actors::applied_state& now) {
+void raft_properties::applied_to(
+    node_id id, const actors::applied_state& now, const equal_states::resource_list& all) {
   node_facts& node = nodes_[id];
   if (now.index <= node.applied) {
     add("each entry once, in order",
@@ -374,17 +359,17 @@ void raft_properties::applied(node_id id, const actors::applied_state& now) {
         node);
   }
   node.applied = now.index;
-  const auto [known, fresh] = states_.emplace(now.index, now);
-  const auto place = static_cast<std::size_t>(now.index.value());
-  if (fresh) {
-    if (seen_by_.size() <= place) seen_by_.resize(place + 1);
-    seen_by_[place] = id;
-    return;
-  }
-  if (known->second.hash == now.hash) return;
-  add("equal state at equal index",
-      difference(now, known->second, nodes_[seen_by_[place]].name),
-      node);
+  std::string difference = states_.compare({node.name, node.snapshot}, now, all);
+  if (!difference.empty()) add("equal state at equal index", std::move(difference), node);
+}
+
+void raft_properties::machine_threw(node_id id, index_t index, const std::string& text) {
+  add("machines do not throw", absl::StrCat("at index ", index.value(), ", ", text), nodes_[id]);
+}
+
+// A real difference at that index has ended the run before.
+void raft_properties::found_difference(node_id id, const std::string& text) {
+  if (findings_.empty()) add("reported differences exist", "reports that " + text, nodes_[id]);
 }
 
 }  // namespace atomix::sim

@@ -12,6 +12,7 @@
 #include "sim/history/log_time.hpp"
 #include "sim/invariants/appended_entries.hpp"
 #include "sim/invariants/disk_audit.hpp"
+#include "sim/invariants/equal_states.hpp"
 #include "sim/invariants/promises.hpp"
 #include "sim/invariants/quorum_properties.hpp"
 #include "sim/invariants/redundant_traffic.hpp"
@@ -76,12 +77,23 @@ class raft_properties final : public actors::core_observer {
   void know_links(std::function<bool(node_id, node_id)> linked) {
     quorums_.know_links(std::move(linked));
   }
+  /// See `equal_states`.
+  void know_machines(std::vector<const resources::machine_registry*> all) {
+    states_.know_machines(std::move(all));
+  }
   /// The node starts (again) from its disk: it applies from the beginning.
   void restarted(node_id id);
 
   void started(const raft::status& now) override;
   void stepped(const raft::core& after, const raft::input& in, const raft::effects& out) override;
-  void applied(node_id id, const actors::applied_state& now) override;
+  void applied(node_id id, const actors::applied_state& now) override { applied_to(id, now, {}); }
+  void applied_to(
+      node_id id,
+      const actors::applied_state& now,
+      const equal_states::resource_list& all) override;
+  void loaded_snapshot(node_id id, index_t index) override { nodes_[id].snapshot = index; }
+  void machine_threw(node_id id, index_t index, const std::string& text) override;
+  void found_difference(node_id id, const std::string& text) override;
 
   // The same as facts, so that tests can tell contradictory ones.
   void saw_status(const raft::status& now, const raft::effects& out);
@@ -104,7 +116,7 @@ class raft_properties final : public actors::core_observer {
   /// What was committed, from index 1, as the first node that said so had it.
   [[nodiscard]] const std::vector<committed_entry>& log() const { return log_; }
   /// The state after every index at which some node has looked, as the first of them had it.
-  [[nodiscard]] const std::map<index_t, actors::applied_state>& states() const { return states_; }
+  [[nodiscard]] const replica_states& states() const { return states_.states(); }
   [[nodiscard]] index_t applied_by(node_id node) const;
 
  private:
@@ -117,6 +129,7 @@ class raft_properties final : public actors::core_observer {
     index_t configured;  // the entry with its configuration
     index_t committed;   // in this life
     index_t applied;
+    index_t snapshot;                 // that it has loaded last, in this life
     std::map<term_t, node_id> votes;  // that arrived, in all lives
   };
   /// What all nodes agreed on at one index.
@@ -163,8 +176,7 @@ class raft_properties final : public actors::core_observer {
   std::vector<golden_entry> golden_;             // by index - 1
   std::vector<committed_entry> log_;             // by index - 1
   std::vector<std::vector<known_entry>> known_;  // by index - 1: every entry ever saved there
-  std::map<index_t, actors::applied_state> states_;
-  std::vector<node_id> seen_by_;  // by index: whose state it is
+  equal_states states_;
   std::uint64_t elections_ = 0;
 };
 

@@ -10,9 +10,11 @@
 
 namespace atomix::sim {
 
-cluster_operator::cluster_operator(const operator_parts& parts) : context_(parts) {
+cluster_operator::cluster_operator(const operator_parts& parts, const history& book)
+    : context_(parts), upgrade_(context_, admin_, book) {
   context_.cluster.properties().also_check([this](const core_step& step) {
     admin_.stepped(step);
+    upgrade_.stepped(step);
     disk_use_.stepped(step);
     memory_use_.stepped(step);
   });
@@ -88,6 +90,7 @@ void cluster_operator::after_faults() {
 void cluster_operator::after_calm() {
   admin_.await_answers();
   changes_.await_members();
+  upgrade_.await_finish();
   // If faults interrupted the first download, the operator tries again.
   if (const auto leader = context_.cluster.leader();
       backup_ && backup_->media() == nullptr && leader) {

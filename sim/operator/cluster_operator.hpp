@@ -12,6 +12,7 @@
 #include "sim/operator/mistakes/stray_servers.hpp"
 #include "sim/operator/requests/member_changes.hpp"
 #include "sim/operator/requests/operator_client.hpp"
+#include "sim/operator/requests/rolling_upgrade.hpp"
 
 #include <memory>
 #include <optional>
@@ -20,7 +21,8 @@ namespace atomix::sim {
 
 class cluster_operator final : public fault_operator {
  public:
-  explicit cluster_operator(const operator_parts& parts);
+  /// `book` has the calls of the run's clients.
+  cluster_operator(const operator_parts& parts, const history& book);
   ~cluster_operator() override;
 
   /// Also checks the bounds that need requests to the replicas, and machines that have snapshots.
@@ -47,6 +49,7 @@ class cluster_operator final : public fault_operator {
   operator_context context_;
   admin_client admin_{context_};
   member_changes changes_{context_, admin_};
+  rolling_upgrade upgrade_;
   disk_bounds disk_use_{context_};
   memory_bounds memory_use_{context_};
   disk_mistakes disks_{context_};

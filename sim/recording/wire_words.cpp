@@ -55,6 +55,8 @@ std::string data_words(const std::string& bytes, const more_words& more) {
       return absl::StrCat(e.keep_alives().sessions_size(), " keep-alives");
     case log::Entry::kCloseSession:
       return absl::StrCat("session ", e.close_session().session(), " closes");
+    case log::Entry::kCompare:
+      return absl::StrCat("compare the states from resource ", e.compare().resource());
     case log::Entry::BODY_NOT_SET:
       break;
   }
@@ -94,6 +96,8 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "ping";
     case wire::Request::kTransferLeadership:
       return "hands leadership over to " + r.transfer_leadership().to();
+    case wire::Request::kFinishUpgrade:
+      return "finishes the upgrade";
     case wire::Request::kRemoveMember:
       return "removes " + r.remove_member().name();
     case wire::Request::kSnapshot:
@@ -149,6 +153,8 @@ std::string response_words(const wire::Response& r) {
       return "status";
     case wire::Response::kPong:
       return "pong";
+    case wire::Response::kUpgradeFinished:
+      return "upgrade finished" + failed(r.upgrade_finished().code());
     case wire::Response::kMemberRemoved:
       return "member removed" + failed(r.member_removed().code());
     case wire::Response::kLeadershipTransferred:
@@ -193,6 +199,8 @@ std::string frame_words(const net::frame& f, const more_words& more) {
       return "asks for a part of a snapshot";
     case net::frame_type::snapshot_part:
       return "part of a snapshot";
+    case net::frame_type::state_hashes:
+      return "hashes of a slice of its state";
     case net::frame_type::direct_request:
       return "message to another client";
     case net::frame_type::direct_reply:

@@ -4,6 +4,8 @@
 #include "sim/resources/operation_words.hpp"
 #include "sim/resources/resource_type.hpp"
 
+#include "resources/map/machine.hpp"
+
 #include <absl/status/status.h>
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
@@ -24,6 +26,16 @@ const task* command_of(const std::vector<task>& tasks) {
 
 bool removes(const std::vector<task>& tasks) {
   return !tasks.empty() && tasks.back().kind == task_kind::deleted;
+}
+
+// The commands that later versions have added to the types of the catalog.
+resources::type_version first_version_with(std::string_view type, std::string_view command) {
+  using map_machine = resources::map::machine;
+  const resources::op_list<resources::map::proto::Follow> follow;
+  return type == map_machine::type_name
+                 && resources::is_one_of<map_machine::commands>(follow, command)
+             ? 1
+             : 0;
 }
 
 // Sessions do not see the order in which others are told.
@@ -55,13 +67,17 @@ std::string show_events(const resource_name& of, const std::vector<specified_eve
 }  // namespace
 
 specified_machine::specified_machine(
-    std::string name, std::unique_ptr<resources::machine_host> machine)
+    std::string name,
+    std::unique_ptr<resources::machine_host> machine,
+    resources::type_version version)
     : resource_{std::move(name), std::string(machine->type_name())},
       machine_(std::move(machine)),
-      specification_(specify(resource_.type)) {}
+      specification_(specify(resource_.type)),
+      version_(version) {}
 
 resources::batch_results specified_machine::run(
     resources::clock_mark mark, std::vector<task> tasks) {
+  if (!tasks.empty() && tasks.back().kind == task_kind::upgraded) version_ = tasks.back().version;
   const std::vector<task> asked = specification_ == nullptr ? std::vector<task>{} : tasks;
   auto clock = std::make_shared<const std::vector<resources::clock_mark>>(1, mark);
   auto results = machine_->run({std::move(clock), std::move(tasks)});
@@ -84,8 +100,12 @@ specified_machine::done specified_machine::specified(
     if (t.kind == task_kind::session_closed) ended.insert(t.session);
   }
   if (!ended.empty()) specification_->end_sessions(ended);
-  if (const task* const c = command_of(tasks))
-    all.answer = specification_->command(c->session, c->operation.view());
+  if (const task* const c = command_of(tasks)) {
+    const std::string_view operation = c->operation.view();
+    all.answer = version_ < first_version_with(resource_.type, operation)
+                     ? specified_answer{absl::StatusCode::kInvalidArgument, {}}
+                     : specification_->command(c->session, operation);
+  }
   if (removes(tasks)) specification_->remove();
   all.events = specification_->take_events();
   sort_by_session(all.events);

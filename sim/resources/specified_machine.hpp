@@ -22,8 +22,11 @@ namespace atomix::sim {
 /// of the catalog is compared with that one's.
 class specified_machine {
  public:
-  /// Requires: not null.
-  specified_machine(std::string name, std::unique_ptr<resources::machine_host> machine);
+  /// Requires: `machine` is not null, and begins at `version`.
+  specified_machine(
+      std::string name,
+      std::unique_ptr<resources::machine_host> machine,
+      resources::type_version version = resources::newest_version);
 
   /// One entry; at most one of `tasks` is no end of a session, and that is the last one.
   [[nodiscard]] resources::batch_results run(
@@ -34,6 +37,8 @@ class specified_machine {
       session_id session, log_time now, std::string_view operation);
   /// When either of the two has something to do.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
+  /// That is in force.
+  [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
   /// In one sentence, where they parted first; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
@@ -63,6 +68,7 @@ class specified_machine {
   resource_name resource_;
   std::unique_ptr<resources::machine_host> machine_;
   std::unique_ptr<specification> specification_;  // null: there is none
+  resources::type_version version_;
   std::optional<log_time> deadline_;
   std::string disagreement_;
 };

@@ -85,6 +85,14 @@ constexpr zoo_entry zoo_entries[] = {
     {"M75", bug::old_release_forgets_grant, 3, "old-release-forgets-grant", "the release of an older grant makes a handle forget the lock that it holds", "", {}},
     {"M76", bug::refilled_cache_keeps_keys, 3, "refilled-cache-keeps-keys", "a cache that is filled anew keeps removed keys", "", {}},
     {"M77", bug::bus_message_sent_twice, 3, "bus-message-sent-twice", "a message goes to the next consumer although the first may have it", "", {}},
+    {"M78", bug::own_version_applied, 1, "own-version-applied", "new resources run the program's own version of their type, not the one in force", "", {}},
+    {"M79", bug::resources_not_upgraded, 2, "resources-not-upgraded", "resources that exist stay at their version when the next one comes on", "", {}},
+    {"M80", bug::features_come_unasked, 1, "features-come-unasked", "a feature comes on as soon as all members have it", "", {}},
+    {"M81", bug::format_1_has_all_types, 3, "format-1-has-all-types", "a member applies a newer type in a log of format 1", "", {}},
+    {"M82", bug::absent_member_ignored, 2, "absent-member-ignored", "a feature comes on although a member that is away lacks it", "", {}},
+    {"M83", bug::exception_stops_applier, 2, "exception-stops-applier", "after an exception of a machine nothing is applied any more", "", {}},
+    {"M84", bug::snapshot_needs_own_version, 2, "snapshot-needs-own-version", "a program refuses the snapshots of an earlier version of a type", "", {}},
+    {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
 };
 // clang-format on
 

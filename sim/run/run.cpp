@@ -9,6 +9,7 @@
 #include "sim/history/log_order_check.hpp"
 #include "sim/operator/cluster_operator.hpp"
 #include "sim/recording/recorder.hpp"
+#include "sim/run/callback_check.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/run/record_calls.hpp"
 #include "sim/run/run_record.hpp"
@@ -34,7 +35,7 @@ constexpr std::size_t configurations_max = 20'000;
 constexpr sim_duration time_to_miss_others = 15 * second;
 
 /// Thrown out of the step that broke an invariant; the finding says which.
-struct broken_invariant {};
+struct broken_invariant : check_abort {};
 
 /// A broken invariant ends the run and not the process.
 class invariants final : public check_listener {
@@ -64,10 +65,15 @@ class simulation {
         recorder_(recorder_if_asked()),
         book_([this] { return world_.now(); }, names_of_clients(what.cluster.clients)),
         network_(world_, findings_),
-        cluster_(world_, network_, findings_, what.cluster, system_->machines()),
+        cluster_(
+            world_,
+            network_,
+            findings_,
+            what.cluster,
+            {system_->machines(), system_->older_machines()}),
         workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
         faults_(world_, network_, cluster_),
-        operator_({world_, network_, cluster_, faults_, findings_}),
+        operator_({world_, network_, cluster_, faults_, findings_}, book_),
         injector_(world_, cluster_, faults_, operator_) {
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
@@ -345,6 +351,7 @@ class simulation {
   std::unique_ptr<recorder> recorder_;  // null unless the run is written down
   findings findings_{world_};
   invariants invariants_{findings_};
+  callback_check callbacks_{findings_};
   std::unique_ptr<system_under_test> system_ = about_.begin(findings_);
   history book_;  // hears the last of sessions that end with the cluster
   network network_;
@@ -371,7 +378,9 @@ scenario scenario_of(const run_options& options) {
        options.faults,
        options.disks_lie,
        options.about == nullptr ? 0 : options.about->programs.size(),
-       options.focus});
+       options.focus,
+       options.about != nullptr && options.about->has_versions,
+       options.about != nullptr && options.about->has_upgrade});
 }
 
 run_report run(const run_options& options) {

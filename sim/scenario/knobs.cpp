@@ -111,4 +111,23 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 4)) drawn.scripted_drill = chance.between(1, scripted_drills);
 }
 
+void draw_comparison(prng chance, cluster_options& drawn) {
+  if (!chance.chance(1, 4)) return;
+  drawn.compare_ms = draw_step(chance, 50, 3, 2);
+  drawn.compared_bytes = draw_step(chance, 1, 20, 3);
+}
+
+void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn) {
+  const bool goes_back = chance.chance(1, 2);
+  if (goes_back) drawn.rollbacks = chance.between(1, drawn.older_programs);
+  // Going back and upgrading again must fit into the run, too.
+  const std::uint64_t parts = draw_step(chance, goes_back ? 3 : 1, 2, 2);
+  drawn.upgrade_ms = std::max<std::uint64_t>(time / millisecond / parts, 1);
+}
+
+void draw_finish(prng chance, cluster_options& drawn) {
+  if (!drawn.has_upgrade() || chance.chance(3, 5)) return;
+  drawn.finish = chance.chance(1, 2) ? finish_after_faults : finish_never;
+}
+
 }  // namespace atomix::sim

@@ -47,6 +47,12 @@ void each_knob(Options& o, Visit visit) {
   visit("storage_steps", o.storage_steps);
   visit("core_rounds", o.core_rounds);
   visit("scripted_drill", o.scripted_drill);
+  visit("older_types", o.older_types);
+  visit("upgrade_ms", o.upgrade_ms);
+  visit("rollbacks", o.rollbacks);
+  visit("finish", o.finish);
+  visit("compare_ms", o.compare_ms);
+  visit("compared_bytes", o.compared_bytes);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
@@ -69,5 +75,11 @@ void draw_session_limits(prng chance, cluster_options& drawn);
 /// What takes much data or time to reach with usual settings: snapshots in many slices and parts,
 /// large containers, the limits of resources, sessions that end at any delay, the drills.
 void draw_extremes(prng chance, cluster_options& drawn);
+/// How often replicas compare their states, and in how small slices.
+void draw_comparison(prng chance, cluster_options& drawn);
+/// How fast the older programs are replaced in a run of this length, and which come back.
+void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn);
+/// When the operator finishes the upgrade, if there is one.
+void draw_finish(prng chance, cluster_options& drawn);
 
 }  // namespace atomix::sim

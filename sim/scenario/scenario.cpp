@@ -160,8 +160,11 @@ bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chanc
 }
 
 /// What disks and programs the replicas begin with.
-void draw_beginning(const world& w, bool may_be_old, scenario& drawn) {
-  if (drawn.cluster.before.term != 0) drawn.cluster.format_1 = w.chance_for("format").below(2);
+void draw_beginning(
+    const world& w, const scenario_limits& limits, bool may_be_old, scenario& drawn) {
+  // No program of format 1 had versions of types.
+  if (drawn.cluster.before.term != 0 && !limits.has_versions && !limits.has_upgrade)
+    drawn.cluster.format_1 = w.chance_for("format").below(2);
   // All must meet to form a cluster. Then nobody is left out in the end.
   const bool all_come_back = drawn.faults.end().has_value();
   if (drawn.focus == run_focus::forming || (all_come_back && w.chance_for("blank").chance(1, 6))) {
@@ -172,11 +175,17 @@ void draw_beginning(const world& w, bool may_be_old, scenario& drawn) {
   }
   // What all programs must have before it is used; until then calls to it are refused.
   prng programs = w.chance_for("older programs");
-  if (all_come_back && may_be_old && programs.chance(1, 6)) {
-    drawn.cluster.older_programs =
-        programs.between(1, (std::uint64_t{1} << drawn.cluster.replicas) - 1);
+  const bool is_format_1 = drawn.cluster.format_1 != 0;
+  const std::uint64_t all = (std::uint64_t{1} << drawn.cluster.replicas) - 1;
+  if (limits.has_upgrade
+      || (all_come_back && may_be_old && programs.chance(1, is_format_1 ? 3 : 6))) {
+    const std::uint64_t some = programs.between(1, all);
+    drawn.cluster.older_programs = limits.has_upgrade || programs.chance(1, 2) ? all : some;
+    drawn.cluster.older_types = limits.has_upgrade || is_format_1 || programs.chance(1, 2) ? 1 : 0;
     drawn.core = ~std::uint64_t{0};
+    draw_upgrade(w.chance_for("upgrade steps"), limits.time, drawn.cluster);
   }
+  if (may_be_old || limits.has_upgrade) draw_finish(w.chance_for("finish"), drawn.cluster);
 }
 
 /// Runs with a fault-free window get no focus: its faults would fill the window.
@@ -199,6 +208,8 @@ void complete(scenario_limits& limits, prng size) {
     // Tests of users' machines have an operator only if they name its faults.
     std::erase_if(limits.kinds, needs_operator);
   }
+  // An upgrade needs all members.
+  if (limits.has_upgrade) std::erase_if(limits.kinds, costs_replicas);
 }
 
 std::string counted_noun(std::size_t n, std::string_view one) {
@@ -247,7 +258,7 @@ scenario draw_scenario(scenario_limits limits) {
   const bool own_programs = limits.programs != 0;
   // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
   prng lulls = w.chance_for("quiet");
-  const bool may_be_quiet = lulls.chance(1, 6);
+  const bool may_be_quiet = lulls.chance(1, 6) && !limits.has_upgrade;
   scenario drawn;
   limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
   draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
@@ -268,6 +279,8 @@ scenario draw_scenario(scenario_limits limits) {
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
   if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
+  if (!own_programs || limits.has_upgrade)
+    draw_comparison(w.chance_for("comparison"), drawn.cluster);
   draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
   const plan_limits plan{
@@ -289,7 +302,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (std::any_of(
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
-  draw_beginning(w, !quiet && !own_programs, drawn);
+  draw_beginning(w, limits, !quiet && !own_programs, drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))

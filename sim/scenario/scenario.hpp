@@ -57,6 +57,8 @@ struct scenario_limits {
   std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
   /// Empty: drawn, if all kinds of faults are allowed.
   std::optional<run_focus> focus = run_focus::none;
+  bool has_versions = false;  ///< these two as in `topic`
+  bool has_upgrade = false;
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

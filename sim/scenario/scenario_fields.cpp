@@ -64,6 +64,12 @@ constexpr number_field number_fields[] = {
     {"storage_steps", 0, 10'000, may_be_absent},
     {"core_rounds", 0, 100'000, may_be_absent},
     {"scripted_drill", 0, scripted_drills, may_be_absent},
+    {"older_types", 0, 1, may_be_absent},
+    {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
+    {"rollbacks", 0, (1U << machines_max) - 1, may_be_absent},
+    {"finish", finish_soon, finish_never, may_be_absent},
+    {"compare_ms", 50, duration_max / millisecond, may_be_absent},
+    {"compared_bytes", 1, 4U << 20U, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},

@@ -40,6 +40,9 @@ class machine_type {
   virtual void add_to(
       resources::machine_registry& machines, const claim_listener& broken) const = 0;
   [[nodiscard]] virtual told_operation tell(bool is_query, std::string_view operation) const = 0;
+  [[nodiscard]] virtual std::string_view name() const = 0;
+  [[nodiscard]] virtual resources::type_version version() const = 0;
+  [[nodiscard]] virtual bool has_claims() const = 0;
 };
 
 /// What must hold of a machine, whatever happened.
@@ -58,7 +61,10 @@ class checked_machine_host final : public resources::machine_host {
   [[nodiscard]] std::string_view type_name() const override { return host_.type_name(); }
   [[nodiscard]] resources::batch_results run(const resources::batch& work) override {
     resources::batch_results results = host_.run(work);
-    if (work.clock->empty()) return results;
+    for (const resources::task& each : work.tasks)
+      if (each.kind == resources::task_kind::upgraded) in_force_ = each.version;
+    // Before its own version, an earlier class holds the state, or added fields have no meaning.
+    if (work.clock->empty() || in_force_ < own_version()) return results;
     for (const claim_on<M>& each : claims_) {
       if (!each.holds(host_.machine())) broken_(each.claim, work.clock->back().index);
     }
@@ -72,6 +78,16 @@ class checked_machine_host final : public resources::machine_host {
     return host_.undoes(operation);
   }
   [[nodiscard]] std::uint64_t state_hash() const override { return host_.state_hash(); }
+  void walk_slice(resources::state_slice& slice) const override { host_.walk_slice(slice); }
+  [[nodiscard]] resources::type_version own_version() const override { return host_.own_version(); }
+  [[nodiscard]] resources::type_version version_with(
+      resources::operation_kind kind, std::string_view operation) const override {
+    return host_.version_with(kind, operation);
+  }
+  void begin_at(resources::type_version version) override {
+    in_force_ = version;
+    host_.begin_at(version);
+  }
   [[nodiscard]] std::optional<std::string> save() const override { return host_.save(); }
   [[nodiscard]] std::string state_shape() const override { return host_.state_shape(); }
   [[nodiscard]] bool load(std::string_view saved) override { return host_.load(saved); }
@@ -80,6 +96,7 @@ class checked_machine_host final : public resources::machine_host {
   resources::typed_machine_host<M> host_;
   std::vector<claim_on<M>> claims_;
   claim_listener broken_;
+  resources::type_version in_force_ = resources::newest_version;
 };
 
 template <resources::replicated_machine M>
@@ -101,10 +118,15 @@ class machine_type_of final : public machine_type {
       if (!argument.is_nil()) told.argument = checker::to_text(argument);
     };
     static_cast<void>(
-        is_query ? resources::decode_op(typename M::queries{}, operation, tell_one)
+        is_query ? resources::decode_op(resources::queries_of<M>{}, operation, tell_one)
                  : resources::decode_op(typename M::commands{}, operation, tell_one));
     return told;
   }
+  [[nodiscard]] std::string_view name() const override { return M::type_name; }
+  [[nodiscard]] resources::type_version version() const override {
+    return resources::version_of<M>;
+  }
+  [[nodiscard]] bool has_claims() const override { return !claims.empty(); }
 };
 
 }  // namespace atomix::testing

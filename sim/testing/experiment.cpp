@@ -3,6 +3,7 @@
 
 #include "raft/base/check.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::testing {
@@ -41,6 +42,28 @@ resources::machine_registry experiment::machines(const claim_listener& broken) c
   for (const auto& [name, type] : types_)
     type->add_to(all, broken);
   return all;
+}
+
+resources::machine_registry experiment::older_machines(const claim_listener& broken) const {
+  resources::machine_registry all = machines(broken);
+  for (const auto& [name, type] : older_types_)
+    type->add_to(all, broken);
+  return all;
+}
+
+bool experiment::has_versions() const {
+  return std::ranges::any_of(types_, [](const auto& each) { return each.second->version() > 0; });
+}
+
+std::string experiment::mistake() const {
+  if (programs_.empty()) return "an experiment needs a program that makes calls";
+  for (const auto& [id, type] : classes_) {
+    const std::string name{type->name()};
+    const bool is_older = older_types_.contains(name) && older_types_.at(name) == type;
+    if (type->has_claims() && !is_older && types_.at(name) != type)
+      return "an invariant of the type '" + name + "' is about a class that no replica runs";
+  }
+  return {};
 }
 
 told_operation experiment::tell(

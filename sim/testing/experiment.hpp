@@ -19,6 +19,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <typeindex>
 #include <utility>
 #include <vector>
 
@@ -39,13 +40,35 @@ class experiment {
   using model_maker = std::function<std::unique_ptr<checker::model>()>;
 
   /// Replicas know this type of resource; those of the catalog they know anyway.
-  template <resources::replicated_machine M>
+  template <class M>
   experiment& machine() {
-    static_cast<void>(type_of<M>());
+    if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
+    return *this;
+  }
+  template <resources::has_unordered_state M>
+  ATOMIX_WARN_OF_UNORDERED_STATE experiment& machine() {
+    if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
+    return *this;
+  }
+  /// Tests a rolling upgrade of a type. In each run the replicas begin with `Old`, and are
+  /// restarted with `New` during the faults; some go back while that is allowed. The version of
+  /// `New` comes on when a call needs it or the operator finishes the upgrade. Until all replicas
+  /// have it, such a call fails with invalid_argument.
+  template <class Old, class New>
+  experiment& upgrade() {
+    if constexpr (resources::check_machine<Old>() && resources::check_machine<New>()) {
+      static_assert(
+          std::string_view{Old::type_name} == New::type_name
+              && resources::version_of<Old> <= resources::version_of<New>,
+          "upgrade<Old, New>() needs two releases of one type, the older one first.");
+      older_types_[std::string(Old::type_name)] = class_of<Old>();
+      types_[std::string(New::type_name)] = class_of<New>();
+    }
     return *this;
   }
   /// `holds` is asked on every replica after each batch of commands, and after every single one
-  /// when the log is replayed in the end. Knows the type, as with `machine`.
+  /// when the log is replayed in the end. Knows the type, as with `machine`. During an `upgrade` it
+  /// is asked only where M runs and M's own version is in force.
   template <resources::replicated_machine M>
   experiment& invariant(std::string claim, std::function<bool(const M&)> holds) {
     type_of<M>().claims.push_back({std::move(claim), std::move(holds)});
@@ -87,19 +110,33 @@ class experiment {
   [[nodiscard]] const last_look& look() const { return look_; }
   [[nodiscard]] const std::map<std::string, model_maker>& models() const { return models_; }
   [[nodiscard]] resources::machine_registry machines(const claim_listener& broken) const;
+  /// The same before the upgrade.
+  [[nodiscard]] resources::machine_registry older_machines(const claim_listener& broken) const;
+  [[nodiscard]] bool has_upgrade() const { return !older_types_.empty(); }
+  [[nodiscard]] bool has_versions() const;
+  /// Why it cannot be run; empty if it can.
+  [[nodiscard]] std::string mistake() const;
   /// Of this type; nothing is told of one that is not the user's.
   [[nodiscard]] told_operation tell(
       const std::string& type, bool is_query, std::string_view operation) const;
 
  private:
   template <class M>
-  machine_type_of<M>& type_of() {
-    auto& known = types_[std::string(M::type_name)];
+  std::shared_ptr<machine_type> class_of() {
+    auto& known = classes_[typeid(M)];
     if (known == nullptr) known = std::make_shared<machine_type_of<M>>();
+    return known;
+  }
+  template <class M>
+  machine_type_of<M>& type_of() {
+    const std::shared_ptr<machine_type> known = class_of<M>();
+    types_.try_emplace(std::string(M::type_name), known);
     return static_cast<machine_type_of<M>&>(*known);
   }
 
-  std::map<std::string, std::shared_ptr<machine_type>> types_;
+  std::map<std::type_index, std::shared_ptr<machine_type>> classes_;
+  std::map<std::string, std::shared_ptr<machine_type>> types_;        // those that replicas run
+  std::map<std::string, std::shared_ptr<machine_type>> older_types_;  // and before the upgrade
   std::vector<named_program> programs_;
   last_look look_;
   std::map<std::string, model_maker> models_;

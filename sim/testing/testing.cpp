@@ -32,7 +32,7 @@ finding finding_of(const sim::violation& v) {
 class campaign {
  public:
   explicit campaign(const experiment_maker& what) : topic_(topic_of(what, sums_)) {
-    if (topic_->programs.empty()) give_up("an experiment needs a program that makes calls");
+    if (std::string mistake = what().mistake(); !mistake.empty()) give_up(std::move(mistake));
     play_.about = topic_;
     play_.checkpoints = true;
   }

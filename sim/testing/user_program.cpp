@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/user_program.hpp"
 
+#include "resources/handle/callback_guard.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <utility>
@@ -55,9 +57,10 @@ void user_program::operate() {
     running_ = what_.coroutine(*this);
     return running_.start([this](const std::exception_ptr& failure) { ended(failure); });
   }
-  what_.call(*this, [this, alive = alive_] {
+  const auto done = [this, alive = alive_] {
     if (*alive) ended(nullptr);
-  });
+  };
+  resources::run_callback({"A client program"}, [&] { what_.call(*this, done); });
 }
 
 void user_program::ended(const std::exception_ptr& failure) {

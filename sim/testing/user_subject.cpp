@@ -18,14 +18,9 @@ class user_subject final : public sim::system_under_test {
   user_subject(experiment what, sim::findings& f, std::shared_ptr<tally> sums)
       : experiment_(std::move(what)), found_(f), calls_(f), sums_(std::move(sums)) {}
 
-  resources::machine_registry machines() override {
-    return experiment_.machines([&f = found_](const std::string& claim, index_t index) {
-      const sim::world& w = f.where();
-      f.add(
-          claim,
-          absl::StrCat("does not hold after everything up to index ", index.value()),
-          w.running().is_none() ? "the log, replayed" : w.name_of(w.running()));
-    });
+  resources::machine_registry machines() override { return experiment_.machines(on_broken()); }
+  resources::machine_registry older_machines() override {
+    return experiment_.older_machines(on_broken());
   }
 
   [[nodiscard]] sim::more_words words() const override {
@@ -54,6 +49,16 @@ class user_subject final : public sim::system_under_test {
   }
 
  private:
+  [[nodiscard]] claim_listener on_broken() const {
+    return [&f = found_](const std::string& claim, index_t index) {
+      const sim::world& w = f.where();
+      f.add(
+          claim,
+          absl::StrCat("does not hold after everything up to index ", index.value()),
+          w.running().is_none() ? "the log, replayed" : w.name_of(w.running()));
+    };
+  }
+
   experiment experiment_;
   sim::findings& found_;
   call_book calls_;
@@ -68,6 +73,8 @@ std::shared_ptr<const sim::topic> topic_of(
   const experiment once = make();
   for (const experiment::named_program& each : once.programs())
     made->programs.push_back(each.name);
+  made->has_versions = once.has_versions();
+  made->has_upgrade = once.has_upgrade();
   made->begin = [make, sums](sim::findings& f) -> std::unique_ptr<sim::system_under_test> {
     return std::make_unique<user_subject>(make(), f, sums);
   };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/workload/system_under_test.hpp"
 
+#include "sim/cluster/score_machines.hpp"
 #include "sim/resources/resource_type.hpp"
 #include "sim/workload/resource_program.hpp"
 
@@ -11,7 +12,12 @@ namespace {
 
 class catalog_system final : public system_under_test {
  public:
-  resources::machine_registry machines() override { return resources::builtin_machines(); }
+  resources::machine_registry machines() override {
+    return with_last_score(resources::builtin_machines());
+  }
+  resources::machine_registry older_machines() override {
+    return with_first_score(resources::builtin_machines());
+  }
   std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) override {
     const auto types = resource_types();

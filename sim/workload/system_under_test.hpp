@@ -29,6 +29,8 @@ class system_under_test {
 
   /// What replicas know, and the replay of their log.
   [[nodiscard]] virtual resources::machine_registry machines() = 0;
+  /// What they know before an upgrade.
+  [[nodiscard]] virtual resources::machine_registry older_machines() { return machines(); }
   /// The program at that position of `topic::programs`, for one client.
   [[nodiscard]] virtual std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) = 0;
@@ -44,6 +46,8 @@ struct topic {
   /// Names of former programs in old plans, and which take their place.
   std::map<std::string, std::string> replaced = {};
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
+  bool has_versions = false;  ///< a user's type has a version above 0
+  bool has_upgrade = false;   ///< all runs upgrade a user's type
 };
 
 /// The resources of the catalog: a program for each type, and one for all of them.

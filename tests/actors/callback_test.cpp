@@ -3,6 +3,10 @@
 #include "actors/runtime/callback_strand.hpp"
 #include "actors/runtime/callback_thread.hpp"
 
+#include "resources/bus/bus.hpp"
+
+#include <stdexcept>
+
 #include "tests/actors/running_cluster.hpp"
 
 namespace atomix {
@@ -111,6 +115,101 @@ TEST(callbacks, that_work_do_not_hold_up_losses_and_states) {
   servers.stop(0);
   EXPECT_TRUE(await(stopped.get_future()).ok());
   EXPECT_TRUE(states.await(session_state::expired));
+}
+
+TEST(callback_strand, goes_on_after_an_exception) {
+  const auto thread = std::make_shared<actors::callback_thread>();
+  const auto strand = std::make_shared<actors::callback_strand>(thread);
+  const promise<void> next;
+  strand->post([] { throw 7; });
+  strand->post([next] { next.set(absl::OkStatus()); });
+  EXPECT_TRUE(await(next.get_future()).ok());
+  strand->finish();
+  thread->finish();
+}
+
+void throw_from_callbacks(const client& thrower, const client& other) {
+  thrower.on_state_change([](session_state) { throw 7; });
+  const auto seen = std::make_shared<log_of<std::int64_t>>();
+  const auto n = thrower.get<counter>("n");
+  const subscription ears = n.on_change([seen](const counter_change& change) {
+    seen->add(change.new_value);
+    throw std::out_of_range{"map::at"};
+  });
+  ASSERT_TRUE(await(ears.ready()).ok());
+  const auto written = other.get<counter>("n");
+  ASSERT_TRUE(await(written.set(1)).ok());
+  ASSERT_TRUE(await(written.set(2)).ok());
+  ASSERT_TRUE(await(written.events_handled()).ok());
+  EXPECT_EQ(seen->all(), (std::vector<std::int64_t>{1, 2}));
+
+  const promise<void> later;
+  const auto added = n.increment_and_get();
+  added.then([](const auto&) { throw 7; });
+  added.then([later](const auto& sum) { later.set(sum.status()); });
+  EXPECT_TRUE(await(later.get_future()).ok());
+
+  const auto shop = thrower.get<bus>("shop");
+  ASSERT_TRUE(await(shop.open("127.0.0.1:0")).ok());
+  const bus_consumer consumer =
+      shop.consume("t", [](const std::string&) -> std::string { throw 7; });
+  ASSERT_TRUE(await(consumer.ready()).ok());
+  const absl::Status sent = await(other.get<bus>("shop").send("t", "", long_enough)).status();
+  EXPECT_TRUE(absl::IsInternal(sent)) << sent;
+  EXPECT_EQ(certainty_of(sent), certainty::unknown);
+  EXPECT_EQ(thrower.state(), session_state::connected);
+}
+
+TEST(callbacks, that_throw_end_neither_a_thread_nor_the_session) {
+  for (const bool has_threads : {true, false}) {
+    SCOPED_TRACE(has_threads ? "with callback threads" : "without callback threads");
+    started_cluster servers{1};
+    auto options = servers.how_to_connect();
+    options.callback_threads = has_threads;
+    log_of<session_state> states;
+    auto thrower = running_cluster::connect(options);
+    throw_from_callbacks(thrower, servers.connect());
+    thrower.on_state_change([&](session_state now) { states.add(now); });
+    thrower.close();
+    EXPECT_TRUE(states.await(session_state::closed)) << "after a listener that throws";
+  }
+}
+
+TEST(callbacks, of_a_replica_throw_into_its_log) {
+  started_cluster servers{1};
+  const auto n = servers.at(0).get<counter>("n");
+  const subscription ears = n.on_change([](const counter_change&) { throw 7; });
+  ASSERT_TRUE(await(ears.ready()).ok());
+  const auto added = n.increment_and_get();
+  const auto changed = transform<void>(added, [](const auto&) -> absl::Status { throw 7L; });
+  EXPECT_TRUE(absl::IsInternal(await(changed)));
+  EXPECT_TRUE(servers.said("A listener of 'n' threw int"));
+  EXPECT_TRUE(servers.said("A function of transform threw long"));
+  EXPECT_EQ(await(n.increment_and_get()).value_or(0), 2);
+}
+
+TEST(callbacks, a_log_function_that_throws_does_not_stop_its_replica) {
+  running_cluster servers{1};
+  log_of<std::string> lines;
+  auto options = servers.options(0);
+  options.log = [&lines](std::string_view, std::string_view sentence) {
+    lines.add(std::string{sentence});
+    throw 7;
+  };
+  const auto member = replica::start(options);
+  ASSERT_TRUE(member.ok()) << member.status();
+  EXPECT_EQ(await(member->get<counter>("n").increment_and_get()).value_or(0), 1);
+  EXPECT_FALSE(lines.all().empty());
+}
+
+TEST(callbacks, a_receiver_that_throws_fails_the_download_of_a_snapshot) {
+  started_cluster servers{1};
+  ASSERT_TRUE(await(servers.at(0).get<counter>("n").set(1)).ok());
+  const absl::Status saved = client::save_snapshot(
+      servers.server(0), 1, long_enough, [](std::string_view, std::uint64_t) -> absl::Status {
+        throw 7;
+      });
+  EXPECT_EQ(saved.message(), "The receiver of a snapshot threw int");
 }
 
 }  // namespace

@@ -96,24 +96,42 @@ TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once)
 }
 
 struct throwing_machine : maximum_machine {
-  void apply(resources::commit_context&, const proto::Set&) {
-    throw std::out_of_range{"no such key"};
+  void apply(resources::commit_context& c, const proto::Set& op) {
+    if (op.value() == 1) throw std::out_of_range{"no such key"};
+    if (op.value() == 7) throw std::bad_alloc{};
+    if (op.value() == 8) return c.fail(absl::NotFoundError(std::string(65U << 20U, 'x')));
+    maximum_machine::apply(c, op);
   }
 };
 
-TEST(users_machine, that_throws_ends_the_replica_with_the_reason) {
-  running_cluster servers{1};
-  replica_options options = servers.options(0);
-  auto machines = std::make_shared<resources::machine_registry>(resources::builtin_machines());
-  machines->add<throwing_machine>();
-  options.machines = machines;
-  const auto member = replica::start(options);
-  ASSERT_TRUE(member.ok()) << member.status();
-  const auto never_answered = member->get<maximum>("m").offer(1);
-  EXPECT_EQ(member->wait(), absl::UnknownError("an exception was not caught: no such key"));
+TEST(users_machine, that_throws_fails_the_call_and_the_cluster_goes_on) {
+  running_cluster servers{3};
+  start_with<throwing_machine>(servers);
+  const auto c = servers.connect();
+  const absl::Status failed = await(c.get<maximum>("m").offer(1)).status();
+  EXPECT_TRUE(absl::IsInternal(failed)) << failed;
+  EXPECT_EQ(certainty_of(failed), certainty::unknown);
+  EXPECT_TRUE(servers.said("resource 'm': the maximum threw an exception in"));
+  EXPECT_EQ(*await(c.get<maximum>("m").offer(2)), 2);
+  EXPECT_EQ(servers.at(servers.leader()).status(long_enough)->local.machine_exceptions, 1U);
 }
 
-TEST(users_machine, that_throws_ends_a_recovery_with_the_reason) {
+TEST(users_machine, whose_error_fits_no_frame_has_it_cut) {
+  running_cluster servers{1};
+  start_with<throwing_machine>(servers);
+  const absl::Status failed = await(servers.connect().get<maximum>("m").offer(8)).status();
+  EXPECT_TRUE(absl::IsNotFound(failed));
+  EXPECT_EQ(failed.message().size(), 64U << 10U);
+}
+
+TEST(users_machine, without_memory_ends_the_replica_with_the_reason) {
+  running_cluster servers{1};
+  start_with<throwing_machine>(servers);
+  const auto never_answered = servers.at(0).get<maximum>("m").offer(7);
+  EXPECT_TRUE(std::string(servers.at(0).wait().message()).starts_with("out of memory"));
+}
+
+TEST(users_machine, without_memory_ends_a_recovery_with_the_reason) {
   running_cluster servers{1};
   start_with<maximum_machine>(servers);
   ASSERT_TRUE(await(servers.connect().get<maximum>("m").offer(7)).ok());
@@ -123,7 +141,7 @@ TEST(users_machine, that_throws_ends_a_recovery_with_the_reason) {
   const auto outcome = recover({servers.options(0).directory, 0, machines}, [](const survivor&) {
     return absl::OkStatus();
   });
-  EXPECT_EQ(outcome.status(), absl::UnknownError("an exception was not caught: no such key"));
+  EXPECT_TRUE(std::string(outcome.status().message()).starts_with("out of memory"));
 }
 
 TEST(users_machine, is_not_dropped_by_a_recovery_that_does_not_have_it) {

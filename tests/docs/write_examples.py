@@ -3,7 +3,7 @@
 
 Usage: write_examples.py OUTPUT
 Each function begins with the README's first block, which connects. Blocks that use the simulator are left out: they are
-excerpts of examples/bank_test.cpp, which the test examples.installed runs.
+excerpts of examples/bank_test.cpp, which the test examples.installed runs. So is the page about examples/semaphore.
 """
 
 import re
@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCUMENTED_SERVERS = '"127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"'
+PAGE_OF_A_PROJECT = ROOT / "docs/resources/your_own_type.md"
 INCLUDE = re.compile(r"^#include.*$", re.M)
 # A variable that a block declares outside any braces.
 DECLARATION = re.compile(r"^\w[\w:<>, ]* (\w+) =", re.M)
@@ -34,7 +35,7 @@ class Block(NamedTuple):
 
 def blocks() -> list[Block]:
     found = []
-    for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]:
+    for path in [ROOT / "README.md", *sorted(set(ROOT.glob("docs/**/*.md")) - {PAGE_OF_A_PROJECT})]:
         text = path.read_text(encoding="utf-8")
         for match in re.finditer(r"^```cpp\n(.*?)^```$", text, re.S | re.M):
             found.append(Block(str(path.relative_to(ROOT)), text.count("\n", 0, match.start(1)) + 1, match[1]))

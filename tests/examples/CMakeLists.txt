@@ -1,10 +1,10 @@
 # The project as users build with it: `installed` as a package, with the examples; `subproject` as a part of theirs;
-# `headers`, each alone.
+# `headers`, each alone; `mistakes` in machines, which must not compile.
 set(atomix_link_flags "")
 if(ATOMIX_SANITIZER)
   set(atomix_link_flags "-fsanitize=${ATOMIX_SANITIZER}")
 endif()
-foreach(way installed subproject headers)
+foreach(way installed subproject headers mistakes)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
   set_tests_properties(
     examples.${way}

@@ -28,11 +28,12 @@ ROUNDS = 3
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
 from cluster import Process, call, free_ports, until  # noqa: E402
+import semaphore_cases  # noqa: E402
 
 
 def build_with_package(sources, build, *targets):
     # One project keeps the default linker, for which the order of libraries matters.
-    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build == EXAMPLES and shutil.which("mold") else []
+    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, semaphore_cases.BUILT) and shutil.which("mold") else []
     run("cmake", "-S", sources, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}",
         f"-DCMAKE_PREFIX_PATH={PREFIX}", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
         f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}", *linker)
@@ -46,6 +47,7 @@ def setUpModule():
     # All of examples/ but bank_test: that is built as the document says.
     builds = [(os.path.join(SOURCE, "examples"), EXAMPLES, "leader_election", "distributed_value", "distributed_lock",
                "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank"),
+              (os.path.join(SOURCE, "examples", "semaphore"), semaphore_cases.BUILT, "all"),
               (DOCUMENTED, os.path.join(DOCUMENTED, "build"), "all"),
               (os.path.join(SOURCE, "tests", "examples", "user_project"), USER_PROJECT, "app")]
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -223,6 +225,10 @@ class Examples(unittest.TestCase):
 
     def test_the_installed_program(self):
         self.assertIn("atomix ", call("--version").stdout)
+
+
+class Semaphore(semaphore_cases.Semaphore):
+    """In this module, so that setUpModule runs first."""
 
 
 if __name__ == "__main__":

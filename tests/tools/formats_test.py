@@ -45,7 +45,7 @@ class Formats(unittest.TestCase):
                     server.signal(signal.SIGTERM)
                     self.assertEqual(server.wait(), 0)
                 with open(os.path.join(folder, "identity"), encoding="utf-8") as file:
-                    self.assertIn("format 3" if number == "3" else "format 2", file.read())
+                    self.assertIn(f"format {number}", file.read(), "the earlier release can still open it")
 
 
 if __name__ == "__main__":

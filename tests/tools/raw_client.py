@@ -34,6 +34,19 @@ def encode(fields):
     return out
 
 
+def decode(data):
+    """{field number: int or bytes} of a Protobuf message that has only such fields. Of a repeated field, the last."""
+    rest, fields = iter(data), {}
+
+    def number(first):
+        return first if first < 128 else first & 127 | number(next(rest)) << 7
+
+    for first in rest:
+        key, value = number(first), number(next(rest))
+        fields[key >> 3] = bytes(next(rest) for _ in range(value)) if key & 7 == 2 else value
+    return fields
+
+
 class RawClient:
     def __init__(self, port, context):
         self.socket = context.wrap_socket(socket.create_connection(("127.0.0.1", port), PATIENCE), server_hostname="127.0.0.1")

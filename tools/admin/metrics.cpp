@@ -131,6 +131,15 @@ void add_clients(exposition& out, const member_status& s) {
     out.is(q.limit, label("queue", q.name));
 }
 
+void add_machines(exposition& out, const member_status& s) {
+  out.metric("atomix_machine_exceptions_total", "Exceptions that state machines have thrown.")
+      .is(s.local.machine_exceptions);
+  out.metric("atomix_state_differences", "Members whose state differs from this member's.")
+      .is(s.differences.size());
+  out.metric("atomix_pending_features", "Features that some members have, and that are not on.")
+      .is(s.pending_features.size());
+}
+
 void add_certificates(exposition& out, const local_figures& local) {
   if (local.certificate_expires_s == 0) return;
   out.metric("atomix_certificate_expiry_seconds", "Time until a certificate expires.");
@@ -193,6 +202,7 @@ std::string metrics_text(
   add_raft(out, s);
   if (health) add_verdict(out, *health);
   add_clients(out, s);
+  add_machines(out, s);
   add_certificates(out, s.local);
   out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);
   out.metric("atomix_state_bytes", "Size of the state in the newest snapshot.")

@@ -86,7 +86,12 @@ int run(const arguments& a) {
       member.name,
       " is now the only member of a new cluster. Recover ONE member only: each recovery makes a "
       "separate cluster. Never start the others with their old data directories. ",
-      start_commands({member.name, address, a.options.directory, member.cluster_name})));
+      start_commands(
+          {member.name,
+           address,
+           a.options.directory,
+           member.cluster_name,
+           member.missing_features})));
   return exit_ok;
 }
 

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix snapshot save FILE`, `inspect FILE` and `restore FILE --data DIR`.
-#include "actors/assembly/replica_actors.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/recovery.hpp"
+#include "actors/rules/missing_features.hpp"
 #include "actors/rules/replica_start.hpp"
-#include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
+#include "resources/access/machine.hpp"
+#include "resources/host/machine_registry.hpp"
 
-#include "raft/base/prng.hpp"
 #include "raft/storage/posix_file_system.hpp"
+#include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -48,6 +49,11 @@ absl::Status check_is_plain_file(const std::string& path) {
       absl::StrCat(path, " is compressed: unpack it with gunzip first."));
 }
 
+std::vector<std::string> missing_in(const raft::log_start& backup) {
+  return actors::missing_features(
+      backup.members, resources::access::with_rules(resources::builtin_machines()));
+}
+
 int inspect(const inspect_arguments& a) {
   if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
   const auto files = raft::posix_file_system(raft::file_access::read);
@@ -68,55 +74,35 @@ int inspect(const inspect_arguments& a) {
        {"members", absl::StrJoin(members, ",")},
        {"cluster", found->start.members.cluster}}};
   print_table(a.output, keys_of(lines.front()), lines);
+  if (const auto missing = missing_in(found->start); !missing.empty()) {
+    say(missing_features_text(missing)
+        + " Only a program that has it can run the restored member.");
+  }
   return exit_ok;
 }
 
-struct restore_arguments {
-  std::string file;
-  actors::restored_member as;
-  std::uint64_t above = 0;
-};
-
-prng random_numbers() {
-  actors::runtime runtime;
-  std::uint64_t seed = 0;
-  runtime.call([&seed](caf::actor_system&, const actors::world& outside) { seed = outside.seed; });
-  return prng{seed};
-}
-
-std::string drawn_uuid(prng& random) {
-  const std::uint64_t first = random.next();
-  return actors::uuid_of(first, random.next());
-}
-
-int restore(restore_arguments& a) {
-  if (const auto address = net::parse_address(a.as.address); !address.ok())
+int restore_backup(const restore_options& a) {
+  if (const auto address = net::parse_address(a.address); !address.ok())
     return fail(absl::StrCat("--address: ", std::string(address.status().message())));
-  if (actors::is_wildcard(a.as.address)) {
+  if (actors::is_wildcard(a.address)) {
     return fail(
         "--address: name the address where other machines reach this member, not all interfaces.");
   }
-  if (a.as.name.empty() || a.as.name.find_first_of(",=") != std::string::npos)
+  if (a.name.empty() || a.name.find_first_of(",=") != std::string::npos)
     return fail("--id: a name must not be empty, and must not contain a comma or an equals sign.");
-  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
+  if (auto s = check_is_plain_file(a.backup); !s.ok()) return fail(s);
   if (a.above >= actors::first_index_max)
     return fail("--above: the log must begin below 2^53. Give a lower number.");
-  const auto files = raft::posix_file_system();
-  // The backup may be read-only.
   const auto backups = raft::posix_file_system(raft::file_access::read);
-  const auto found = actors::inspect_snapshot(*backups, a.file);
-  if (!found.ok()) return fail(found.status());
-  prng random = random_numbers();
-  a.as.uuid = drawn_uuid(random);
-  a.as.cluster_uuid = drawn_uuid(random);
-  a.as.begins_behind = actors::first_index_above(std::max(found->start.id.index.value(), a.above));
-  if (auto s = actors::restore_snapshot(*backups, a.file, *files, a.as); !s.ok()) return fail(s);
-  print_record(
-      output_format::table, {{"directory", a.as.directory}, {"index", a.as.begins_behind.value()}});
+  const auto backup = raft::snapshot_reader::open(*backups, a.backup);
+  if (!backup.ok()) return fail(backup.status());
+  const auto index = restore(a);
+  if (!index.ok()) return fail(index.status());
+  print_record(output_format::table, {{"directory", a.directory}, {"index", *index}});
   say(absl::StrCat(
       "This is a new cluster of one member. Restore the backup on ONE machine only: each restore "
       "makes a separate cluster. ",
-      start_commands({a.as.name, a.as.address, a.as.directory, a.as.cluster_name})));
+      start_commands({a.name, a.address, a.directory, a.cluster, missing_in((*backup)->start())})));
   return exit_ok;
 }
 
@@ -148,31 +134,31 @@ void add_inspect(CLI::App& noun, int& exit_code) {
 }
 
 void add_restore(CLI::App& noun, int& exit_code) {
-  const auto a = std::make_shared<restore_arguments>();
-  a->as.cluster_name = "atomix";
+  const auto a = std::make_shared<restore_options>();
+  a->check_machines = false;  // the backup may have a user's types
   CLI::App* const verb = noun.add_subcommand(
       "restore",
       "Make the data directory of a new cluster of one member from a saved file.\n"
       "Do it on one machine only; the others join. A restore that failed can be repeated.\n"
       "Sessions of the old cluster end, and its clients and members are refused");
-  verb->add_option("FILE", a->file, "The saved file")->required();
+  verb->add_option("FILE", a->backup, "The saved file")->required();
   const auto needed =
       [verb](const char* name, std::string& value, const char* form, const char* what) {
         verb->add_option(name, value, what)->required()->option_text(form);
       };
-  needed("--data", a->as.directory, "DIR", "Data directory to make");
-  needed("--id", a->as.name, "NAME", "Name of the member");
-  needed("--address", a->as.address, "HOST:PORT", "Where others reach it");
+  needed("--data", a->directory, "DIR", "Data directory to make");
+  needed("--id", a->name, "NAME", "Name of the member");
+  needed("--address", a->address, "HOST:PORT", "Where others reach it");
   verb->add_option(
           "--cluster-name",
-          a->as.cluster_name,
+          a->cluster,
           "Name of the cluster; members and clients of others are refused")
       ->type_name("NAME")
       ->capture_default_str();
   verb->add_option(
           "--above", a->above, "The log begins behind this number at least, if clocks were wrong")
       ->type_name("NUMBER");
-  verb->callback([a, &exit_code] { exit_code = check_output(restore(*a)); });
+  verb->callback([a, &exit_code] { exit_code = check_output(restore_backup(*a)); });
 }
 
 }  // namespace

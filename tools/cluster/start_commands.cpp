@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cluster/start_commands.hpp"
 
+#include "actors/base/escaped_text.hpp"
 #include "actors/replica.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
@@ -27,10 +30,31 @@ std::string shell_option(const char* flag, const std::string& value) {
   return absl::StrCat(" ", flag, value.starts_with('-') ? "=" : " ", shell_word(value));
 }
 
+std::string start_options(const first_member& member, const std::string& address) {
+  return absl::StrFormat(
+      "%s Start the program that has it, with these replica_options:\n"
+      "  name \"%s\", directory \"%s\", address \"%s\", cluster \"%s\", no_new_cluster\n"
+      "Each other member has its own name and address, an empty directory, and join \"%s\".",
+      missing_features_text(member.missing_features),
+      member.name,
+      member.directory,
+      address,
+      member.cluster_name,
+      address);
+}
+
 }  // namespace
+
+std::string missing_features_text(const std::vector<std::string>& features) {
+  return absl::StrCat(
+      "The data use '",
+      actors::escaped(absl::StrJoin(features, "', '"), actors::sentence_bytes_max),
+      "', which this program does not have.");
+}
 
 std::string start_commands(const first_member& member) {
   const std::string address = member.address.empty() ? "HOST:PORT" : member.address;
+  if (!member.missing_features.empty()) return start_options(member, address);
   std::error_code error;
   const std::string directory = std::filesystem::absolute(member.directory, error).string();
   std::string shared = " --no-new-cluster";

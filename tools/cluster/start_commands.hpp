@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace atomix::tools {
 
@@ -11,10 +12,15 @@ struct first_member {
   std::string address;  ///< empty: unknown
   std::string directory;
   std::string cluster_name;
+  std::vector<std::string> missing_features;  ///< that are on, and that `atomix server` lacks
 };
 
 /// Sentences, and between them two commands for a POSIX shell, each on its own line: one starts the
-/// member, the other starts a member that joins it.
+/// member, the other starts a member that joins it. With missing features: the
+/// `replica_options` for another program instead.
 [[nodiscard]] std::string start_commands(const first_member& member);
+
+/// A sentence that names them. Requires: `features` is not empty.
+[[nodiscard]] std::string missing_features_text(const std::vector<std::string>& features);
 
 }  // namespace atomix::tools

@@ -108,7 +108,7 @@ class machine_model final : public model {
       model_commit context{answer, stand_ins{}.next_place(), caller_of(op)};
       M{}.apply(context, message);
     };
-    if (!with(typename M::commands{}, op, apply) && !with(typename M::queries{}, op, look))
+    if (!with(typename M::commands{}, op, apply) && !with(resources::queries_of<M>{}, op, look))
       return absl::InvalidArgumentError(cat("'", op.f, "' is no operation of a ", name_, "."));
     if (!answer.wants_time) return filled;
     return absl::InvalidArgumentError(
@@ -117,7 +117,7 @@ class machine_model final : public model {
   [[nodiscard]] value initial() const override { return value{0}; }
   [[nodiscard]] bool knows_callers() const override { return true; }
   [[nodiscard]] bool observes(const operation& op) const override {
-    return with(typename M::queries{}, op, [](auto&) {});
+    return with(resources::queries_of<M>{}, op, [](auto&) {});
   }
 
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {
@@ -138,7 +138,7 @@ class machine_model final : public model {
 
   [[nodiscard]] std::string show(const value& state) const override {
     const auto at = static_cast<std::size_t>(*state.as<std::int64_t>());
-    const std::string answers = answers_of(states_[at], typename M::queries{});
+    const std::string answers = answers_of(states_[at], resources::queries_of<M>{});
     const std::string_view words = answers.empty() ? "" : " and answers ";
     return cat("the ", name_, " holds [", states_[at].text, "]", words, answers);
   }
@@ -158,11 +158,11 @@ class machine_model final : public model {
   template <class... Queries>
   static std::string answers_of(const known_state& of, resources::op_list<Queries...>) {
     std::string text;
-    const auto ask = [&](const auto& question) {
+    [[maybe_unused]] const auto ask = [&](const auto& question) {
       if (question.GetDescriptor()->field_count() != 0) return;
       model_answer answer;
       model_query context{answer, {}};
-      of.machine.query(context, question);
+      resources::query_machine(of.machine, context, question);
       const std::string said = to_text(with_names(answer.result, of.known));
       append(text, text.empty() ? "" : ", ", word_of(question), " with ", said);
     };
@@ -173,7 +173,7 @@ class machine_model final : public model {
   // Calls `use` with an empty message of the type that `op` names; false if there is none.
   template <class... Messages, class Use>
   static bool with(resources::op_list<Messages...>, const operation& op, Use&& use) {
-    const auto try_one = [&]<class Message>(Message message) {
+    [[maybe_unused]] const auto try_one = [&]<class Message>(Message message) {
       if (word_of(message) != op.f) return false;
       use(message);
       return true;
@@ -193,7 +193,7 @@ class machine_model final : public model {
       place = place_meant(message);
     };
     static_cast<void>(
-        with(typename M::commands{}, op, look) || with(typename M::queries{}, op, look));
+        with(typename M::commands{}, op, look) || with(resources::queries_of<M>{}, op, look));
     return place;
   }
 
@@ -213,7 +213,7 @@ class machine_model final : public model {
     const auto ask = [&](auto& message) {
       ready(message);
       model_query context{answer, caller};
-      after.query(context, message);
+      resources::query_machine(after, context, message);
     };
     const auto apply = [&](auto& message) {
       ready(message);
@@ -222,10 +222,11 @@ class machine_model final : public model {
     };
     if (op.f == end_session) {
       model_commit context{answer, known.next_place(), {}};
-      after.on_session_closed(context, caller);
+      if constexpr (resources::hears_closings<M>) after.on_session_closed(context, caller);
       if constexpr (resources::settles<M>) after.settle(context);
       known.forget(caller);
-    } else if (!with(typename M::queries{}, op, ask) && !with(typename M::commands{}, op, apply)) {
+    } else if (
+        !with(resources::queries_of<M>{}, op, ask) && !with(typename M::commands{}, op, apply)) {
       return std::nullopt;
     }
     if (!fits(op, answer, known)) return std::nullopt;

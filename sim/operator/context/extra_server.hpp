@@ -27,6 +27,12 @@ class extra_server {
   /// Does nothing if it does not run. Requires: between two steps of the world.
   void end(ending how);
 
+  /// Another program, for its next start.
+  void install(const resources::machine_registry& machines, const std::set<std::string>& withheld) {
+    setup_.registry = machines;
+    setup_.withheld = withheld;
+  }
+
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }

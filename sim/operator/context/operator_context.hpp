@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -57,8 +58,11 @@ class operator_context : public operator_parts {
   // During the faults.
   /// Calls `act` as soon as `holds` is true; never, if that is not so by `until`.
   void when(condition holds, sim_time until, std::function<void()> act);
-  /// All members vote and know it, and run the newest program.
+  /// All members vote and know it, and members can be replaced.
   [[nodiscard]] bool is_settled() const;
+  /// A request of the operator needs these features, so the cluster may turn them on.
+  void note_need(std::set<std::string> features) { needed_.merge(features); }
+  [[nodiscard]] const std::set<std::string>& needed_features() const { return needed_; }
 
   // After the faults. These let the world run, so no event may call them.
   /// False if `holds` is still false after `limit`, or the run has ended.
@@ -76,17 +80,19 @@ class operator_context : public operator_parts {
   [[nodiscard]] actors::cluster_health health_of(
       const std::vector<net::address>& servers,
       std::chrono::milliseconds between = std::chrono::milliseconds{500});
+  /// The status of each of them.
+  [[nodiscard]] actors::member_answers ask_all(const std::vector<net::address>& servers);
 
  private:
   static constexpr sim_duration poll_interval = 50 * millisecond;
 
   void create_host();
-  [[nodiscard]] actors::member_answers ask_all(const std::vector<net::address>& servers);
 
   host_id host_ = 0;
   std::uint16_t ports_used_ = 0;
   std::uint64_t drawn_ = 0;  // UUIDs and disks
   sim_time faults_ended_ = 0;
+  std::set<std::string> needed_;
   std::vector<std::uint64_t> log_bytes_upto_{0};  // by index
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;

@@ -15,6 +15,7 @@ backup_download::backup_download(operator_context& context, std::size_t replica)
     : context_(context),
       member_(context.cluster.machine_of(replica).name()),
       connection_(*context.actor_world().network, context.cluster.members()[replica].address) {
+  context.note_need({actors::feature_snapshots});
   request_.set_client(context.world.now() | 1U);
   request_.set_at_least(context.cluster.properties().committed().value());
   request_.set_bytes_max(4U << 10U);

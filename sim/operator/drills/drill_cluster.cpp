@@ -64,10 +64,14 @@ bool drill_cluster::found(std::size_t size, const adjustment& adjust) {
     const bool is_old = setup.withheld.contains(actors::feature_format_2);
     start(setup, is_old ? disk_of_format_1(setup) : nullptr);
   }
+  return await_leader();
+}
+
+bool drill_cluster::await_leader() {
   const auto leads = [](const auto& server) {
     return server->is_running() && server->view().raft.role == raft::role_name::leader;
   };
-  expect_soon("a new cluster gets a leader", [&] { return std::ranges::any_of(servers_, leads); });
+  expect_soon("the cluster gets a leader", [&] { return std::ranges::any_of(servers_, leads); });
   leader_ = static_cast<std::size_t>(std::ranges::find_if(servers_, leads) - servers_.begin());
   context_.wait(200 * millisecond);  // all know that its first entry is committed
   return !context_.world.halted();
@@ -106,6 +110,20 @@ absl::StatusOr<wire::Response> drill_cluster::ask(
   const promise<wire::Response> answer;
   over.ask(request, [answer](const absl::StatusOr<wire::Response>& given) { answer.set(given); });
   return finish(answer.get_future());
+}
+
+absl::StatusOr<outcome> drill_cluster::call(
+    invoker& session, const resource_name& resource, std::string operation, bool is_query) const {
+  const promise<outcome> reply;
+  const auto done = [reply](const absl::StatusOr<outcome>& given) {
+    reply.set(given);
+  };
+  if (is_query) {
+    session.query(resource, std::move(operation), consistency::atomic, done);
+  } else {
+    session.command(resource, std::move(operation), done);
+  }
+  return finish(reply.get_future());
 }
 
 member_status drill_cluster::status(const status_scope& scope) const {

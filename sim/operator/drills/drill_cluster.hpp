@@ -34,9 +34,11 @@ class drill_cluster {
   /// Starts the members t1, t2, ..., and waits for a leader. If they withhold format 2, their
   /// directories are of format 1. False after a violation.
   [[nodiscard]] bool found(std::size_t size, const adjustment& adjust = nullptr);
+  /// Waits for a leader, which is `leader()` from then on. False after a violation.
+  [[nodiscard]] bool await_leader();
   /// Starts one more server. Null: its disk is empty.
   extra_server& start(const actors::replica_setup& setup, std::unique_ptr<disk> media = nullptr);
-  /// The member that led first.
+  /// The member that led first, or at the last `await_leader`.
   [[nodiscard]] extra_server& leader() const { return member(0); }
   /// Counted from that one.
   [[nodiscard]] extra_server& member(std::size_t i) const;
@@ -53,6 +55,9 @@ class drill_cluster {
   [[nodiscard]] absl::StatusOr<wire::Response> ask(const wire::Request& request) const {
     return ask(*dial(), request);
   }
+  /// A command or query without a handle.
+  [[nodiscard]] absl::StatusOr<outcome> call(
+      invoker& session, const resource_name& resource, std::string operation, bool is_query) const;
   [[nodiscard]] member_status status(const status_scope& scope = {}) const;
   /// Lets the leader take a snapshot of all that it has committed. Returns its first part.
   [[nodiscard]] wire::SnapshotPart ask_for_snapshot() const;

@@ -7,12 +7,16 @@
 #include "resources/counter/counter.hpp"
 #include "resources/counter/machine.hpp"
 #include "resources/host/session_table.hpp"
+#include "resources/host/state_difference.hpp"
 #include "resources/state/large_map.hpp"
+#include "resources/value/value.pb.h"
 
 #include <functional>
 #include <map>
 #include <new>
+#include <optional>
 #include <stdexcept>
+#include <string>
 #include <utility>
 
 namespace atomix::sim {
@@ -26,19 +30,29 @@ class careless_machine {
   static constexpr std::int64_t throws_error = -3;
   static constexpr std::int64_t lacks_memory = -4;
   static constexpr std::int64_t throws_number = -5;
+  static constexpr std::int64_t throws_when_read = -6;
+  static constexpr std::int64_t sets_timer = -7;
+  static constexpr std::int64_t answers_too_much = -8;
 
   static constexpr std::string_view type_name = counter::type_name;
+  static constexpr resources::type_version version = 1;
   using commands = resources::op_list<resources::counter::proto::Set>;
   using queries = resources::counter::machine::queries;
   using events = resources::op_list<>;
 
-  void apply(resources::commit_context& /*c*/, const resources::counter::proto::Set& op) {
+  void apply(resources::commit_context& c, const resources::counter::proto::Set& op) {
     value_ = op.value();
     if (value_ == throws_error) throw std::runtime_error{"careless"};
     if (value_ == lacks_memory) throw std::bad_alloc{};
     if (value_ == throws_number) throw 1;
+    if (value_ == sets_timer) c.schedule(1, c.now());
+    if (value_ != answers_too_much) return;
+    resources::value::proto::Current reply;
+    reply.mutable_value()->resize(resources::answer_bytes_max);
+    c.reply(reply);
   }
   void query(resources::query_context& c, const resources::counter::proto::Get& /*op*/) const {
+    if (value_ == throws_when_read) throw std::out_of_range{"unread"};
     resources::counter::proto::Current reply;
     reply.set_value(value_);
     if (value_ == shows_session) reply.set_value(static_cast<std::int64_t>(c.session().value()));
@@ -46,7 +60,13 @@ class careless_machine {
     c.reply(reply);
   }
   void on_session_closed(resources::commit_context& /*c*/, session_id /*session*/) {}
-  void on_timer(resources::commit_context& /*c*/, resources::timer_key /*key*/) {}
+  void on_upgrade(resources::commit_context& /*c*/) const {
+    throw std::logic_error{"not ready at " + std::to_string(value_)};
+  }
+  [[nodiscard]] std::optional<resources::holder_view> holder() const {
+    if (value_ == throws_when_read) throw std::out_of_range{"unread"};
+    return std::nullopt;
+  }
   void walk(resources::state_walk& walk) const { walk.number(static_cast<std::uint64_t>(value_)); }
 
  private:
@@ -79,6 +99,16 @@ class machine_drill {
     const std::vector<resources::clock_mark> clock{{set.index, log_time{1}}};
     static_cast<void>(host->run({std::make_shared<decltype(clock)>(clock), {set}}));
     cluster_.expect("the hash follows the state", host->state_hash() != fresh);
+    const auto older = server().setup().registry.make(careless_machine::type_name, 0);
+    cluster_.expect_words(
+        "the difference", resources::first_difference(*host, *older), "the hash of its state: ");
+    const resources::task upgrade{resources::task_kind::upgraded, set.index, {}, 0, {}, 1};
+    const auto failures =
+        older->run({std::make_shared<decltype(clock)>(clock), {upgrade}}).failures;
+    cluster_.expect_words(
+        "the failure",
+        failures.empty() ? "" : failures.front().text,
+        "in the upgrade to version 1");
     cluster_.expect("it is not saved", !host->save());
     cluster_.expect(
         "it is not loaded", !server().setup().registry.make(careless_machine::type_name)->load(""));
@@ -127,9 +157,29 @@ class machine_drill {
     cluster_.expect("the log keeps the state", cluster_.value_of("get", number_.get()) == 20);
   }
 
-  void throw_exception(std::int64_t number, const char* words) const {
-    static_cast<void>(number_.set(number));
-    cluster_.expect_soon("an exception stops the server", [&] { return !server().is_running(); });
+  /// Each fails one call and is logged. The changes before it stay.
+  void throw_exceptions() const {
+    using enum absl::StatusCode;
+    fail_command(careless_machine::throws_error, kInternal, "std::runtime_error: careless");
+    cluster_.expect_logged(server(), "resource 'number': the counter threw an exception in ");
+    fail_command(careless_machine::throws_number, kInternal, ": int");
+    fail_command(careless_machine::answers_too_much, kResourceExhausted, "has taken effect");
+    cluster_.value_of("set", number_.set(careless_machine::sets_timer));
+    cluster_.expect_logged(server(), "lacks on_timer()");
+    cluster_.value_of("set", number_.set(careless_machine::throws_when_read));
+    cluster_.expect_error("a query", cluster_.finish(number_.get()).status(), kInternal, "unread");
+    cluster_.expect_logged(server(), "std::out_of_range: unread");
+    status_scope scope;
+    scope.with_holders = true;
+    cluster_.expect(
+        "status leaves out a holder that throws", cluster_.status(scope).holders.empty());
+    cluster_.expect("the cluster goes on", set_and_get(1) == 1);
+  }
+
+  void exhaust_memory() const {
+    const char* const words = "out of memory";
+    static_cast<void>(number_.set(careless_machine::lacks_memory));
+    cluster_.expect_soon("lack of memory stops the server", [&] { return !server().is_running(); });
     cluster_.expect_error("the server", server().failure(), absl::StatusCode::kUnknown, words);
     cluster_.expect_error("a recovery", recover(), absl::StatusCode::kUnknown, words);
   }
@@ -139,6 +189,12 @@ class machine_drill {
   [[nodiscard]] std::uint64_t set_and_get(std::int64_t number) const {
     cluster_.value_of("set", number_.set(number));
     return static_cast<std::uint64_t>(cluster_.value_of("get", number_.get()));
+  }
+  void fail_command(std::int64_t number, absl::StatusCode code, const char* words) const {
+    const absl::Status failed = cluster_.finish(number_.set(number));
+    cluster_.expect_error("a command", failed, code, words);
+    cluster_.expect("its outcome is unknown", certainty_of(failed) == certainty::unknown);
+    cluster_.expect("its change stays", cluster_.value_of("get", number_.get()) == number);
   }
   [[nodiscard]] absl::Status recover() const {
     return actors::recover_directory(
@@ -167,16 +223,9 @@ void run_machine_drill(operator_context& context, prng chance) {
   drill.use_its_host();
   drill.use_a_session_table();
   drill.move_a_frozen_map();
-  switch (chance.below(4)) {
-    case 0:
-      return drill.throw_exception(careless_machine::throws_error, "not caught: careless");
-    case 1:
-      return drill.throw_exception(careless_machine::lacks_memory, "out of memory");
-    case 2:
-      return drill.throw_exception(careless_machine::throws_number, "unknown type");
-    default:
-      return drill.do_without_snapshots();
-  }
+  drill.throw_exceptions();
+  if (context.world.halted()) return;  // a recovery would wait for a replay that does not end
+  chance.chance(1, 2) ? drill.exhaust_memory() : drill.do_without_snapshots();
 }
 
 }  // namespace atomix::sim

@@ -20,6 +20,9 @@ void run_start_drill(operator_context& context, prng chance);
 void run_machine_drill(operator_context& context, prng chance);
 void run_join_drill(operator_context& context, prng chance);
 void run_status_drill(operator_context& context, prng chance);
+void run_upgrade_drill(operator_context& context, prng chance);
+void run_difference_drill(operator_context& context, prng chance);
+void run_callback_drill(operator_context& context, prng chance);
 /// A share of the runs of `run_request_drill`.
 void run_peer_drill(operator_context& context, prng chance);
 

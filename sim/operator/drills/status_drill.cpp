@@ -198,6 +198,7 @@ class status_drill {
 void run_status_drill(operator_context& context, prng chance) {
   const auto with_slow_log = [](actors::replica_setup& setup) {
     setup.slow_request = std::chrono::milliseconds{140};
+    setup.compare_every = std::chrono::hours{1};  // the script counts the writes
   };
   drill_cluster cluster{context};
   if (!cluster.found(3, with_slow_log)) return;

@@ -86,6 +86,7 @@ std::string fault_of_removal(
 }  // namespace
 
 std::string admin_request::words() const {
+  if (verb == admin_verb::finish) return "the request to finish the upgrade";
   if (verb == admin_verb::remove) return "the removal of " + name;
   return "a transfer to " + (name.empty() ? "any member" : name);
 }
@@ -97,6 +98,25 @@ std::string fault_of_answer(
     member_standing committed) {
   if (request.verb == admin_verb::transfer) return fault_of_transfer(request, answer, states);
   return fault_of_removal(answer.status.code(), facts_about(request, states), committed);
+}
+
+std::string fault_of_finish(
+    const absl::Status& answer, const std::vector<server_state>& states, bool is_finished) {
+  const server_facts facts = facts_about({admin_verb::finish, ""}, states);
+  const auto is_open = [](const server_state& s) {
+    return s.upgrade == upgrade_standing::open;
+  };
+  switch (answer.code()) {
+    case absl::StatusCode::kOk:
+      if (!facts.led) return "it does not lead";
+      return unless_true(is_finished, "the committed configuration lacks a feature");
+    case absl::StatusCode::kFailedPrecondition:
+      return unless_true(std::ranges::any_of(states, is_open), "all members have all features");
+    case absl::StatusCode::kUnavailable:
+      return unless_true(facts.followed, "it leads");
+    default:
+      return "this request has no such error";
+  }
 }
 
 }  // namespace atomix::sim

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether the answer to a transfer or a removal is true, judged by the states that the asked
-/// server went through between request and answer.
+/// \file Whether the answer to a request of the operator is true, judged by the states that the
+/// asked server went through between request and answer.
 #pragma once
 
 #include <absl/status/status.h>
@@ -12,11 +12,11 @@
 
 namespace atomix::sim {
 
-enum class admin_verb : std::uint8_t { transfer, remove };
+enum class admin_verb : std::uint8_t { transfer, remove, finish };
 
 struct admin_request {
   admin_verb verb = admin_verb::transfer;
-  std::string name;  ///< of a member; a transfer may name none
+  std::string name;  ///< of a member; a transfer may name none, the end of an upgrade names none
   /// "the removal of n2"
   [[nodiscard]] std::string words() const;
 };
@@ -34,20 +34,32 @@ enum class member_standing : std::uint8_t {
   leaving,  ///< only the old half of a joint configuration has it
 };
 
+/// Of the features of the newer program, in a configuration.
+enum class upgrade_standing : std::uint8_t {
+  open,   ///< a member may lack one
+  ready,  ///< all members have those that are not on
+  finished,
+};
+
 struct server_state {
   bool leads = false;
   std::optional<std::string> leader = {};     ///< empty: its name is not known there
   std::optional<std::string> successor = {};  ///< to which it hands over
   member_standing named = member_standing::unknown;
+  upgrade_standing upgrade = upgrade_standing::open;
   friend bool operator==(const server_state&, const server_state&) = default;
 };
 
-/// Why the answer is false; empty if it is true. `committed`: the standing of the named member in
-/// the committed configuration, when the answer has arrived.
+/// Why the answer to a transfer or removal is false; empty if it is true. `committed`: the standing
+/// of the named member in the committed configuration, when the answer has arrived.
 [[nodiscard]] std::string fault_of_answer(
     const admin_request& request,
     const admin_answer& answer,
     const std::vector<server_state>& states,
     member_standing committed);
+/// The same for a request to finish an upgrade. `is_finished`: all features of the server's program
+/// are on in the committed configuration.
+[[nodiscard]] std::string fault_of_finish(
+    const absl::Status& answer, const std::vector<server_state>& states, bool is_finished);
 
 }  // namespace atomix::sim

@@ -30,6 +30,8 @@ wire::Request admin_question(const admin_request& request) {
   wire::Request question;
   if (request.verb == admin_verb::remove) {
     question.mutable_remove_member()->set_name(request.name);
+  } else if (request.verb == admin_verb::finish) {
+    question.mutable_finish_upgrade();
   } else {
     question.mutable_transfer_leadership()->set_to(request.name);
   }
@@ -50,12 +52,17 @@ admin_outcome admin_outcome_in(const absl::StatusOr<wire::Response>& response, a
     const auto& said = response->leadership_transferred();
     return admin_answer{admin_status(said.code(), said.error()), said.leader()};
   }
+  if (verb == admin_verb::finish && response->has_upgrade_finished()) {
+    const auto& said = response->upgrade_finished();
+    return admin_answer{admin_status(said.code(), said.error())};
+  }
   return admin_answer{absl::InternalError("the answer to another question")};
 }
 
 }  // namespace
 
 void admin_client::ask(std::size_t replica, const admin_request& request, listener done) {
+  if (request.verb == admin_verb::remove) context_.note_need({actors::feature_format_2});
   const std::uint64_t number = ++requests_;
   open_request& open = open_[number];
   open.replica = replica;
@@ -99,6 +106,20 @@ std::optional<std::string> admin_client::name_in(const node_view& view, node_id 
   return "";
 }
 
+// The log does not know at once that a member has gone back.
+upgrade_standing admin_client::upgrade_in(const raft::configuration& c) const {
+  bool is_finished = true;
+  bool is_ready = !c.members.empty() && !context_.cluster.has_gone_back();
+  for (const std::string& feature : context_.cluster.programs().features()) {
+    if (c.features.contains(feature)) continue;
+    is_finished = false;
+    for (const auto& [id, facts] : c.members)
+      is_ready = is_ready && facts.offers.contains(feature);
+  }
+  if (is_finished) return upgrade_standing::finished;
+  return is_ready ? upgrade_standing::ready : upgrade_standing::open;
+}
+
 void admin_client::note_state(open_request& open) {
   const node_view& view = views_[open.node];
   server_state now{
@@ -106,11 +127,23 @@ void admin_client::note_state(open_request& open) {
       name_in(view, view.status.leader),
       name_in(view, view.status.successor),
       standing_in(view.members, open.request.name)};
+  if (open.request.verb == admin_verb::finish) now.upgrade = upgrade_in(view.members);
   if (open.states.empty() || open.states.back() != now) open.states.push_back(std::move(now));
 }
 
 bool admin_client::is_server_alive(const open_request& open) const {
   return context_.cluster.machine_of(open.replica).runs(open.server);
+}
+
+std::string admin_client::fault_of(const open_request& open, const admin_answer& answer) const {
+  const raft::configuration committed = context_.committed_members();
+  if (open.request.verb != admin_verb::finish) {
+    return fault_of_answer(
+        open.request, answer, open.states, standing_in(committed, open.request.name));
+  }
+  const bool is_finished =
+      context_.cluster.is_old(open.replica) || upgrade_in(committed) == upgrade_standing::finished;
+  return fault_of_finish(answer.status, open.states, is_finished);
 }
 
 void admin_client::check(const open_request& open, const admin_answer& answer) const {
@@ -123,8 +156,7 @@ void admin_client::check(const open_request& open, const admin_answer& answer) c
       "\"");
   const std::string& who = context_.cluster.machine_of(open.replica).name();
   context_.world.remark(trace_kind::fault, absl::StrCat(who, " ", said));
-  const member_standing committed = standing_in(context_.committed_members(), open.request.name);
-  const std::string wrong = fault_of_answer(open.request, answer, open.states, committed);
+  const std::string wrong = fault_of(open, answer);
   if (!wrong.empty()) context_.report("operators get true answers", said + ", but " + wrong, who);
 }
 

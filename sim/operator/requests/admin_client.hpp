@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Sends transfers and removals to the gateway of a replica, as `atomix::client` does, and
+/// \file Sends the operator's requests to the gateway of a replica, as `atomix::client` does, and
 /// checks each answer.
 #pragma once
 
@@ -52,6 +52,8 @@ class admin_client {
   };
 
   [[nodiscard]] std::optional<std::string> name_in(const node_view& view, node_id node) const;
+  [[nodiscard]] upgrade_standing upgrade_in(const raft::configuration& c) const;
+  [[nodiscard]] std::string fault_of(const open_request& open, const admin_answer& answer) const;
   void note_state(open_request& open);
   [[nodiscard]] bool is_server_alive(const open_request& open) const;
   void check(const open_request& open, const admin_answer& answer) const;

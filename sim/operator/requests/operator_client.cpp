@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/requests/operator_client.hpp"
 
+#include "sim/cluster/score_machines.hpp"
 #include "sim/cluster/tiny_machines.hpp"
 #include "sim/engine/random_delay.hpp"
+#include "sim/history/needed_features.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -20,7 +22,8 @@ constexpr std::uint64_t writes_at_once = 6;
 operator_client::operator_client(operator_context& context)
     : context_(context), chance_(context.world.chance_for("operator's client")) {
   const cluster_options& options = context_.cluster.options();
-  if (options.container_entries != 0 || options.tiny_limits != 0) later(0, [this] { start(); });
+  if (options.container_entries != 0 || options.tiny_limits != 0 || has_scores())
+    later(0, [this] { start(); });
 }
 
 void operator_client::start() {
@@ -35,6 +38,8 @@ void operator_client::start() {
   const bool has_room = drawn.sessions.replies_max > writes_at_once;
   if (drawn.container_entries != 0 && has_room) write_containers();
   if (drawn.tiny_limits != 0) begin_script();
+  // In half of the runs, no call needs a later version.
+  if (has_scores()) call_scores(chance_.chance(1, 2) ? 2 : chance_.between(3, 5));
 }
 
 void operator_client::later(sim_duration wait, std::function<void()> act) {
@@ -45,6 +50,10 @@ void operator_client::later(sim_duration wait, std::function<void()> act) {
 }
 
 void operator_client::send(const resource_name& resource, raw_call call, completion done) {
+  if (const cluster& c = context_.cluster; c.options().has_upgrade()) {
+    context_.note_need(
+        features_needed_by(c.machines(), resource.type, call.is_query, call.operation));
+  }
   // The calls that are open when the run ends fail after this object is gone.
   completion guarded = [life = std::weak_ptr{is_alive_},
                         done = std::move(done)](absl::StatusOr<outcome> reply) {
@@ -69,6 +78,28 @@ void operator_client::write_containers() {
     const std::string type{call.type};
     send({"large " + type, type}, std::move(call), on_reply);
   }
+}
+
+bool operator_client::has_scores() const {
+  const cluster& c = context_.cluster;
+  return c.options().older_types != 0 && c.machines().knows(score_type);
+}
+
+/// Makes the first `kinds` calls of `score_call`; the checks of replicas' states cover them. While
+/// members run the older program, some calls go to types that a log of format 1 lacks.
+void operator_client::call_scores(std::uint64_t kinds) {
+  const auto which = static_cast<score_call>(chance_.chance(2, 3) ? 0 : chance_.below(kinds));
+  const auto number = static_cast<std::int64_t>(chance_.below(24)) - 4;
+  raw_call call{score_type, score_operation(which, number), is_score_query(which)};
+  if (chance_.chance(1, 40)) call = {score_type, {}};
+  const cluster& c = context_.cluster;
+  if (c.options().format_1 != 0 && c.is_old(0) && chance_.chance(1, 2))
+    call = container_write(chance_, 8);
+  const std::string type{call.type};
+  const resource_name resource{absl::StrCat(type, " ", chance_.below(2)), type};
+  send(resource, std::move(call), [this, kinds](const absl::StatusOr<outcome>&) {
+    later(draw_exponential(chance_, 150 * millisecond), [this, kinds] { call_scores(kinds); });
+  });
 }
 
 void operator_client::begin_script() {

@@ -2,6 +2,7 @@
 /// \file A client on the operator's host that works during the faults, if the cluster's options ask
 /// for it. It keeps containers large and changing, so that snapshots are encoded while they change;
 /// the replay of the log checks these writes. And it checks the limits of the tiny types.
+/// During an upgrade it calls the type that has several versions.
 #pragma once
 
 #include "actors/session/session.hpp"
@@ -25,6 +26,8 @@ class operator_client {
   void later(sim_duration wait, std::function<void()> act);
   void send(const resource_name& resource, raw_call call, completion done);
   void write_containers();
+  [[nodiscard]] bool has_scores() const;
+  void call_scores(std::uint64_t kinds);
   void begin_script();
   void continue_script();
   void check_reply(const raw_call& call, const absl::StatusOr<outcome>& reply);

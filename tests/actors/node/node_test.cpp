@@ -26,7 +26,7 @@ peers_actor::behavior_type postbox(peers_actor::pointer, std::vector<raft::outbo
         sent->insert(sent->end(), out.messages.begin(), out.messages.end());
       },
       [](const redial_due&) {},
-      [](const snapshot_frames&) {},
+      [](const peer_frames&) {},
       [](const roster&) {},
       [](const turn_away&) {},
       [](const access_guard&) {},

@@ -2,6 +2,7 @@
 // When timers fire, and what a machine sees: over a machine that writes down its calls.
 #include "resources/host/typed_machine_host.hpp"
 
+#include "resources/handle/consistency.hpp"
 #include "resources/host/machine_registry.hpp"
 #include "resources/session.pb.h"
 
@@ -124,6 +125,9 @@ TEST_F(host_test, an_answer_to_a_command_is_bounded_as_well) {
   ASSERT_EQ(last.replies.size(), 1U);
   EXPECT_EQ(last.replies[0].code, absl::StatusCode::kResourceExhausted);
   EXPECT_EQ(last.replies[0].result, "");
+  const absl::Status error = error_of_reply(last.replies[0].code, last.replies[0].error);
+  EXPECT_EQ(certainty_of(error), certainty::unknown) << "it has taken effect";
+  EXPECT_EQ(certainty_of(error_of_reply(error.code(), "refused")), certainty::not_done);
 }
 
 TEST_F(host_test, a_timer_fires_at_the_first_entry_that_is_late_enough) {

@@ -13,9 +13,11 @@ atomix_test(
   testing_test
   SOURCES bank_test.cpp
           bug_test.cpp
+          machine_test.cpp
           options_test.cpp
           property_test.cpp
           task_test.cpp
+          upgrade_test.cpp
   DEPENDS atomix_testing example_bank_protos
   TIMEOUT 300
   LABELS sim)

@@ -11,38 +11,12 @@
 #include <stdexcept>
 
 #include "tests/sim/testing/bank_program.hpp"
+#include "tests/sim/testing/failures.hpp"
 
 namespace bank {
 namespace {
 
 namespace checker = atomix::checker;
-
-simulated::options seeds(std::size_t count) {
-  simulated::options how;
-  how.runs = count;
-  how.time = std::chrono::seconds{10};
-  how.directory = testing::TempDir();
-  return how;
-}
-
-/// What every failure must come with.
-void expect_replayable(const simulated::experiment_maker& what, const simulated::result& r) {
-  ASSERT_FALSE(r.ok());
-  ASSERT_TRUE(r.smallest.has_value()) << r;
-  EXPECT_EQ(r.shown->claim, r.found->claim);
-  const auto again = simulated::replay(what, r.repro);
-  ASSERT_FALSE(again.ok());
-  EXPECT_EQ(again.found->claim, r.found->claim);
-  EXPECT_EQ(again.found->sentence, r.shown->sentence);
-  const std::string text = r.text();
-  EXPECT_NE(text.find("ATOMIX_SEED=" + std::to_string(r.seed)), std::string::npos) << text;
-  EXPECT_NE(text.find("ATOMIX_REPLAY=" + r.repro_file), std::string::npos) << text;
-}
-
-std::size_t lines_of(const simulated::plan& p) {
-  const std::string text = p.to_string();
-  return static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
-}
 
 /// Any machine like the bank's, but wrong in one thing.
 class like_a_bank : public machine {
@@ -129,6 +103,10 @@ TEST(bug, a_machine_that_is_no_function_of_its_log) {
   ASSERT_FALSE(r.ok());
   EXPECT_EQ(r.found->claim, "equal machines") << r;
   EXPECT_EQ(r.found->check, "equal state at equal index") << "it was renamed";
+  EXPECT_TRUE(absl::StrContains(r.found->sentence, "resource 'savings' differs from that on "))
+      << r;
+  EXPECT_TRUE(absl::StrContains(r.found->sentence, " in field 1 of state(), key \"")) << r;
+  EXPECT_TRUE(absl::StrContains(r.found->sentence, " against ")) << r;
 }
 
 /// Tries again when it does not know, as if nothing had happened. It may have.
@@ -256,6 +234,23 @@ TEST(bug, a_program_throws) {
   expect_replayable(with_a_program_that_throws, r);
   EXPECT_EQ(r.found->claim, "exception");
   EXPECT_EQ(r.found->sentence, "throw threw: no such account");
+}
+
+simulated::experiment with_a_continuation_that_throws() {
+  simulated::experiment e;
+  e.callbacks("count", [](simulated::client& c, const std::function<void()>& done) {
+    const auto counted = c.get<atomix::counter>("n").increment_and_get();
+    counted.then([](const auto&) { throw 7; });
+    counted.then([done](const auto&) { done(); });
+  });
+  return e;
+}
+
+TEST(bug, a_callback_throws) {
+  const auto r = simulated::check(with_a_continuation_that_throws, seeds(2));
+  ASSERT_NO_FATAL_FAILURE(expect_replayable(with_a_continuation_that_throws, r));
+  EXPECT_EQ(r.found->claim, "callbacks do not throw");
+  EXPECT_EQ(r.found->sentence, "A continuation threw int");
 }
 
 /// Draws from something else than its client.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which answers to transfers and removals count as true.
+// Which answers to the operator's requests count as true.
 #include "sim/operator/requests/admin_answers.hpp"
 
 #include <gtest/gtest.h>
@@ -56,6 +56,17 @@ TEST(admin_answers, a_refused_removal_needs_its_reason) {
   EXPECT_FALSE(is_true_removal(absl::NotFoundError(""), leading, member));
   EXPECT_TRUE(is_true_removal(absl::UnavailableError(""), following, member));
   EXPECT_FALSE(is_true_removal(absl::UnavailableError(""), leading, member));
+}
+
+TEST(admin_answers, an_upgrade_is_finished_once_that_is_committed_and_a_refusal_needs_its_reason) {
+  const server_state ready{true, "n1", {}, absent, upgrade_standing::ready};
+  EXPECT_EQ(fault_of_finish({}, {ready}, true), "");
+  EXPECT_NE(fault_of_finish({}, {ready}, false), "");
+  EXPECT_NE(fault_of_finish({}, {following}, true), "");
+  EXPECT_EQ(fault_of_finish(absl::FailedPreconditionError(""), {leading, ready}, false), "");
+  EXPECT_NE(fault_of_finish(absl::FailedPreconditionError(""), {ready}, false), "");
+  EXPECT_EQ(fault_of_finish(absl::UnavailableError(""), {following}, false), "");
+  EXPECT_NE(fault_of_finish(absl::UnavailableError(""), {ready}, false), "");
 }
 
 }  // namespace

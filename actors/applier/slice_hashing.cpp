@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/applier/slice_hashing.hpp"
+
+#include "resources/machine/state_hash.hpp"
+#include "resources/state/state_slice.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+
+hashed_slice hash_slice(const resource_table& table, index_t applied, slice_start from) {
+  // These two decide where a slice ends, so all programs must agree on them.
+  constexpr std::size_t resource_cost = 256;
+  const std::size_t budget = std::clamp<std::uint64_t>(from.bytes, 1, 4U << 20U);
+  constexpr std::size_t name_bytes_max = 200;
+  hashed_slice found{{applied, {}}, {}, std::move(from), {}};
+  std::size_t spent = 0;
+  const auto& slots = table.slots();
+  for (auto i = slots.lower_bound(found.from.resource); i != slots.end() && !found.next; ++i) {
+    const auto& [number, slot] = *i;
+    if (spent >= budget) {
+      found.next = {number, {}};
+      break;
+    }
+    resources::state_position position;
+    const bool continues = number == found.from.resource;
+    if (continues && !resources::load_from(found.from.position, position)) position.clear();
+    resources::hashing_walk hash;
+    hash.bytes(slot.name);
+    hash.bytes(slot.host->type_name());
+    resources::state_slice slice{hash, std::move(position), budget - spent};
+    slot.host->walk_slice(slice);
+    spent += resource_cost + slot.name.size() + slice.spent();
+    found.hashes.all.push_back({number, hash.value()});
+    found.names.push_back(slot.name.substr(0, name_bytes_max));
+    if (!slice.next().empty()) found.next = {number, resources::saved(slice.next())};
+  }
+  return found;
+}
+
+}  // namespace atomix::actors

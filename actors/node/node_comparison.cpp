@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/node_comparison.hpp"
+
+#include "actors/base/escaped_text.hpp"
+
+#include "net/wire.pb.h"
+#include "resources/session.pb.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+std::vector<node_id> comparing_peers(const node_state& s) {
+  return s.members->peers_with(*s.core, feature_compares);
+}
+
+std::string frame_of_hashes(const state_hashes& hashes) {
+  wire::StateHashes message;
+  message.set_index(hashes.index.value());
+  for (const auto& [resource, hash] : hashes.all) {
+    message.add_resources(resource);
+    message.add_hashes(hash);
+  }
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::state_hashes, message);
+  return bytes;
+}
+
+std::string difference_text(const node_state& s, const std::vector<node_id>& others) {
+  const auto known = s.comparison.differences().find(others.front());
+  const std::string names = absl::StrJoin(
+      others, " and ", [&s](std::string* out, node_id id) { out->append(s.parts.name_of(id)); });
+  return absl::StrCat(
+      "the state of resource '",
+      escaped(known->second.name),
+      "' on ",
+      s.parts.members.name,
+      " differs from that on ",
+      names,
+      " after entry ",
+      known->second.index.value());
+}
+
+void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
+  const auto& s = self->state;
+  for (const node_id other : newly_different) {
+    const std::string text = difference_text(s, {other});
+    if (s.parts.observer != nullptr) s.parts.observer->found_difference(s.parts.options.self, text);
+    s.parts.log(severity::error, text + ".");
+  }
+  const raft::configuration& c = s.core->members();
+  // In a joint configuration neither half is a majority by itself.
+  if (!c.outgoing.empty() || s.comparison.differences().empty()) return;
+  const std::vector<node_id> majority = s.comparison.majority_against(index, c.voters);
+  if (majority.empty() || !s.comparison.differences().contains(majority.front())) return;
+  fail(
+      self,
+      absl::FailedPreconditionError(absl::StrCat(
+          difference_text(s, majority),
+          ", and these are a majority. Its machine is not deterministic, the programs differ "
+          "without a new version of the type, or the hardware is faulty. Keep its data directory: "
+          "the majority may be wrong, if it has copied the snapshot of one faulty member")));
+}
+
+}  // namespace
+
+void request_comparison(node_self self) {
+  auto& s = self->state;
+  const auto now = self->clock().now();
+  if (now < s.next_comparison) return;
+  s.next_comparison = now + s.parts.compare_every;
+  if (s.told.leader != s.parts.options.self || comparing_peers(s).empty()) return;
+  const std::optional<slice_start> from = s.comparison.take_request();
+  if (!from) return;
+  log::Entry entry;
+  entry.mutable_compare()->set_resource(from->resource);
+  entry.mutable_compare()->set_position(from->position);
+  entry.mutable_compare()->set_bytes(s.parts.compared_bytes);
+  raft::propose in;
+  in.proposals.push_back({raft::entry_kind::command, shared_bytes{entry.SerializeAsString()}});
+  step(self, std::move(in));
+}
+
+void on_own_slice(node_self self, hashed_slice own) {
+  auto& s = self->state;
+  const index_t index = own.hashes.index;
+  const std::string frame = frame_of_hashes(own.hashes);
+  for (const node_id peer : comparing_peers(s))
+    self->send(s.actors.peers, peer_frames{peer, frame});
+  judge_round(self, index, s.comparison.add_own(std::move(own)));
+}
+
+void on_peer_hashes(node_self self, peer_hashes in) {
+  auto& s = self->state;
+  const std::vector<node_id> peers = comparing_peers(s);
+  if (std::ranges::find(peers, in.from) == peers.end()) return;
+  const index_t index = in.said.index;
+  judge_round(self, index, s.comparison.add(in.from, std::move(in.said)));
+}
+
+std::vector<state_difference> differences_of(const node_state& s) {
+  std::vector<state_difference> found;
+  for (const auto& [other, d] : s.comparison.differences())
+    found.push_back({s.parts.name_of(other), d.name, d.index.value()});
+  return found;
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The node's part in comparing the states of the members. See `state_comparison`.
+#pragma once
+
+#include "actors/node/node.hpp"
+
+namespace atomix::actors {
+
+/// A leader asks for the next slice, if that is due.
+void request_comparison(node_self self);
+/// Both stop this member if its state differs from that of a majority.
+void on_own_slice(node_self self, hashed_slice own);
+void on_peer_hashes(node_self self, peer_hashes in);
+[[nodiscard]] std::vector<state_difference> differences_of(const node_state& s);
+
+}  // namespace atomix::actors

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/node_transfer.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/base/probe.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+namespace {
+
+absl::Status start_hand_over(node_self self, node_id to) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  const auto name = [&](node_id id) {
+    return s.parts.name_of(id);
+  };
+  if (now.role != raft::role_name::leader)
+    return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
+  // A leader that is removed has chosen a successor by itself.
+  const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
+  if (s.handing_over || goes_to_another)
+    return absl::FailedPreconditionError("leadership is being handed over already");
+  // One that refuses its vote would keep the successor from being elected.
+  if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        old, " runs an older program that cannot hand over leadership: upgrade it first"));
+  }
+  step(self, raft::transfer{planted(bug::transfer_ignores_name) ? node_id{} : to});
+  if (!s.core->view().successor.is_none()) return absl::OkStatus();
+  return absl::UnavailableError(
+      to.is_none() ? "no other member can take over: none is connected"
+                   : absl::StrCat(name(to), " cannot take over: it is not connected"));
+}
+
+}  // namespace
+
+void on_transfer(node_self self, const hand_over& order) {
+  auto& s = self->state;
+  if (order.to == s.parts.options.self && s.core->view().role == raft::role_name::leader)
+    return order.done(absl::OkStatus());
+  if (const absl::Status started = start_hand_over(self, order.to); !started.ok())
+    return order.done(started);
+  s.handing_over = order.done;
+}
+
+void end_hand_over(node_self self) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  const bool leads = now.role == raft::role_name::leader;
+  if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
+  const auto done = std::exchange(s.handing_over, nullptr);
+  if (!leads) return done(absl::OkStatus());
+  done(absl::DeadlineExceededError(absl::StrCat(
+      "no other member took over within an election timeout; ",
+      s.parts.name_of(now.self),
+      " still leads")));
+}
+
+// The others can commit without this leader's disk, but whoever leads next should have one that
+// works. If all disks are slow, an election only adds an outage.
+void leave_slow_disk(node_self self) {
+  auto& s = self->state;
+  const auto oldest = std::find_if(
+      s.held.begin(), s.held.end(), [](const pending_save& p) { return !p.last.is_none(); });
+  if (oldest == s.held.end()) return;
+  const auto now = self->clock().now();
+  s.disks.look(now, oldest->since, oldest->last, s.core->peers());
+  const std::chrono::milliseconds patience{
+      s.parts.options.election_ticks * s.parts.options.tick_ms};
+  // A process that was stopped itself wakes once.
+  constexpr unsigned few_wakes = 3;
+  s.slow_wakes = now >= oldest->since + patience ? s.slow_wakes + 1 : 0;
+  if (s.slow_wakes < few_wakes || now < s.may_hand_over || s.handing_over) return;
+  const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
+  const auto faster =
+      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.disks.faster();
+  const auto takes_over = [self](node_id to) {
+    return start_hand_over(self, to).ok();
+  };
+  if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
+  s.may_hand_over = now + 4 * patience;
+  sometimes(probe::slow_disk_hands_over);
+  s.parts.log(
+      severity::warning,
+      absl::StrCat(
+          "the disk has not answered for ", waited.count(), " ms: leadership is handed over."));
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/state_comparison.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+
+void state_comparison::start_over() {
+  pass_began_ = {};
+  is_awaited_ = false;
+}
+
+std::optional<slice_start> state_comparison::take_request() {
+  if (is_awaited_ || (!next_ && changed_ <= pass_began_)) return std::nullopt;
+  is_awaited_ = true;
+  return next_.value_or(slice_start{});
+}
+
+std::vector<node_id> state_comparison::add_own(hashed_slice own) {
+  is_awaited_ = false;
+  next_ = own.next;
+  if (own.from.resource == 0) pass_began_ = own.hashes.index;
+  round& now = rounds_[own.hashes.index];
+  std::vector<node_id> found;
+  for (const auto& [other, theirs] : now.others)
+    if (compare(own, other, theirs)) found.push_back(other);
+  now.own = std::move(own);
+  forget_old_rounds();
+  return found;
+}
+
+std::vector<node_id> state_comparison::add(node_id from, state_hashes said) {
+  round& now = rounds_[said.index];
+  std::vector<node_id> found;
+  if (now.own && compare(*now.own, from, said.all)) found.push_back(from);
+  now.others[from] = std::move(said.all);
+  forget_old_rounds();
+  return found;
+}
+
+void state_comparison::keep_only(const std::set<node_id>& members) {
+  std::erase_if(differences_, [&](const auto& each) { return !members.contains(each.first); });
+}
+
+bool state_comparison::compare(
+    const hashed_slice& own, node_id other, const std::vector<resource_hash>& theirs) {
+  const std::vector<resource_hash>& ours = own.hashes.all;
+  const auto [a, b] = std::ranges::mismatch(ours, theirs);
+  if (a == ours.end() && b == theirs.end()) {
+    note_agreement(own, other);
+    return false;
+  }
+  difference found{0, {}, own.hashes.index};
+  if (a != ours.end() && (b == theirs.end() || a->resource <= b->resource)) {
+    found.resource = a->resource;
+    found.name = own.names.at(static_cast<std::size_t>(a - ours.begin()));
+  } else {
+    found.resource = b->resource;
+    found.name = "(number " + std::to_string(b->resource) + ", which this member lacks)";
+  }
+  return std::exchange(differences_[other], found).resource != found.resource;
+}
+
+void state_comparison::note_agreement(const hashed_slice& own, node_id other) {
+  const auto known = differences_.find(other);
+  if (known == differences_.end() || own.hashes.index < known->second.index) return;
+  difference& d = known->second;
+  const bool begins_before = own.from.resource < d.resource
+                             || (own.from.resource == d.resource && own.from.position.empty());
+  d.agrees_so_far = d.agrees_so_far || begins_before;
+  if (d.agrees_so_far && (!own.next || own.next->resource > d.resource)) differences_.erase(known);
+}
+
+std::vector<node_id> state_comparison::majority_against(
+    index_t index, const std::set<node_id>& voters) const {
+  const auto found = rounds_.find(index);
+  if (found == rounds_.end()) return {};
+  const auto& [own, others] = found->second;
+  if (!own) return {};
+  for (const auto& [candidate, hashes] : others) {
+    if (hashes == own->hashes.all) continue;
+    std::vector<node_id> agreeing;
+    for (const auto& [other, theirs] : others)
+      if (voters.contains(other) && theirs == hashes) agreeing.push_back(other);
+    if (2 * agreeing.size() > voters.size()) return agreeing;
+  }
+  return {};
+}
+
+// A member that is further behind is compared in a later pass.
+void state_comparison::forget_old_rounds() {
+  constexpr std::size_t rounds_max = 16;
+  while (rounds_.size() > rounds_max)
+    rounds_.erase(rounds_.begin());
+}
+
+}  // namespace atomix::actors

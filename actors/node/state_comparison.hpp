@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Finds members whose resources differ. Pure.
+///
+/// A leader writes `log::Compare` entries, one slice of the state each, until a pass over all
+/// resources is complete. It begins a new pass if anything has changed. Every member hashes the
+/// slice when it applies the entry, tells the others, and compares what they tell it.
+#pragma once
+
+#include "actors/rules/state_hashes.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+class state_comparison {
+ public:
+  struct difference {
+    resources::resource_number resource = 0;
+    std::string name;
+    index_t index;
+    bool agrees_so_far = false;  ///< since a later pass has reached the start of the resource
+  };
+
+  void note_change(index_t index) { changed_ = index; }
+  /// A further pass is due, because a member or the leader is new.
+  void start_over();
+  /// The slice that a leader should ask for now. None until its last one is applied.
+  [[nodiscard]] std::optional<slice_start> take_request();
+
+  /// Both return the members that are found to differ in another resource than before.
+  std::vector<node_id> add_own(hashed_slice own);
+  std::vector<node_id> add(node_id from, state_hashes said);
+  /// Forgets the differences of all others.
+  void keep_only(const std::set<node_id>& members);
+
+  /// The first one for each member. It stays until the whole resource is found equal, or deleted.
+  [[nodiscard]] const std::map<node_id, difference>& differences() const { return differences_; }
+  /// A majority of `voters` that agree with each other at `index`, and not with this member.
+  /// Empty: there is none.
+  [[nodiscard]] std::vector<node_id> majority_against(
+      index_t index, const std::set<node_id>& voters) const;
+
+ private:
+  struct round {
+    std::optional<hashed_slice> own;
+    std::map<node_id, std::vector<resource_hash>> others;
+  };
+
+  bool compare(const hashed_slice& own, node_id other, const std::vector<resource_hash>& theirs);
+  void note_agreement(const hashed_slice& own, node_id other);
+  void forget_old_rounds();
+
+  std::map<index_t, round> rounds_;
+  std::map<node_id, difference> differences_;
+  std::optional<slice_start> next_;  // none: no pass is in progress
+  index_t changed_;
+  index_t pass_began_;  // none: unknown, or the next pass is due anyway
+  bool is_awaited_ = false;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What members compare: the hashes of one slice of the resources, after one entry.
+#pragma once
+
+#include "resources/host/directory.hpp"
+
+#include "raft/base/ids.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+/// As `log::Compare`. The default is the beginning of the first resource.
+struct slice_start {
+  resources::resource_number resource = 0;
+  std::string position;
+  std::uint64_t bytes = 0;
+};
+
+struct resource_hash {
+  resources::resource_number resource = 0;
+  std::uint64_t hash = 0;  ///< of its name and type, and of its part of the slice
+  friend bool operator==(const resource_hash&, const resource_hash&) = default;
+};
+
+/// What one member tells the others.
+struct state_hashes {
+  index_t index;
+  std::vector<resource_hash> all;  ///< ascending by resource
+};
+
+/// What a member knows of its own slice.
+struct hashed_slice {
+  state_hashes hashes;
+  std::vector<std::string> names;  ///< of those resources, shortened
+  slice_start from;
+  std::optional<slice_start> next;  ///< none: this slice was the last one
+};
+
+}  // namespace atomix::actors

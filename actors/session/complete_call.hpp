@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Gives a call its result. A user's own handle may have made the completion.
+#pragma once
+
+#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/invoker.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+inline void complete_call(const completion& done, absl::StatusOr<outcome> result) {
+  resources::run_callback({"A completion"}, [&] { done(std::move(result)); });
+}
+
+}  // namespace atomix::actors

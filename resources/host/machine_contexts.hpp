@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The contexts that a host gives to its machine. They collect replies, events and failures.
+#pragma once
+
+#include "resources/host/machine_host.hpp"
+#include "resources/host/timers.hpp"
+#include "resources/machine/failed_commands.hpp"
+#include "resources/machine/machine.hpp"
+
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace atomix::resources {
+
+/// What a machine sees while a batch is run.
+class run_context final : public commit_context {
+ public:
+  run_context(timers& clocks, batch_results& results, type_version version = newest_version)
+      : timers_(&clocks), results_(&results), version_(version) {}
+
+  void enter(clock_mark mark, const task* command) {
+    mark_ = mark;
+    command_ = command;
+    answered_ = false;
+    if (command == nullptr) return;
+    results_->replies.push_back(
+        {command->index, command->session, command->sequence, absl::StatusCode::kOk, {}, {}});
+  }
+
+  void use_version(type_version version) { version_ = version; }
+  /// Records the exception that `call` of a machine of `type` has thrown, and fails the command, if
+  /// there is one. Requires: called in a `catch` block.
+  void record_exception(std::string_view type, std::string_view call);
+
+  [[nodiscard]] type_version version() const override { return version_; }
+  [[nodiscard]] index_t index() const override { return mark_.index; }
+  [[nodiscard]] log_time now() const override { return mark_.time; }
+  [[nodiscard]] session_id session() const override {
+    return command_ == nullptr ? session_id{} : command_->session;
+  }
+  void reply(const google::protobuf::MessageLite& result) override {
+    if (result.ByteSizeLong() > answer_bytes_max) return fail(reply_too_large());
+    result.SerializeToString(&answer().result);
+  }
+  void fail(const absl::Status& status) override {
+    if (status.ok()) throw std::logic_error("fail() needs an error");
+    task_reply& reply = answer();
+    reply.code = status.code();
+    reply.error = std::string(status.message().data(), status.message().size());
+  }
+  void publish(session_id to, std::string event) override {
+    results_->events.push_back({mark_.index, to, std::move(event)});
+  }
+  void schedule(timer_key key, log_time at) override { timers_->schedule(key, at); }
+  void cancel(timer_key key) override { timers_->cancel(key); }
+
+ private:
+  // A machine's mistake is the same on every replica, so it must not end the process.
+  task_reply& answer() {
+    if (command_ == nullptr) throw std::logic_error("only commands can be answered");
+    if (answered_) throw std::logic_error("a command is answered twice");
+    answered_ = true;
+    return results_->replies.back();
+  }
+
+  timers* timers_;
+  batch_results* results_;
+  type_version version_;
+  clock_mark mark_;
+  const task* command_ = nullptr;
+  bool answered_ = false;
+};
+
+/// What a machine sees of a query.
+class ask_context final : public query_context {
+ public:
+  ask_context(session_id session, log_time now, type_version version = newest_version)
+      : session_(session), now_(now), version_(version) {}
+
+  /// As in `run_context`.
+  void record_exception(std::string_view type, std::string_view call);
+
+  [[nodiscard]] type_version version() const override { return version_; }
+  [[nodiscard]] log_time now() const override { return now_; }
+  [[nodiscard]] session_id session() const override { return session_; }
+  void reply(const google::protobuf::MessageLite& result) override {
+    if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
+    result.SerializeToString(&result_.result);
+  }
+  void fail(const absl::Status& status) override {
+    result_.code = status.code();
+    result_.error = std::string(status.message().data(), status.message().size());
+  }
+  [[nodiscard]] query_result take() { return std::move(result_); }
+
+ private:
+  session_id session_;
+  log_time now_;
+  type_version version_;
+  query_result result_;
+};
+
+}  // namespace atomix::resources

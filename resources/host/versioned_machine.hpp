@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A machine with the classes of its earlier versions. One of them holds the state.
+#pragma once
+
+#include "resources/machine/versions.hpp"
+
+#include "raft/base/check.hpp"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace atomix::resources {
+
+template <class M>
+class versioned_machine {
+ public:
+  /// Requires: the machine is new.
+  void begin_at(type_version version) {
+    if constexpr (has_earlier<M>) {
+      if (version > version_of<typename M::earlier>) return;
+      earlier_ = std::make_unique<typename earlier_of<M>::type>();
+      earlier_->begin_at(version);
+    }
+  }
+
+  /// Calls `use` with the machine that holds the state.
+  template <class Use>
+  auto visit(const Use& use) const {  // NOLINT(modernize-use-nodiscard): it may return void
+    if constexpr (has_earlier<M>) {
+      if (earlier_ != nullptr) return earlier_->visit(use);
+    }
+    return use(*machine_);
+  }
+
+  /// Goes on from the version before `context.version()`.
+  void upgrade(commit_context& context) {
+    if constexpr (has_earlier<M>) {
+      if (context.version() <= version_of<typename M::earlier>) return earlier_->upgrade(context);
+      if (const auto old = std::move(earlier_)) return machine_->migrate(context, old->newest());
+    }
+    if constexpr (describes_state<M> && version_of<M> != 0) reset_added_fields(context.version());
+    if constexpr (hears_upgrades<M>) machine_->on_upgrade(context);
+  }
+
+  /// It is as new while an earlier class holds the state.
+  [[nodiscard]] const M& newest() const { return *machine_; }
+
+ private:
+  template <class Any>
+  struct earlier_of {
+    using type = std::nullptr_t;
+  };
+  template <has_earlier Any>
+  struct earlier_of<Any> {
+    using type = versioned_machine<typename Any::earlier>;
+  };
+
+  // Added fields hold whatever happened since this replica last loaded a snapshot, which differs
+  // between replicas. So all load their state again, as if from a snapshot.
+  void reset_added_fields(type_version version) {
+    if (shape_of<M>(version - 1) == shape_of<M>(version)) return;
+    const std::string bytes = saved(*machine_, version - 1);
+    machine_ = std::make_unique<M>();
+    const bool is_loaded = load_from(bytes, *machine_, version - 1);
+    ATOMIX_CHECK(is_loaded, "a machine loads what it has saved");
+  }
+
+  std::unique_ptr<M> machine_ = std::make_unique<M>();
+  std::unique_ptr<typename earlier_of<M>::type> earlier_;  // null: `machine_` holds the state
+};
+
+}  // namespace atomix::resources

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Finds mistakes in a machine at compile time, and says in one sentence what to do.
+#pragma once
+
+#include "resources/machine/machine.hpp"
+#include "resources/machine/versions.hpp"
+#include "resources/state/state_check.hpp"
+
+#include <algorithm>
+#include <concepts>
+
+namespace atomix::resources {
+namespace detail {
+
+/// Does not compile unless `Claim` holds. The compiler names the `Operation`.
+template <class Operation, bool Claim>
+struct needs_apply {
+  static_assert(Claim, "The machine needs 'void apply(commit_context&, const Operation&)'.");
+  static constexpr bool holds = Claim;
+};
+template <class Operation, bool Claim>
+struct needs_query {
+  static_assert(Claim, "The machine needs 'void query(query_context&, const Operation&) const'.");
+  static constexpr bool holds = Claim;
+};
+
+template <class M, class Operation>
+concept applies = requires(M& m, commit_context& context, const Operation& operation) {
+  m.apply(context, operation);
+};
+template <class M, class Operation>
+concept answers = requires(const M& m, query_context& context, const Operation& operation) {
+  m.query(context, operation);
+};
+
+template <class M, class Commands = typename M::commands, class Queries = queries_of<M>>
+inline constexpr bool has_handlers = false;
+template <class M, class... Commands, class... Queries>
+inline constexpr bool has_handlers<M, op_list<Commands...>, op_list<Queries...>> =
+    (needs_apply<Commands, applies<M, Commands>>::holds && ...)
+    && (needs_query<Queries, answers<M, Queries>>::holds && ...);
+
+template <class M, class List>
+inline constexpr bool is_in_order_of_versions = [] {
+  constexpr auto versions = first_versions<M>(List{});
+  return std::ranges::is_sorted(versions) && (versions.empty() || versions.back() <= version_of<M>);
+}();
+
+template <class List, class... Old>
+constexpr bool begins_with(op_list<Old...>) {
+  [[maybe_unused]] std::size_t place = 0;
+  return ((op_position<List, Old>::found && op_position<List, Old>::value == place++) && ...);
+}
+
+template <class M>
+constexpr auto examine_state() {
+  if constexpr (describes_state<M>) {
+    return examine<M, version_of<M>>();
+  } else {
+    return no_finding{};
+  }
+}
+
+struct hook_names {
+  int on_session_closed, on_timer, on_upgrade;
+};
+template <class M>
+struct with_hook_names : std::conditional_t<std::is_final_v<M>, op_list<>, M>, hook_names {};
+
+// A hook that is private, or has other parameters, would never be called. If M has a member of
+// that name, the name is ambiguous in `Both`.
+template <class M, class Both = with_hook_names<M>>
+inline constexpr bool has_usable_hooks =
+    (hears_closings<M> || requires { &Both::on_session_closed; })
+    && (hears_timers<M> || requires { &Both::on_timer; })
+    && (hears_upgrades<M> || requires { &Both::on_upgrade; });
+
+template <class M>
+constexpr bool check_earlier();
+
+}  // namespace detail
+
+/// True if M is a sound machine. Otherwise this does not compile, and says why.
+template <class M>
+constexpr bool check_machine() {
+  constexpr bool is_machine = replicated_machine<M>;  // the concept would add its own lines
+  static_assert(
+      is_machine,
+      "A machine needs a default constructor, 'static constexpr std::string_view type_name', "
+      "'using commands = op_list<...>' and 'auto state() { return std::tie(...); }', all public.");
+  if constexpr (is_machine) {
+    using found = decltype(detail::examine_state<M>());
+    static_cast<void>(sizeof(detail::state_report<found::fault, typename found::where>));
+    constexpr bool is_in_order =
+        detail::is_in_order_of_versions<
+            M,
+            typename M::commands> && detail::is_in_order_of_versions<M, queries_of<M>>;
+    static_assert(
+        is_in_order,
+        "Added operations must stand at the end of 'commands' and 'queries', in the order of their "
+        "versions, and the machine's 'version' must be at least as high.");
+    static_assert(
+        detail::has_usable_hooks<M>,
+        "A hook is private, or has other parameters than on_session_closed(commit_context&, "
+        "session_id), "
+        "on_timer(commit_context&, timer_key) or on_upgrade(commit_context&).");
+    return found::fault <= detail::state_fault::unordered && detail::has_handlers<M> && is_in_order
+           && detail::check_earlier<M>();
+  }
+  return false;
+}
+
+template <class M>
+constexpr bool detail::check_earlier() {
+  if constexpr (has_earlier<M>) {
+    using old = typename M::earlier;
+    constexpr bool migrates = requires(M & m, commit_context & context, const old& before) {
+      m.migrate(context, before);
+    };
+    static_assert(migrates, "The machine needs 'void migrate(commit_context&, const earlier&)'.");
+    static_assert(
+        version_of<old> < version_of<M>, "'version' must be higher than that of 'earlier'.");
+    static_assert(
+        begins_with<typename M::commands>(typename old::commands{})
+            && begins_with<queries_of<M>>(queries_of<old>{}),
+        "'commands' and 'queries' must begin with those of 'earlier', in the same order.");
+    return migrates && check_machine<old>();
+  }
+  return true;
+}
+
+/// Whether the state of M contains a hash table.
+template <class M>
+concept has_unordered_state =
+    decltype(detail::examine_state<M>())::fault == detail::state_fault::unordered;
+
+}  // namespace atomix::resources
+
+/// For the overload that takes a machine with `has_unordered_state`. Compilers hide warnings in
+/// installed headers, so it must be a function that the user calls.
+#define ATOMIX_WARN_OF_UNORDERED_STATE                                                            \
+  [[deprecated(                                                                                   \
+      "the machine's state has an unordered container. Its order differs between replicas, so a " \
+      "loop over it may make them differ. Use std::map or std::set.")]]

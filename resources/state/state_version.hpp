@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Which fields of a state exist: those of the version of its type that is in force.
+#pragma once
+
+#include <limits>
+
+namespace atomix::resources {
+
+/// Counts from 0. See docs/resources/your_own_type.md.
+using type_version = unsigned;
+/// Outside of a cluster everything that a program has is in force.
+inline constexpr type_version newest_version = std::numeric_limits<type_version>::max();
+
+/// The version that a reader or writer of states goes by.
+class state_version {
+ public:
+  void use_version(type_version version) { version_ = version; }
+  [[nodiscard]] type_version version() const { return version_; }
+
+ private:
+  type_version version_ = newest_version;
+};
+
+}  // namespace atomix::resources

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Makes a violation of each exception that leaves a callback. Production only logs it.
+#pragma once
+
+#include "sim/engine/violations.hpp"
+
+#include "raft/base/callback_site.hpp"
+
+#include <string>
+
+namespace atomix::sim {
+
+/// Listens on this thread for as long as it lives.
+class callback_check final : public callback_listener {
+ public:
+  explicit callback_check(findings& found) : findings_(found), before_(listen_to_callbacks(this)) {}
+  callback_check(const callback_check&) = delete;
+  callback_check& operator=(const callback_check&) = delete;
+  ~callback_check() override { listen_to_callbacks(before_); }
+
+  void on_thrown(const std::string& sentence) override {
+    findings_.add("callbacks do not throw", sentence, "clients");
+  }
+
+ private:
+  findings& findings_;
+  callback_listener* before_;
+};
+
+}  // namespace atomix::sim

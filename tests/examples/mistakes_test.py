@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Mistakes in a machine do not compile, and the compiler says why in a few lines. The environment is that of installed_test.py."""
+
+import os
+import subprocess
+import tempfile
+import unittest
+
+from commands import run
+
+BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
+# As for an installed package: compilers hide warnings in system headers.
+FLAGS = ("-std=c++20", "-Wall", "-Wextra", "-isystem", os.path.join(BUILD, "include"))
+PRELUDE = """
+#include <atomix/machine.hpp>
+#include <atomix/machine_registry.hpp>
+#include <google/protobuf/wrappers.pb.h>
+#include <unordered_map>
+using namespace atomix::resources;
+using Put = google::protobuf::Int64Value;
+using Get = google::protobuf::BoolValue;
+struct base {
+  static constexpr std::string_view type_name = "mine";
+  using commands = op_list<Put>;
+  void apply(commit_context&, const Put&) {}
+  int a = 0, b = 0;
+};
+"""
+STATE = "auto state() { return std::tie(a); }"
+MISTAKES = {
+    "copies": ("auto state() { return std::make_tuple(a, b); }", "state() returns copies"),
+    "constants": ("auto state() const { return std::tie(a); }", "without const"),
+    "pointer": ("std::map<int, int*> c; auto state() { return std::tie(c); }", "names a pointer"),
+    "smart pointer": ("std::shared_ptr<int> c; auto state() { return std::tie(c); }", "names a pointer"),
+    "double": ("std::map<int, std::vector<double>> c; auto state() { return std::tie(a, c); }", "floating-point"),
+    "class": ("struct point { int x; } c; auto state() { return std::tie(c); }", "a state() of its own"),
+    "no state": ("", "A machine needs"),
+    "no query": ("using queries = op_list<Get>;" + STATE, "needs 'void query"),
+    "field without version": ("auto state() { return fields(a, since<1>(b)); }", "Raise the machine's"),
+    "field in front": ("static constexpr unsigned version = 1; auto state() { return fields(since<1>(b), a); }", "at the end"),
+    "operation without version": ("using added = op_list<added_in<1, Put>>;" + STATE, "Added operations"),
+    "hook": ("void on_timer(timer_key) {}" + STATE, "A hook is private"),
+}
+
+
+class Mistakes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.prelude = os.path.join(cls.enterClassContext(tempfile.TemporaryDirectory()), "prelude.hpp")
+        with open(cls.prelude, "w", encoding="utf-8") as file:
+            file.write(PRELUDE)
+        run(CXX, *FLAGS, "-x", "c++-header", cls.prelude, "-o", cls.prelude + ".gch")
+
+    def compile(self, members):
+        source = f"struct mine : base {{ {members} }};\nvoid use(machine_registry& all) {{ all.add<mine>(); }}\n"
+        return subprocess.run([CXX, *FLAGS, "-include", self.prelude, "-fsyntax-only", "-x", "c++", "-"],
+                              input=source, capture_output=True, text=True, check=False)
+
+    def test_each_is_one_error_with_its_remedy(self):
+        for name, (members, words) in MISTAKES.items():
+            with self.subTest(name):
+                said = self.compile(members).stderr
+                errors = [line for line in said.splitlines() if "error:" in line]
+                self.assertEqual(len(errors), 1, said)
+                self.assertIn(words, errors[0])
+                self.assertLessEqual(len(said.splitlines()), 14, said)
+
+    def test_a_hash_table_is_a_warning(self):
+        done = self.compile("std::unordered_map<int, int> c; auto state() { return std::tie(c); }")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("unordered container", done.stderr)
+
+    def test_queries_events_and_hooks_may_be_left_out(self):
+        for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE):
+            done = self.compile(members)
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+
+if __name__ == "__main__":
+    unittest.main()

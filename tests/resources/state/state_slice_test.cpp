@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/state/state_slice.hpp"
+
+#include "resources/machine/state_hash.hpp"
+#include "resources/state/large_map.hpp"
+
+#include "raft/base/prng.hpp"
+
+#include <gtest/gtest.h>
+
+#include <deque>
+#include <optional>
+#include <set>
+#include <unordered_map>
+
+namespace atomix::resources {
+namespace {
+
+struct tree_node {
+  std::string label;
+  std::vector<tree_node> children;
+  auto state() { return std::tie(label, children); }
+};
+
+struct nested_state {
+  large_map<std::string, std::map<int, std::deque<std::string>>> deep;
+  std::set<std::pair<int, int>> pairs;
+  std::multimap<int, int> repeated;
+  std::optional<std::vector<int>> perhaps;
+  std::unordered_map<int, int> table;
+  tree_node tree{"root", {{"a", {}}, {"b", {{"c", {}}}}}};
+  int own = 0;
+  auto state() { return fields(deep, pairs, repeated, perhaps, table, tree, not_compared{own}); }
+};
+
+nested_state drawn_state(prng& chance) {
+  nested_state s;
+  const auto small = [&chance] {
+    return static_cast<int>(chance.below(6));
+  };
+  std::vector<int> numbers;
+  for (std::uint64_t left = chance.below(60); left > 0; --left) {
+    const int a = small();
+    const int b = small();
+    s.deep[std::to_string(a)][b].push_back(std::to_string(left));
+    s.pairs.emplace(a, b);
+    s.repeated.emplace(a, b);
+    s.table[a] = b;
+    numbers.push_back(b);
+  }
+  if (small() != 0) s.perhaps = numbers;
+  return s;
+}
+
+TEST(state_slices, joined_are_the_whole_state_and_each_is_bounded) {
+  prng chance{1};
+  for (int round = 0; round < 200; ++round) {
+    const nested_state s = drawn_state(chance);
+    const std::size_t budget = chance.below(400);
+    state_writer whole{newest_version, state_writer::scope::compared};
+    walk_state(s, whole);
+    state_writer joined;
+    state_position at;
+    do {
+      state_slice slice{joined, at, budget};
+      walk_slice(s, slice);
+      ASSERT_LE(slice.spent(), budget + 500) << "only the hash table is not cut";
+      ASSERT_TRUE(load_from(saved(slice.next()), at));
+    } while (!at.empty());
+    ASSERT_EQ(joined.take(), whole.take());
+  }
+}
+
+TEST(state_slices, end_although_the_state_changes_between_them) {
+  prng chance{2};
+  for (int round = 0; round < 50; ++round) {
+    hashing_walk sink;
+    state_position at;
+    int slices = 0;
+    do {
+      state_slice slice{sink, at, 200};
+      walk_slice(drawn_state(chance), slice);
+      at = slice.next();
+      ASSERT_LT(++slices, 1'000);
+    } while (!at.empty());
+  }
+}
+
+TEST(state_hashes, do_not_depend_on_the_order_of_a_hash_table) {
+  std::unordered_map<int, int> one;
+  std::unordered_map<int, int> other(1'000);
+  for (int i = 0; i < 50; ++i) {
+    one[i] = i;
+    other[49 - i] = 49 - i;
+  }
+  const auto hash_of = [](const auto& table) {
+    hashing_walk hash;
+    walk_state(table, hash);
+    return hash.value();
+  };
+  ASSERT_NE(saved(one), saved(other));
+  EXPECT_EQ(hash_of(one), hash_of(other));
+  other[7] = 0;
+  EXPECT_NE(hash_of(one), hash_of(other));
+}
+
+TEST(state_shapes, of_a_tree_end) {
+  EXPECT_EQ(shape_of<tree_node>(), "{s*^}");
+}
+
+}  // namespace
+}  // namespace atomix::resources

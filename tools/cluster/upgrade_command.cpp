@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix upgrade status` and `atomix upgrade finish`.
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <memory>
+#include <utility>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/members.hpp"
+
+namespace atomix::tools::upgrade_command {
+namespace {
+
+// Programs before 0.3.0 turn features on by themselves, and do not report them.
+absl::StatusOr<leading_member> find_current_leader(const call_arguments& a) {
+  auto leader = find_leader(a.servers, a.timeout, a.tls);
+  if (!leader.ok()) return leader;
+  const member_status& s = leader->status;
+  if (!s.version.starts_with("0.1.") && !s.version.starts_with("0.2.")) return leader;
+  return absl::FailedPreconditionError(
+      absl::StrCat("The leader ", s.name, " runs version ", s.version, ": upgrade it first."));
+}
+
+int status(const call_arguments& a) {
+  const auto leader = find_current_leader(a);
+  if (!leader.ok()) return fail(leader.status());
+  std::vector<record> lines;
+  for (const pending_feature& f : leader->status.pending_features) {
+    lines.push_back(
+        {{"feature", f.name},
+         {"state", std::string(f.lacking.empty() ? "ready" : "waiting")},
+         {"lacking", unless_empty(absl::StrJoin(f.lacking, ","))}});
+  }
+  print_table(a.output, {"feature", "state", "lacking"}, lines);
+  if (lines.empty()) say("All features that the members have are on.");
+  return exit_ok;
+}
+
+int finish(const call_arguments& a) {
+  std::vector<std::string> features;
+  const absl::Status outcome = retry_for(a.timeout, [&] {
+    const auto leader = find_current_leader(a);
+    if (!leader.ok()) return leader.status();
+    auto turned_on = client::finish_upgrade(leader->endpoint, a.timeout, a.tls);
+    if (turned_on.ok()) features = *turned_on;
+    return turned_on.status();
+  });
+  if (!outcome.ok()) return fail(outcome);
+  std::vector<record> lines;
+  lines.reserve(features.size());
+  for (const std::string& feature : features)
+    lines.push_back({{"feature", feature}, {"state", std::string("on")}});
+  print_table(a.output, {"feature", "state"}, lines);
+  say("All features that the members have are on.");
+  return exit_ok;
+}
+
+void add_verb(CLI::App& verb, int (*run)(const call_arguments&), int& exit_code) {
+  const auto a = std::make_shared<call_arguments>();
+  add_request_options(verb, *a);
+  add_no_header(verb, a->output);
+  verb.callback([a, run, &exit_code] { exit_code = check_output(run(*a)); });
+}
+
+}  // namespace
+
+void add_to(CLI::App& app, int& exit_code) {
+  CLI::App& noun =
+      add_noun(app, "upgrade", "Features of a new program that the cluster does not use yet");
+  add_verb(
+      *noun.add_subcommand(
+          "status", "Print the features that are not on, and the members that lack them"),
+      status,
+      exit_code);
+  add_verb(
+      *noun.add_subcommand(
+          "finish",
+          "Turn them on. Members cannot go back to an older program afterwards. May be repeated"),
+      finish,
+      exit_code);
+}
+
+}  // namespace atomix::tools::upgrade_command
