@@ -32,12 +32,14 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/reply.hpp
     resources/handle/subscription.hpp
     resources/handle/time_to_live.hpp
+    resources/host/batch_order.hpp
     resources/host/command_planner.hpp
     resources/host/directory.hpp
     resources/host/machine_contexts.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
     resources/host/session_table.hpp
+    resources/host/migration_context.hpp
     resources/host/timers.hpp
     resources/host/typed_machine_host.hpp
     resources/host/versioned_machine.hpp

@@ -7,6 +7,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <new>
+
 namespace atomix::actors {
 namespace {
 
@@ -25,6 +27,8 @@ std::string holder_label(const log_applier& state, const resources::holder_view&
 std::optional<resources::holder_view> holder_of(const resources::machine_host& host) {
   try {
     return host.holder();
+  } catch (const std::bad_alloc&) {
+    return std::nullopt;
   } catch (...) {
     static_cast<void>(resources::text_of_exception());  // rethrows what nothing may survive
     return std::nullopt;
@@ -56,6 +60,8 @@ applier_view view_of(const log_applier& state, const view_request& wanted) {
   applier_view view{state.applied(), state.sessions().size(), state.directory().size()};
   if (wanted.with_holders) view.holders = holders_in(state);
   if (wanted.with_queues) view.queues = state.sessions().queues();
+  if (const auto& left = state.table().unmigrated(); !left.empty())
+    view.unmigrated = {left.size(), state.table().slots().at(*left.begin()).name};
   return view;
 }
 

@@ -230,8 +230,10 @@ finished_run log_applier::finish_run(const replica_role& role) {
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
   applied_ = reached_.id.index;
-  if (auto from = std::exchange(to_hash_, {}))
+  if (auto from = std::exchange(to_hash_, {})) {
     done.slice = hash_slice(table_, applied_, *std::move(from));
+    done.slice->loaded = loaded_;
+  }
   // The backlog may contain the acknowledgements.
   if (!has_backlog()) done.output.overflowed = sessions().overflowed();
   done.output.awaited = tables_->sessions.take_half_full();
@@ -279,7 +281,7 @@ void log_applier::load(decoded_snapshot& from, bool with_hashes) {
   tables_->sessions = std::move(from.sessions);
   tables_->directory = std::move(from.directory);
   reached_ = from.start;
-  applied_ = from.start.id.index;
+  loaded_ = applied_ = from.start.id.index;
   use_configuration(from.start.members, {});
   if (!from.machines.empty()) changed_ = applied_;
   for (const auto& [number, host] : from.machines) {

@@ -118,6 +118,7 @@ class log_applier {
   raft::log_start reached_;
   index_t applied_;  // behind `reached_` during a run
   index_t changed_;
+  index_t loaded_;  // the last snapshot
   std::uint64_t bytes_applied_ = 0;
   bool snapshots_are_on_ = false;
   std::deque<raft::entry> backlog_;

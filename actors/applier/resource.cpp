@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/resource.hpp"
 
+#include "actors/base/escaped_text.hpp"
+
+#include "resources/machine/thrown_text.hpp"
+
 #include "raft/base/planted.hpp"
+
+#include <absl/strings/str_cat.h>
 
 #include <utility>
 
@@ -14,7 +20,12 @@ void run(resource_self self, const resources::batch& work) {
   auto& s = self->state;
   resource_results out;
   out.resource = s.parts.number;
-  out.results = s.host->run(work);
+  try {
+    out.results = s.host->run(work);
+  } catch (const resources::machine_out_of_memory& e) {
+    throw resources::machine_out_of_memory{
+        absl::StrCat(e.what(), " '", escaped(s.parts.name), "'")};
+  }
   if (planted(bug::exception_stops_applier) && !out.results.failures.empty()) return;
   name_failures(out.results, s.parts.name);
   if (s.parts.hash_states) out.state_hash = s.host->state_hash();

@@ -51,6 +51,11 @@ void resource_table::update(
   one.deadline = deadline;
   hash_ -= std::exchange(one.hash_share, resources::share_of_hash(number, state_hash));
   hash_ += one.hash_share;
+  if (one.host->stayed_at()) {
+    unmigrated_.insert(number);
+  } else {
+    unmigrated_.erase(number);
+  }
 }
 
 std::vector<resource_number> resource_table::end_run() {
@@ -61,6 +66,7 @@ std::vector<resource_number> resource_table::end_run() {
     if (one.deleted_at.is_none()) continue;
     if (one.deadline) deadlines_.erase({*one.deadline, number});
     hash_ -= one.hash_share;
+    unmigrated_.erase(number);
     slots_.erase(number);
     deleted.push_back(number);
   }

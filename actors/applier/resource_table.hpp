@@ -47,12 +47,15 @@ class resource_table {
 
   [[nodiscard]] const std::map<resource_number, slot>& slots() const { return slots_; }
   [[nodiscard]] const std::set<resource_number>& busy() const { return busy_; }
+  /// Those whose migration has thrown.
+  [[nodiscard]] const std::set<resource_number>& unmigrated() const { return unmigrated_; }
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
  private:
   std::map<resource_number, slot> slots_;
   std::set<resource_number> busy_;
+  std::set<resource_number> unmigrated_;
   std::set<std::pair<log_time, resource_number>> deadlines_;
   std::uint64_t hash_ = 0;  // the sum of all shares
 };

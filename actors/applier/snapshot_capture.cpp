@@ -108,7 +108,7 @@ void snapshot_capture::slice(const log_applier& state, capture_step& step) {
 // Returns the bytes that it encoded. Ends the capture if the machine cannot be saved.
 std::size_t snapshot_capture::save(
     resource_number number, const resource_table::slot& slot, capture_step& step) {
-  const machine_label label{number, slot.host->state_shape()};
+  const machine_label label{number, slot.host->state_shape(), slot.host->stayed_at()};
   if (label.shape.empty()) {
     unsavable_ = number;
     active_.reset();
@@ -119,13 +119,13 @@ std::size_t snapshot_capture::save(
   auto sliced = resources::sliced_state::of(
       [&](resources::state_walk& walk) { return slot.host->walk_saved(walk); }, inline_bytes_max());
   if (!sliced) {
-    step.encode = [host = slot.host, label = resources::saved(label)] {
+    step.encode = [host = slot.host, label = encode_label(label)] {
       return part_encoded{label, *host->save()};
     };
     return 0;
   }
   const std::size_t bytes = sliced->first_bytes();
-  add_state(resources::saved(label), *std::move(sliced));
+  add_state(encode_label(label), *std::move(sliced));
   return bytes;
 }
 

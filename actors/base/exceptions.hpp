@@ -2,6 +2,8 @@
 /// \file No actor of a replica ends alone: the others would go on without it, and without a word.
 #pragma once
 
+#include "resources/machine/thrown_text.hpp"
+
 #include <caf/actor_cast.hpp>
 #include <caf/scheduled_actor.hpp>
 
@@ -20,6 +22,11 @@ using exception_listener = std::function<void(const std::exception_ptr&)>;
 [[nodiscard]] inline absl::Status status_of_exception(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
+  } catch (const resources::machine_out_of_memory& e) {
+    return absl::UnknownError(
+        std::string{"out of memory "} + e.what()
+        + ": give this process more. If the call asks for an impossible amount, all members stop "
+          "there: start them with a program that refuses it");
   } catch (const std::bad_alloc&) {
     return absl::UnknownError(
         "out of memory: give this process more, or let it hold less data (see atomix status)");

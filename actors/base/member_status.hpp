@@ -76,6 +76,12 @@ struct state_difference {
   std::uint64_t index = 0;  ///< of the entry after which they were compared
 };
 
+/// Resources that run an earlier version of their type, because their migration has thrown.
+struct failed_migrations {
+  std::uint64_t count = 0;
+  std::string first = {};  ///< its name
+};
+
 /// What only `replica::status` reports.
 struct local_figures {
   std::uint64_t connections = 0;  ///< of clients
@@ -84,7 +90,6 @@ struct local_figures {
   std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
   std::int64_t ca_expires_s = 0;
   bool tls_reload_failed = false;
-  std::uint64_t machine_exceptions = 0;  ///< since the process started
 };
 
 struct status_scope {
@@ -121,6 +126,8 @@ struct member_status {
   bool directory_is_gone = false;  ///< it was deleted or moved while the member runs
   std::vector<pending_feature> pending_features = {};
   std::vector<state_difference> differences = {};  ///< the first one for each other member
+  std::uint64_t machine_exceptions = 0;            ///< since the process started
+  failed_migrations unmigrated = {};
 };
 
 }  // namespace atomix

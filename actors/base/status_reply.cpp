@@ -64,6 +64,8 @@ member_status read_status(const wire::StatusReply& r) {
     s.pending_features.push_back({f.name(), {f.lacking().begin(), f.lacking().end()}});
   for (const auto& d : r.differences())
     s.differences.push_back({d.member(), d.resource(), d.index()});
+  s.machine_exceptions = r.machine_exceptions();
+  s.unmigrated = {r.unmigrated(), r.first_unmigrated()};
   return s;
 }
 

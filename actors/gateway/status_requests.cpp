@@ -43,21 +43,29 @@ void add_pending_features(const pending_features& pending, wire::StatusReply& ou
   }
 }
 
-void set_differences(
+std::string shown_name(const gateway_state& s, const status_scope& scope, const std::string& name) {
+  const bool may_read = !scope.reader
+                        || (s.access.knows_rules(s.roster, s.elected.term)
+                            && s.access.guard().rules.may_read(*scope.reader, name));
+  return may_read ? name : "(hidden by the access rules)";
+}
+
+void set_faulty_resources(
     const gateway_state& s,
     const status_scope& scope,
     const node_view& node,
+    const applier_view& applier,
     wire::StatusReply& out) {
   out.clear_differences();
   for (const state_difference& d : node.differences) {
-    const bool may_read = !scope.reader
-                          || (s.access.knows_rules(s.roster, s.elected.term)
-                              && s.access.guard().rules.may_read(*scope.reader, d.resource));
     wire::StateDifference& row = *out.add_differences();
     row.set_member(d.member);
-    row.set_resource(may_read ? d.resource : "(hidden by the access rules)");
+    row.set_resource(shown_name(s, scope, d.resource));
     row.set_index(d.index);
   }
+  if (applier.unmigrated.count == 0) return;
+  out.set_unmigrated(applier.unmigrated.count);
+  out.set_first_unmigrated(shown_name(s, scope, applier.unmigrated.first));
 }
 
 local_figures local_figures_of(
@@ -66,7 +74,6 @@ local_figures local_figures_of(
   for (const auto& [id, client] : s.clients)
     statuses.note(client.status_requests);
   local_figures found{s.clients.size(), s.access.denied(), {}};
-  found.machine_exceptions = applier.machine_exceptions;
   for (const std::vector<queue_level>& more :
        {s.sessions.session_queues(s.setup.connection),
         s.reads.queues(s.setup.connection),
@@ -98,6 +105,7 @@ wire::StatusReply status_of(
   out.set_applied(applier.applied.value());
   out.set_sessions(applier.sessions);
   out.set_resources(applier.resources);
+  out.set_machine_exceptions(applier.machine_exceptions);
   out.set_log_bytes(snapshot.log_bytes);
   out.set_snapshot(snapshot.newest.index.value());
   out.set_snapshot_bytes(snapshot.bytes);
@@ -139,7 +147,7 @@ void answer_round(
   std::set<net::connection_id> served;  // the holders may be large: once for each connection
   for (const status_wanted& wanted : round) {
     reply.clear_holders();
-    set_differences(s, wanted.scope, node, reply);
+    set_faulty_resources(s, wanted.scope, node, applier, reply);
     if (wanted.scope.with_holders && (wanted.done || served.insert(wanted.connection).second))
       add_holders(s, wanted.scope, applier, reply);
     if (wanted.done) {

@@ -3,6 +3,7 @@
 
 #include "actors/base/escaped_text.hpp"
 #include "actors/health/cluster_health_text.hpp"
+#include "actors/health/machine_findings.hpp"
 
 #include "raft/base/planted.hpp"
 
@@ -341,7 +342,7 @@ cluster_health judge_health(
   } else {
     found = health_rules::judge{now, earlier, between}.verdict();
   }
-  for (health_finding& f : health_rules::differing_states(health_rules::servers_in(now)))
+  for (health_finding& f : health_rules::faults_of_machines(health_rules::servers_in(now)))
     found.problems.push_back(std::move(f));
   for (const auto& [endpoint, answer] : now)
     if (several.empty() && answer.ok() && found.uuid.empty()) found.uuid = answer->cluster_uuid;

@@ -36,6 +36,7 @@ enum class health_issue : std::uint8_t {
   states_differ,
   catching_up,     ///< only in notes
   members_change,  ///< only in notes
+  not_migrated,
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);
@@ -77,6 +78,14 @@ struct cluster_health {
 
 /// What is left to do of an upgrade, as the leader knows. Empty: nothing.
 [[nodiscard]] std::string upgrade_sentences(const member_answers& given);
+
+/// The members that `member` differs from, as it reports or as they do.
+[[nodiscard]] std::vector<state_difference> differences_from(
+    const std::string& member, const member_answers& given);
+/// What to do about the member's `unmigrated` resources. Empty: it has none.
+[[nodiscard]] std::string migration_sentences(const member_status& member);
+/// Which members have logged exceptions of machines. Empty: none.
+[[nodiscard]] std::string exception_sentences(const member_answers& given);
 
 /// "Healthy. The cluster survives 1 more failure. Its UUID is ..."
 [[nodiscard]] std::string verdict_sentences(const cluster_health& health);

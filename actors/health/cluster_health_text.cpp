@@ -62,29 +62,6 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
   return {health_issue::no_leader, "", "", text};
 }
 
-std::vector<health_finding> differing_states(const std::vector<server>& servers) {
-  std::vector<health_finding> found;
-  std::set<std::set<std::string>> pairs;
-  for (const server& s : servers) {
-    for (const state_difference& d : s.status->differences) {
-      if (!pairs.insert({s.status->name, d.member}).second) continue;
-      found.push_back(about(
-          s,
-          health_issue::states_differ,
-          absl::StrCat(
-              "has another state of resource '",
-              escaped(d.resource),
-              "' than ",
-              escaped(d.member),
-              ", after entry ",
-              d.index,
-              ". A member that differs from a majority stops, and its log "
-              "says what to do. Otherwise correct the machine, and delete the resource.")));
-    }
-  }
-  return found;
-}
-
 health_finding lack_of_link(const server& s, const server& unheard) {
   return about(
       s,
@@ -165,6 +142,8 @@ std::string_view name_of_issue(health_issue issue) {
       return "catching_up";
     case health_issue::members_change:
       return "members_change";
+    case health_issue::not_migrated:
+      return "not_migrated";
   }
   return {};
 }

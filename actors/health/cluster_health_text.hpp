@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The sentences of findings. Used by cluster_health.cpp only.
+/// \file The sentences of findings. Used in this folder only.
 #pragma once
 
 #include "actors/health/cluster_health.hpp"
@@ -22,8 +22,6 @@ struct server {
 [[nodiscard]] health_finding lack_of_leader(const std::vector<server>& servers);
 [[nodiscard]] health_finding lack_of_link(const server& s, const server& unheard);
 [[nodiscard]] health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal);
-/// One for each pair of members.
-[[nodiscard]] std::vector<health_finding> differing_states(const std::vector<server>& servers);
 [[nodiscard]] health_finding stuck_commit(const server& s);
 [[nodiscard]] health_finding stuck_state(const server& s);
 

@@ -48,6 +48,7 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<asker_gone>,
     caf::reacts_to<snapshot_checked>,
     caf::reacts_to<deliveries_due>,
+    caf::reacts_to<states_compared>,
     caf::replies_to<view_request>::with<snapshot_view>>;
 using gateway_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -130,7 +131,7 @@ struct replica_refs {
   X(resource_results) X(resource_work) X(resume_session) X(roster) X(save_order) X(slice_due) \
   X(snapshot_checked) X(snapshot_due) X(snapshot_fetched) X(snapshot_plan) X(snapshot_ready) \
   X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \
-  X(state_installed) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) X(view_request) \
-  X(write_done)
+  X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
+  X(view_request) X(write_done)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

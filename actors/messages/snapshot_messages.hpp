@@ -91,6 +91,10 @@ struct snapshot_written {
   std::shared_ptr<snapshot_writing> what;
   absl::StatusOr<bool> is_complete;
 };
+/// Whether the state of this member is known to differ from that of another one.
+struct states_compared {
+  bool differ = false;
+};
 /// This member lacks entries that are gone from the leader's log.
 struct snapshot_wanted {
   node_id from;

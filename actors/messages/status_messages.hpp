@@ -41,6 +41,7 @@ struct applier_view {
   std::vector<resource_holder> holders = {};
   std::vector<queue_level> queues = {};
   std::uint64_t machine_exceptions = 0;
+  failed_migrations unmigrated = {};
 };
 
 }  // namespace atomix::actors

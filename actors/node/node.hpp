@@ -93,6 +93,7 @@ struct node_state {
   std::string announced_upgrade;      // as a leader, in the operator's log
   state_comparison comparison;
   alarm::time_point next_comparison;
+  bool told_difference = false;  // what the snapshot keeper knows
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

@@ -6,6 +6,8 @@
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"
 
+#include "raft/base/planted.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
@@ -22,6 +24,7 @@ std::vector<node_id> comparing_peers(const node_state& s) {
 std::string frame_of_hashes(const state_hashes& hashes) {
   wire::StateHashes message;
   message.set_index(hashes.index.value());
+  message.set_is_independent(hashes.is_independent || planted(bug::copied_state_votes));
   for (const auto& [resource, hash] : hashes.all) {
     message.add_resources(resource);
     message.add_hashes(hash);
@@ -46,6 +49,13 @@ std::string difference_text(const node_state& s, const std::vector<node_id>& oth
       known->second.index.value());
 }
 
+void tell_snapshot_keeper(node_self self) {
+  auto& s = self->state;
+  const bool differs = !s.comparison.differences().empty();
+  if (std::exchange(s.told_difference, differs) != differs)
+    self->send(s.actors.snapshots, states_compared{differs});
+}
+
 void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
   const auto& s = self->state;
   for (const node_id other : newly_different) {
@@ -53,21 +63,34 @@ void judge_round(node_self self, index_t index, const std::vector<node_id>& newl
     if (s.parts.observer != nullptr) s.parts.observer->found_difference(s.parts.options.self, text);
     s.parts.log(severity::error, text + ".");
   }
+  tell_snapshot_keeper(self);
   const raft::configuration& c = s.core->members();
   // In a joint configuration neither half is a majority by itself.
   if (!c.outgoing.empty() || s.comparison.differences().empty()) return;
-  const std::vector<node_id> majority = s.comparison.majority_against(index, c.voters);
+  const auto [majority, is_independent] = s.comparison.majority_against(index, c.voters);
   if (majority.empty() || !s.comparison.differences().contains(majority.front())) return;
-  fail(
-      self,
-      absl::FailedPreconditionError(absl::StrCat(
-          difference_text(s, majority),
-          ", and these are a majority. Its machine is not deterministic, the programs differ "
-          "without a new version of the type, or the hardware is faulty. Keep its data directory: "
-          "the majority may be wrong, if it has copied the snapshot of one faulty member")));
+  const std::string text = difference_text(s, majority) + ", and these are a majority. ";
+  if (is_independent) {
+    const char* const advice =
+        "Its machine is not deterministic, the programs differ without a new version of the type, "
+        "or the hardware is faulty. Correct that, move its data directory away, and start it with "
+        "--no-new-cluster: it gets the state of the others";
+    return fail(self, absl::FailedPreconditionError(text + advice));
+  }
+  if (newly_different.empty()) return;
+  s.parts.log(
+      severity::error,
+      text + "This member goes on, because they may all have their state from one faulty member's "
+      "snapshot. Find out which state is right, and make a member with that state the leader. Then empty the data directories of the wrong members one at a time, and start them with --no-new-cluster.");
 }
 
 }  // namespace
+
+void compare_with(node_self self, const std::set<node_id>& members) {
+  self->state.comparison.keep_only(members);
+  self->state.comparison.start_over();
+  tell_snapshot_keeper(self);
+}
 
 void request_comparison(node_self self) {
   auto& s = self->state;
@@ -89,7 +112,10 @@ void request_comparison(node_self self) {
 void on_own_slice(node_self self, hashed_slice own) {
   auto& s = self->state;
   const index_t index = own.hashes.index;
-  const std::string frame = frame_of_hashes(own.hashes);
+  std::set<node_id> other_voters = s.core->members().voters;
+  other_voters.insert(s.core->members().outgoing.begin(), s.core->members().outgoing.end());
+  other_voters.erase(s.parts.options.self);
+  const std::string frame = frame_of_hashes(s.comparison.announce(own, other_voters));
   for (const node_id peer : comparing_peers(s))
     self->send(s.actors.peers, peer_frames{peer, frame});
   judge_round(self, index, s.comparison.add_own(std::move(own)));

@@ -2,6 +2,7 @@
 #include "actors/node/node_members.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/node/node_comparison.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
@@ -88,7 +89,7 @@ void tell(node_self self) {
     if (!m.id.is_none()) s.parts.view->names[m.id] = m.name;
     numbers.insert(m.id);
   }
-  s.comparison.keep_only(numbers);
+  if (now.members != s.told_roster.members) compare_with(self, numbers);
   self->send(s.actors.peers, now);
   self->send(s.actors.gateway, now);
   if (s.actors.snapshots) self->send(s.actors.snapshots, now);

@@ -17,6 +17,12 @@ std::optional<slice_start> state_comparison::take_request() {
   return next_.value_or(slice_start{});
 }
 
+state_hashes state_comparison::announce(
+    const hashed_slice& own, const std::set<node_id>& other_voters) {
+  independence_.note_slice(own, other_voters);
+  return {own.hashes.index, own.hashes.all, independence_.holds()};
+}
+
 std::vector<node_id> state_comparison::add_own(hashed_slice own) {
   is_awaited_ = false;
   next_ = own.next;
@@ -24,7 +30,7 @@ std::vector<node_id> state_comparison::add_own(hashed_slice own) {
   round& now = rounds_[own.hashes.index];
   std::vector<node_id> found;
   for (const auto& [other, theirs] : now.others)
-    if (compare(own, other, theirs)) found.push_back(other);
+    if (compare(own, other, theirs.all)) found.push_back(other);
   now.own = std::move(own);
   forget_old_rounds();
   return found;
@@ -34,7 +40,7 @@ std::vector<node_id> state_comparison::add(node_id from, state_hashes said) {
   round& now = rounds_[said.index];
   std::vector<node_id> found;
   if (now.own && compare(*now.own, from, said.all)) found.push_back(from);
-  now.others[from] = std::move(said.all);
+  now.others[from] = std::move(said);
   forget_old_rounds();
   return found;
 }
@@ -49,8 +55,10 @@ bool state_comparison::compare(
   const auto [a, b] = std::ranges::mismatch(ours, theirs);
   if (a == ours.end() && b == theirs.end()) {
     note_agreement(own, other);
+    independence_.note_agreement(own, other);
     return false;
   }
+  independence_.note_difference(other);
   difference found{0, {}, own.hashes.index};
   if (a != ours.end() && (b == theirs.end() || a->resource <= b->resource)) {
     found.resource = a->resource;
@@ -59,6 +67,8 @@ bool state_comparison::compare(
     found.resource = b->resource;
     found.name = "(number " + std::to_string(b->resource) + ", which this member lacks)";
   }
+  const auto known = differences_.find(other);
+  if (known != differences_.end() && known->second.resource < found.resource) return false;
   return std::exchange(differences_[other], found).resource != found.resource;
 }
 
@@ -72,18 +82,22 @@ void state_comparison::note_agreement(const hashed_slice& own, node_id other) {
   if (d.agrees_so_far && (!own.next || own.next->resource > d.resource)) differences_.erase(known);
 }
 
-std::vector<node_id> state_comparison::majority_against(
+state_comparison::majority state_comparison::majority_against(
     index_t index, const std::set<node_id>& voters) const {
   const auto found = rounds_.find(index);
   if (found == rounds_.end()) return {};
   const auto& [own, others] = found->second;
   if (!own) return {};
-  for (const auto& [candidate, hashes] : others) {
-    if (hashes == own->hashes.all) continue;
+  for (const auto& [candidate, said] : others) {
+    if (said.all == own->hashes.all) continue;
     std::vector<node_id> agreeing;
-    for (const auto& [other, theirs] : others)
-      if (voters.contains(other) && theirs == hashes) agreeing.push_back(other);
-    if (2 * agreeing.size() > voters.size()) return agreeing;
+    std::size_t independent = 0;
+    for (const auto& [other, theirs] : others) {
+      if (!voters.contains(other) || theirs.all != said.all) continue;
+      agreeing.push_back(other);
+      if (theirs.is_independent) ++independent;
+    }
+    if (2 * agreeing.size() > voters.size()) return {agreeing, 2 * independent > voters.size()};
   }
   return {};
 }

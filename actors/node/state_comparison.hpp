@@ -6,6 +6,7 @@
 /// slice when it applies the entry, tells the others, and compares what they tell it.
 #pragma once
 
+#include "actors/node/independence.hpp"
 #include "actors/rules/state_hashes.hpp"
 
 #include <cstdint>
@@ -26,12 +27,21 @@ class state_comparison {
     bool agrees_so_far = false;  ///< since a later pass has reached the start of the resource
   };
 
+  /// Voters that agree with each other, and not with this member.
+  struct majority {
+    std::vector<node_id> members;  ///< empty: there is none
+    bool is_independent = false;   ///< also without those whose state may be a copy
+  };
+
   void note_change(index_t index) { changed_ = index; }
   /// A further pass is due, because a member or the leader is new.
   void start_over();
   /// The slice that a leader should ask for now. None until its last one is applied.
   [[nodiscard]] std::optional<slice_start> take_request();
 
+  /// What to tell the others of this slice. Call it before `add_own`.
+  [[nodiscard]] state_hashes announce(
+      const hashed_slice& own, const std::set<node_id>& other_voters);
   /// Both return the members that are found to differ in another resource than before.
   std::vector<node_id> add_own(hashed_slice own);
   std::vector<node_id> add(node_id from, state_hashes said);
@@ -40,15 +50,12 @@ class state_comparison {
 
   /// The first one for each member. It stays until the whole resource is found equal, or deleted.
   [[nodiscard]] const std::map<node_id, difference>& differences() const { return differences_; }
-  /// A majority of `voters` that agree with each other at `index`, and not with this member.
-  /// Empty: there is none.
-  [[nodiscard]] std::vector<node_id> majority_against(
-      index_t index, const std::set<node_id>& voters) const;
+  [[nodiscard]] majority majority_against(index_t index, const std::set<node_id>& voters) const;
 
  private:
   struct round {
     std::optional<hashed_slice> own;
-    std::map<node_id, std::vector<resource_hash>> others;
+    std::map<node_id, state_hashes> others;
   };
 
   bool compare(const hashed_slice& own, node_id other, const std::vector<resource_hash>& theirs);
@@ -57,6 +64,7 @@ class state_comparison {
 
   std::map<index_t, round> rounds_;
   std::map<node_id, difference> differences_;
+  independence independence_;
   std::optional<slice_start> next_;  // none: no pass is in progress
   index_t changed_;
   index_t pass_began_;  // none: unknown, or the next pass is due anyway

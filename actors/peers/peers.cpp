@@ -67,7 +67,7 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
 void on_hashes(peers_self self, node_id from, const net::frame& f) {
   const auto said = parse<wire::StateHashes>(f);
   if (!said || said->resources_size() != said->hashes_size()) return;
-  state_hashes hashes{index_t{said->index()}, {}};
+  state_hashes hashes{index_t{said->index()}, {}, said->is_independent()};
   for (int i = 0; i < said->resources_size(); ++i)
     hashes.all.push_back({said->resources(i), said->hashes(i)});
   self->send(self->state.actors.node, peer_hashes{from, std::move(hashes)});

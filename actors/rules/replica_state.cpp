@@ -43,6 +43,15 @@ absl::Status malformed(const std::string& path) {
       absl::StrCat(path, ": the blocks of the snapshot are whole, but not what a replica writes"));
 }
 
+std::optional<machine_label> decode_label(const std::string& bytes) {
+  machine_label label;
+  auto usual = std::tie(label.number, label.shape);
+  if (resources::load_from(bytes, usual)) return label;
+  label = {};
+  auto longer = std::tie(label.number, label.shape, label.stayed_at.emplace());
+  return resources::load_from(bytes, longer) ? std::optional{label} : std::nullopt;
+}
+
 class state_loader {
  public:
   state_loader(
@@ -84,23 +93,26 @@ class state_loader {
   absl::Status load_machine() {
     const auto bytes = part();
     if (!bytes.ok()) return bytes.status();
-    machine_label label;
-    if (!resources::load_from(*bytes, label) || !into_.directory.has(label.number))
-      return malformed(path_);
-    const std::string& type = into_.directory.at(label.number).type;
+    const std::optional<machine_label> label = decode_label(*bytes);
+    if (!label || !into_.directory.has(label->number)) return malformed(path_);
+    const std::string& type = into_.directory.at(label->number).type;
     const resources::type_version in_force = version_in_force(into_.start.members, type);
-    std::shared_ptr<resources::machine_host> host = registry_.make(type, in_force);
-    if (planted(bug::snapshot_needs_own_version)) host = registry_.make(type);
+    std::shared_ptr<resources::machine_host> host = registry_.make(type);
     if (host == nullptr || host->own_version() < in_force)
       return missing_feature(path_, feature_of_version(type, host == nullptr ? 0 : in_force));
-    if (host->state_shape() != label.shape) {
+    if (label->stayed_at) {
+      host->stay_at(*label->stayed_at);
+    } else if (!planted(bug::snapshot_needs_own_version)) {
+      host->begin_at(in_force);
+    }
+    if (host->state_shape() != label->shape) {
       return shape_mismatch(
           path_,
           absl::StrCat("resources of type '", type, "'"),
           ", or declare the change as a new version of the type: since<N>() for added fields, "
           "'earlier' and migrate() for others");
     }
-    if (!into_.machines.emplace(label.number, host).second) return malformed(path_);
+    if (!into_.machines.emplace(label->number, host).second) return malformed(path_);
     return read_into(*host);
   }
 
@@ -123,6 +135,12 @@ class state_loader {
 };
 
 }  // namespace
+
+// Only the rare label has a third field, so that earlier programs read all others.
+std::string encode_label(const machine_label& label) {
+  std::string bytes = resources::saved(std::tie(label.number, label.shape));
+  return label.stayed_at ? bytes + resources::saved(*label.stayed_at) : bytes;
+}
 
 std::string shape_of_tables() {
   return resources::shape_of<std::tuple<resources::session_table&, resources::directory&>>();

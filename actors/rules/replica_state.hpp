@@ -20,8 +20,8 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -33,8 +33,9 @@ using machine_map = std::map<resources::resource_number, std::shared_ptr<resourc
 struct machine_label {
   resources::resource_number number = 0;
   std::string shape;
-  auto state() { return std::tie(number, shape); }
+  std::optional<resources::type_version> stayed_at = {};  ///< see `machine_host::stayed_at`
 };
+[[nodiscard]] std::string encode_label(const machine_label& label);
 /// Precedes sessions and directory.
 [[nodiscard]] std::string shape_of_tables();
 

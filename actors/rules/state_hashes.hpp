@@ -30,6 +30,7 @@ struct resource_hash {
 struct state_hashes {
   index_t index;
   std::vector<resource_hash> all;  ///< ascending by resource
+  bool is_independent = false;     ///< see actors/node/independence.hpp
 };
 
 /// What a member knows of its own slice.
@@ -38,6 +39,7 @@ struct hashed_slice {
   std::vector<std::string> names;  ///< of those resources, shortened
   slice_start from;
   std::optional<slice_start> next;  ///< none: this slice was the last one
+  index_t loaded = {};  ///< the last snapshot that the state was loaded from; none: no snapshot
 };
 
 }  // namespace atomix::actors

@@ -129,7 +129,7 @@ void adopt(
 /// A leader asks another member for the snapshot. False: it has to take one itself.
 bool ask_others(snapshots_self self, const snapshot_due& due) {
   auto& s = self->state;
-  if (!due.leads || s.others.empty()) return false;
+  if (!due.leads || s.others.empty() || s.states_differ) return false;
   const bool is_under_way = s.fetcher->makes_progress();
   s.failed_attempts = is_under_way ? 0 : s.failed_attempts + 1;
   if (s.failed_attempts > attempts_max) return false;
@@ -207,7 +207,28 @@ void on_written(snapshots_self self, const snapshot_written& done) {
       severity::info,
       absl::StrCat(
           "took snapshot ", done.what->last().index.value(), " (", done.what->bytes(), " bytes)."));
+  s.newest_own = done.what->last().index;
   adopt(self, done.what->last(), done.what->bytes(), nullptr);
+}
+
+// The newest snapshot may be that of the faulty member. It must reach neither the next start of
+// this member nor another one.
+void distrust_copy(snapshot_keeper_state& s) {
+  if (s.states_differ && s.newest_own < s.parts.newest.index && !planted(bug::copied_snapshot_kept))
+    s.sender->replace(s.parts.newest.index);
+}
+
+void on_fetched(snapshots_self self, snapshot_fetched& done) {
+  if (!self->state.fetcher->on_fetched(done)) return;
+  if (done.last.index == self->state.newest_own) self->state.newest_own = {};  // it is overwritten
+  const bool is_installed = done.state != nullptr;
+  adopt(self, done.last, *done.bytes, std::move(done.state));
+  if (!is_installed) distrust_copy(self->state);
+}
+
+void on_compared(snapshot_keeper_state& s, const states_compared& now) {
+  s.states_differ = now.differ;
+  distrust_copy(s);
 }
 
 void update_members(snapshot_keeper_state& s, const roster& now) {
@@ -262,13 +283,11 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](part_wanted& what) { self->state.sender->answer(std::move(what)); },
       [=](part_read& part) { self->state.sender->on_read(part); },
       [=](const part_stored& done) { self->state.fetcher->on_stored(done); },
-      [=](snapshot_fetched& done) {
-        if (self->state.fetcher->on_fetched(done))
-          adopt(self, done.last, *done.bytes, std::move(done.state));
-      },
+      [=](snapshot_fetched& done) { on_fetched(self, done); },
       [=](const asker_gone& gone) { forget_client(self, gone.connection); },
       [=](const snapshot_checked& done) { self->state.sender->on_checked(done); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
+      [=](const states_compared& now) { on_compared(self->state, now); },
       [=](const view_request&) { return view_of_snapshots(self->state); },
   };
 }

@@ -52,6 +52,8 @@ struct snapshot_keeper_state {
   // Of a leader that asks others for a snapshot.
   std::size_t asked = 0;
   unsigned failed_attempts = 0;  // in a row
+  index_t newest_own;            // the last snapshot that this process has taken itself
+  bool states_differ = false;    // then copies of other members' snapshots are not trusted
   std::unique_ptr<transfer_port> port;
   std::optional<snapshot_fetcher> fetcher;
   std::optional<snapshot_sender> sender;

@@ -243,10 +243,7 @@ void snapshot_sender::on_checked(const snapshot_checked& done) {
             " cannot be sent: ",
             absl::StripSuffix(done.result.message(), "."),
             ". A new snapshot replaces it. Check the disk of this member."));
-    for (auto& [to, up] : uploads_)
-      up.is_damaged = up.is_damaged || up.last.index == done.snapshot;
-    damaged_ = done.snapshot;
-    if (is_newest_damaged()) port_.take_snapshot(damaged_);
+    replace(done.snapshot);
   } else if (!done.reporter.empty()) {
     port_.log(
         severity::warning,
@@ -257,6 +254,13 @@ void snapshot_sender::on_checked(const snapshot_checked& done) {
             ", but the file here is intact. Check the disk and the memory of that machine."));
   }
   answer_waiting();
+}
+
+void snapshot_sender::replace(index_t snapshot) {
+  for (auto& [to, up] : uploads_)
+    up.is_damaged = up.is_damaged || up.last.index == snapshot;
+  damaged_ = std::max(damaged_, snapshot);
+  if (is_newest_damaged()) port_.take_snapshot(damaged_);
 }
 
 void snapshot_sender::on_snapshot(index_t placed, raft::entry_id newest) {

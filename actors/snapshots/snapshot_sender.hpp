@@ -28,6 +28,8 @@ class snapshot_sender {
   void answer(part_wanted what);
   void on_read(part_read& part);
   void on_checked(const snapshot_checked& done);
+  /// Treats this snapshot as damaged: it is not sent any more, and a new one is taken.
+  void replace(index_t snapshot);
   /// The snapshot `placed` is in place. It may be older than the newest one.
   void on_snapshot(index_t placed, raft::entry_id newest);
   /// No snapshot could be taken.

@@ -98,6 +98,8 @@ enum class bug : std::uint8_t {
   exception_stops_applier,
   snapshot_needs_own_version,
   finish_answered_early,
+  copied_state_votes,
+  copied_snapshot_kept,
 };
 
 #ifdef ATOMIX_SIMULATION

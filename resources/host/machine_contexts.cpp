@@ -3,18 +3,34 @@
 
 #include "resources/machine/thrown_text.hpp"
 
+#include <absl/strings/str_cat.h>
+
+#include <new>
+
 namespace atomix::resources {
 namespace {
 
-std::string sentence_of_exception(std::string_view type, std::string_view call) {
-  const std::string thrown = text_of_exception();
+std::string sentence_of_exception(
+    std::string_view type, std::string_view call, const std::string& thrown) {
   return "the " + std::string(type) + " threw an exception in " + std::string(call) + ": " + thrown;
 }
 
 }  // namespace
 
 void run_context::record_exception(std::string_view type, std::string_view call) {
-  results_->failures.push_back({mark_.index, sentence_of_exception(type, call)});
+  try {
+    results_->failures.push_back(
+        {mark_.index, sentence_of_exception(type, call, text_of_exception())});
+  } catch (const std::bad_alloc&) {
+    // Other replicas may have the memory, so this one cannot fail the call.
+    throw machine_out_of_memory{absl::StrCat(
+        "at entry ",
+        mark_.index.value(),
+        ", in ",
+        std::string(call),
+        " of the ",
+        std::string(type))};
+  }
   if (command_ == nullptr) return;
   task_reply& reply = results_->replies.back();
   reply.code = absl::StatusCode::kInternal;
@@ -23,7 +39,13 @@ void run_context::record_exception(std::string_view type, std::string_view call)
 }
 
 void ask_context::record_exception(std::string_view type, std::string_view call) {
-  result_ = {absl::StatusCode::kInternal, sentence_of_exception(type, call), {}, true};
+  std::string thrown;
+  try {
+    thrown = text_of_exception();
+  } catch (const std::bad_alloc&) {
+    thrown = "std::bad_alloc";  // a query changes nothing, so the replicas stay equal
+  }
+  result_ = {absl::StatusCode::kInternal, sentence_of_exception(type, call, thrown), {}, true};
 }
 
 }  // namespace atomix::resources

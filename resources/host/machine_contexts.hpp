@@ -31,8 +31,13 @@ class run_context final : public commit_context {
 
   void use_version(type_version version) { version_ = version; }
   /// Records the exception that `call` of a machine of `type` has thrown, and fails the command, if
-  /// there is one. Requires: called in a `catch` block.
+  /// there is one. Throws `machine_out_of_memory` for `std::bad_alloc`.
+  /// Requires: called in a `catch` block.
   void record_exception(std::string_view type, std::string_view call);
+  /// The command has returned this.
+  void end_with(const absl::Status& status) {
+    if (!status.ok() && !answered_) fail(status);
+  }
 
   [[nodiscard]] type_version version() const override { return version_; }
   [[nodiscard]] index_t index() const override { return mark_.index; }
@@ -79,17 +84,22 @@ class ask_context final : public query_context {
   ask_context(session_id session, log_time now, type_version version = newest_version)
       : session_(session), now_(now), version_(version) {}
 
-  /// As in `run_context`.
+  /// As in `run_context`, but lack of memory only fails the query.
   void record_exception(std::string_view type, std::string_view call);
+  void end_with(const absl::Status& status) {
+    if (!status.ok() && !answered_) fail(status);
+  }
 
   [[nodiscard]] type_version version() const override { return version_; }
   [[nodiscard]] log_time now() const override { return now_; }
   [[nodiscard]] session_id session() const override { return session_; }
   void reply(const google::protobuf::MessageLite& result) override {
     if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
+    answered_ = true;
     result.SerializeToString(&result_.result);
   }
   void fail(const absl::Status& status) override {
+    answered_ = true;
     result_.code = status.code();
     result_.error = std::string(status.message().data(), status.message().size());
   }
@@ -100,6 +110,7 @@ class ask_context final : public query_context {
   log_time now_;
   type_version version_;
   query_result result_;
+  bool answered_ = false;
 };
 
 }  // namespace atomix::resources

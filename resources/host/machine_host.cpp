@@ -26,6 +26,16 @@ void name_failures(query_result& result, std::string_view resource) {
   if (result.has_thrown) add_name(result.error, resource);
 }
 
+query_result unknown_operation(std::string_view type, std::optional<type_version> stayed_at) {
+  const std::string reason = stayed_at ? "Its migration has failed, so it is still at version "
+                                             + std::to_string(*stayed_at) + "."
+                                       : "The client may be newer than the server.";
+  return {
+      absl::StatusCode::kInvalidArgument,
+      "The " + std::string(type) + " does not know this operation. " + reason,
+      {}};
+}
+
 void machine_host::walk_slice(state_slice& slice) const {
   slice.number(state_hash());
 }

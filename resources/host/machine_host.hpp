@@ -92,6 +92,10 @@ struct query_result {
 void name_failures(batch_results& results, std::string_view resource);
 void name_failures(query_result& result, std::string_view resource);
 
+/// The answer to an operation that is malformed, or that the resource's version lacks.
+[[nodiscard]] query_result unknown_operation(
+    std::string_view type, std::optional<type_version> stayed_at);
+
 enum class operation_kind : std::uint8_t { command, query };
 
 class machine_host {
@@ -129,6 +133,10 @@ class machine_host {
   /// Behaves like this version instead of `own_version`, until a task upgrades it.
   /// Requires: nothing was run or loaded here.
   virtual void begin_at(type_version /*version*/) {}
+  /// The version that it runs, if that is not the one in force because its migration has thrown.
+  [[nodiscard]] virtual std::optional<type_version> stayed_at() const { return std::nullopt; }
+  /// Instead of `begin_at`, before the state of such a resource is loaded.
+  virtual void stay_at(type_version /*version*/) {}
   /// The earliest timer that is set.
   [[nodiscard]] std::optional<log_time> next_deadline() {
     return run({std::make_shared<const std::vector<clock_mark>>(), {}}).next_deadline;

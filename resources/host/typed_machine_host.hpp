@@ -3,6 +3,7 @@
 /// replies and events.
 #pragma once
 
+#include "resources/host/batch_order.hpp"
 #include "resources/host/machine_contexts.hpp"
 #include "resources/host/machine_host.hpp"
 #include "resources/host/timers.hpp"
@@ -12,10 +13,7 @@
 #include "resources/machine/versions.hpp"
 #include "resources/state/state_slice.hpp"
 
-#include "raft/base/check.hpp"
-
 #include <algorithm>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -28,29 +26,12 @@
 namespace atomix::resources {
 
 template <replicated_machine M>
-class typed_machine_host final : public machine_host {
+class typed_machine_host final : public machine_host, private batch_target {
  public:
   [[nodiscard]] std::string_view type_name() const override { return M::type_name; }
 
   [[nodiscard]] batch_results run(const batch& work) override {
-    batch_results results;
-    run_context context{timers_, results, version_};
-    const auto& clock = *work.clock;
-    auto mark = clock.begin();
-    for (auto i = work.tasks.begin(); i != work.tasks.end(); ++i) {
-      const task& next = *i;
-      fire_through(context, clock, mark, next.index);
-      const auto at = std::lower_bound(clock.begin(), clock.end(), next.index, before_index);
-      ATOMIX_CHECK(
-          at != clock.end() && at->index == next.index, "the clock of a batch has all its tasks");
-      run_task(context, *at, next);
-      const auto following = std::next(i);
-      if (closes(next) && (following == work.tasks.end() || !close_together(next, *following)))
-        settle(context);
-    }
-    if (!clock.empty()) fire_through(context, clock, mark, clock.back().index);
-    results.next_deadline = timers_.next_deadline();
-    return results;
+    return run_batch(work, timers_, version_, *this);
   }
 
   [[nodiscard]] query_result query(
@@ -59,7 +40,7 @@ class typed_machine_host final : public machine_host {
     ask_context context{session, now, version_};
     const auto ask = [&]<class Running>(const Running& machine) {
       return decode_op(queries_of<Running>{}, operation, [&](const auto& question) {
-        query_machine(machine, context, question);
+        context.end_with(query_machine(machine, context, question));
       });
     };
     try {
@@ -106,6 +87,13 @@ class typed_machine_host final : public machine_host {
   void begin_at(type_version version) override {
     version_ = std::min(version, version_of<M>);
     machine_.begin_at(version_);
+  }
+  [[nodiscard]] std::optional<type_version> stayed_at() const override {
+    return has_stayed_ ? std::optional{version_} : std::nullopt;
+  }
+  void stay_at(type_version version) override {
+    begin_at(version);
+    has_stayed_ = true;
   }
 
   [[nodiscard]] std::uint64_t state_hash() const override {
@@ -160,15 +148,8 @@ class typed_machine_host final : public machine_host {
   }
 
  private:
-  using clock_marks = std::vector<clock_mark>;
-  static bool before_index(const clock_mark& mark, index_t index) { return mark.index < index; }
-
-  static query_result malformed() {
-    return {
-        absl::StatusCode::kInvalidArgument,
-        "The " + std::string(M::type_name)
-            + " does not know this operation. The client may be newer" + " than the server.",
-        {}};
+  [[nodiscard]] query_result malformed() const {
+    return unknown_operation(M::type_name, stayed_at());
   }
 
   // False: a later version has added it. It is then refused as older programs refuse it.
@@ -192,48 +173,15 @@ class typed_machine_host final : public machine_host {
     }
   }
 
-  // Fires what is due at each entry from `mark` up to the one at `last`, and moves `mark` behind
-  // it. What is set by a firing timer for now or the past waits for the next entry: no endless
-  // loop.
-  void fire_through(
-      run_context& context,
-      const clock_marks& clock,
-      clock_marks::const_iterator& mark,
-      index_t last) {
-    const auto end = std::upper_bound(mark, clock.end(), last, after_index);
-    while (const auto deadline = timers_.next_deadline()) {
-      mark = std::lower_bound(mark, end, *deadline, too_early);
-      if (mark == end) break;
-      for (const timers::due_timer& timer : timers_.due(mark->time)) {
-        if (!timers_.take(timer)) continue;
-        context.enter(*mark, nullptr);
-        fire(context, timer.second);
-      }
-      ++mark;
-    }
-    mark = end;
-  }
-  static bool too_early(const clock_mark& mark, log_time time) { return mark.time < time; }
-  static bool after_index(index_t index, const clock_mark& mark) { return index < mark.index; }
-
-  static bool closes(const task& t) { return t.kind == task_kind::session_closed; }
-  static bool close_together(const task& one, const task& other) {
-    return closes(one) && closes(other) && one.index == other.index;
-  }
-
-  void run_task(run_context& context, clock_mark mark, const task& next) {
+  void run_task(run_context& context, const task& next) override {
     switch (next.kind) {
       case task_kind::command:
-        context.enter(mark, &next);
         return apply(context, next);
       case task_kind::session_closed:
-        context.enter(mark, nullptr);
         return close(context, next.session);
       case task_kind::deleted:
-        context.enter(mark, nullptr);
         return end(context);
       case task_kind::upgraded:
-        context.enter(mark, nullptr);
         return upgrade(context, next.version);
     }
   }
@@ -241,7 +189,7 @@ class typed_machine_host final : public machine_host {
     const std::string_view operation = command.operation.view();
     const auto decode = [&]<class Running>(Running& machine) {
       return decode_op(typename Running::commands{}, operation, [&](const auto& decoded) {
-        machine.apply(context, decoded);
+        context.end_with(apply_to_machine(machine, context, decoded));
       });
     };
     try {
@@ -251,7 +199,7 @@ class typed_machine_host final : public machine_host {
     }
     context.fail(absl::InvalidArgumentError(malformed().error));
   }
-  void fire(run_context& context, timer_key key) {
+  void fire(run_context& context, timer_key key) override {
     call(context, "on_timer", [&]<class Running>(Running& machine) {
       if constexpr (hears_timers<Running>) {
         machine.on_timer(context, key);
@@ -265,7 +213,7 @@ class typed_machine_host final : public machine_host {
       if constexpr (hears_closings<Running>) machine.on_session_closed(context, session);
     });
   }
-  void settle(run_context& context) {
+  void settle(run_context& context) override {
     call(context, "settle", [&]<class Running>(Running& machine) {
       if constexpr (settles<Running>) machine.settle(context);
     });
@@ -277,20 +225,25 @@ class typed_machine_host final : public machine_host {
     timers_ = {};  // nothing that was set fires any more
   }
   void upgrade(run_context& context, type_version to) {
-    while (version_ < std::min(to, version_of<M>)) {
-      context.use_version(++version_);
+    has_stayed_ = false;
+    while (!has_stayed_ && version_ < std::min(to, version_of<M>)) {
+      const type_version next = version_ + 1;
+      context.use_version(next);
       try {
-        machine_.upgrade(context);
+        machine_.upgrade(context, to);
       } catch (...) {
-        context.record_exception(
-            M::type_name, "the upgrade to version " + std::to_string(version_));
+        context.record_exception(M::type_name, "the upgrade to version " + std::to_string(next));
       }
+      has_stayed_ = machine_.needs_migration(next);
+      if (!has_stayed_) version_ = next;
     }
+    context.use_version(version_);
   }
 
   versioned_machine<M> machine_;
   timers timers_;
-  type_version version_ = version_of<M>;  // that is in force
+  type_version version_ = version_of<M>;  // that is in force, unless it `has_stayed_`
+  bool has_stayed_ = false;
 };
 
 }  // namespace atomix::resources

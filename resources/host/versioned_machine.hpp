@@ -2,6 +2,7 @@
 /// \file A machine with the classes of its earlier versions. One of them holds the state.
 #pragma once
 
+#include "resources/host/migration_context.hpp"
 #include "resources/machine/versions.hpp"
 
 #include "raft/base/check.hpp"
@@ -33,14 +34,30 @@ class versioned_machine {
     return use(*machine_);
   }
 
-  /// Goes on from the version before `context.version()`.
-  void upgrade(commit_context& context) {
+  /// Goes on from the version before `context.version()`, on the way to `in_force`.
+  /// Ensures: if a migration throws, nothing has changed.
+  void upgrade(commit_context& context, [[maybe_unused]] type_version in_force) {
     if constexpr (has_earlier<M>) {
-      if (context.version() <= version_of<typename M::earlier>) return earlier_->upgrade(context);
-      if (const auto old = std::move(earlier_)) return machine_->migrate(context, old->newest());
+      if (context.version() <= version_of<typename M::earlier>)
+        return earlier_->upgrade(context, in_force);
+      if (earlier_ != nullptr) {
+        migration_context held{context, in_force};
+        auto filled = std::make_unique<M>();
+        filled->migrate(held, earlier_->newest());
+        held.commit();
+        machine_ = std::move(filled);
+        filled_for_ = in_force;
+        return earlier_.reset();
+      }
     }
     if constexpr (describes_state<M> && version_of<M> != 0) reset_added_fields(context.version());
     if constexpr (hears_upgrades<M>) machine_->on_upgrade(context);
+  }
+
+  /// Whether the class that holds the state is too old for this version.
+  [[nodiscard]] bool needs_migration(type_version version) const {
+    return visit(
+        [version]<class Running>(const Running&) { return version_of<Running> < version; });
   }
 
   /// It is as new while an earlier class holds the state.
@@ -59,7 +76,7 @@ class versioned_machine {
   // Added fields hold whatever happened since this replica last loaded a snapshot, which differs
   // between replicas. So all load their state again, as if from a snapshot.
   void reset_added_fields(type_version version) {
-    if (shape_of<M>(version - 1) == shape_of<M>(version)) return;
+    if (version <= filled_for_ || shape_of<M>(version - 1) == shape_of<M>(version)) return;
     const std::string bytes = saved(*machine_, version - 1);
     machine_ = std::make_unique<M>();
     const bool is_loaded = load_from(bytes, *machine_, version - 1);
@@ -68,6 +85,7 @@ class versioned_machine {
 
   std::unique_ptr<M> machine_ = std::make_unique<M>();
   std::unique_ptr<typename earlier_of<M>::type> earlier_;  // null: `machine_` holds the state
+  type_version filled_for_ = 0;  // by `migrate`, which may have set the fields of that version
 };
 
 }  // namespace atomix::resources

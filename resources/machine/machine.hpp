@@ -170,10 +170,29 @@ struct query_list<M> {
 template <class M>
 using queries_of = typename query_list<M>::type;
 
-/// Calls `machine.query`. As a template, it lets code compile for a machine without queries.
+/// The error that `call` returns, as a `Status` or `StatusOr`; otherwise ok.
+template <class Call>
+[[nodiscard]] absl::Status status_returned_by(const Call& call) {
+  if constexpr (std::is_same_v<decltype(call()), absl::Status>) {
+    return call();
+  } else if constexpr (requires { absl::Status{call().status()}; }) {
+    return call().status();
+  } else {
+    call();
+    return absl::OkStatus();
+  }
+}
+
+/// As templates, these let code compile for a machine without commands or queries.
+template <class M, class Command>
+[[nodiscard]] absl::Status apply_to_machine(
+    M& machine, commit_context& context, const Command& command) {
+  return status_returned_by([&] { return machine.apply(context, command); });
+}
 template <class M, class Query>
-void query_machine(const M& machine, query_context& context, const Query& question) {
-  machine.query(context, question);
+[[nodiscard]] absl::Status query_machine(
+    const M& machine, query_context& context, const Query& question) {
+  return status_returned_by([&] { return machine.query(context, question); });
 }
 
 /// Optional: `void on_session_closed(commit_context&, session_id)`, for each session that ends and
@@ -244,6 +263,7 @@ concept walks_state = requires(const M& m, state_walk& walk) {
 /// The requirements on a machine, apart from one `apply` per command and one `query` per query:
 ///   void apply(commit_context&, const Command&);
 ///   void query(query_context&, const Query&) const;
+/// (both may return an `absl::Status` instead: an error fails the call, unless it has an answer)
 /// and its state, see `resources/state/state.hpp`:
 ///   auto state() { return std::tie(...); }
 /// The concepts above are optional, as are `events`, `holder` (see `has_holder`) and versions (see

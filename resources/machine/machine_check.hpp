@@ -62,7 +62,7 @@ constexpr auto examine_state() {
 }
 
 struct hook_names {
-  int on_session_closed, on_timer, on_upgrade;
+  int on_session_closed, on_timer, on_upgrade, migrate;
 };
 template <class M>
 struct with_hook_names : std::conditional_t<std::is_final_v<M>, op_list<>, M>, hook_names {};
@@ -74,6 +74,12 @@ inline constexpr bool has_usable_hooks =
     (hears_closings<M> || requires { &Both::on_session_closed; })
     && (hears_timers<M> || requires { &Both::on_timer; })
     && (hears_upgrades<M> || requires { &Both::on_upgrade; });
+
+// Only for a machine with versions: in others, `migrate` may mean something else.
+template <class M, class Both = with_hook_names<M>>
+inline constexpr bool lacks_earlier = version_of<M> != 0 && !has_earlier<M> && !requires {
+  &Both::migrate;
+};
 
 template <class M>
 constexpr bool check_earlier();
@@ -115,7 +121,7 @@ constexpr bool detail::check_earlier() {
   if constexpr (has_earlier<M>) {
     using old = typename M::earlier;
     constexpr bool migrates = requires(M & m, commit_context & context, const old& before) {
-      m.migrate(context, before);
+      { m.migrate(context, before) } -> std::same_as<void>;
     };
     static_assert(migrates, "The machine needs 'void migrate(commit_context&, const earlier&)'.");
     static_assert(
@@ -126,6 +132,7 @@ constexpr bool detail::check_earlier() {
         "'commands' and 'queries' must begin with those of 'earlier', in the same order.");
     return migrates && check_machine<old>();
   }
+  static_assert(!lacks_earlier<M>, "migrate() needs a public 'using earlier = ...'.");
   return true;
 }
 

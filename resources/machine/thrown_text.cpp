@@ -34,6 +34,8 @@ std::string with_text(std::string type, std::string_view text) {
 std::string text_of_exception() {
   try {
     throw;
+  } catch (const std::bad_array_new_length&) {
+    return type_of_exception();  // it does not depend on how much memory there is
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const abi::__forced_unwind&) {

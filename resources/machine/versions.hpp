@@ -11,6 +11,8 @@
 ///
 ///   using earlier = old_machine;                               // runs up to its own `version`
 ///   void migrate(commit_context&, const old_machine&);         // then this fills a new machine
+///
+/// If `migrate` throws, the resource stays as it was, and the next version tries again.
 #pragma once
 
 #include "resources/machine/machine.hpp"

@@ -30,12 +30,12 @@ std::string equal_states::compare(
   if (is_first) {
     if (std::exchange(last_hash_, now.resources) != now.resources || last_shares_ == nullptr)
       keep_copies(all);
-    sights_.emplace(now.index, first_sight{std::move(who), last_shares_});
+    first_reports_.emplace(now.index, first_report{std::move(who), last_shares_});
     return {};
   }
   const actors::applied_state& then = known->second;
   if (then.hash == now.hash) return {};
-  first_sight first = sights_.at(now.index);
+  first_report first = first_reports_.at(now.index);
   if (first.by.name == who.name) first.by.name = "an earlier process of " + who.name;
   const std::string& other = first.by.name;
   std::string what = "the replies or events of its sessions differ from those on " + other;

@@ -40,7 +40,7 @@ class equal_states {
 
  private:
   using hash_shares = std::vector<std::pair<std::uint64_t, std::uint64_t>>;  // by resource number
-  struct first_sight {
+  struct first_report {
     witness by;
     std::shared_ptr<const hash_shares> shares;
   };
@@ -57,7 +57,7 @@ class equal_states {
 
   std::vector<const resources::machine_registry*> programs_;
   std::map<index_t, actors::applied_state> states_;
-  std::map<index_t, first_sight> sights_;
+  std::map<index_t, first_report> first_reports_;
   std::shared_ptr<const hash_shares> last_shares_;
   std::uint64_t last_hash_ = 0;                  // their sum
   std::map<std::uint64_t, std::string> copies_;  // by share

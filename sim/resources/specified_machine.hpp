@@ -37,7 +37,7 @@ class specified_machine {
       session_id session, log_time now, std::string_view operation);
   /// When either of the two has something to do.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
-  /// That is in force.
+  /// The version in force.
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
   /// In one sentence, where they parted first; empty while they agree.

@@ -93,6 +93,8 @@ constexpr zoo_entry zoo_entries[] = {
     {"M83", bug::exception_stops_applier, 2, "exception-stops-applier", "after an exception of a machine nothing is applied any more", "", {}},
     {"M84", bug::snapshot_needs_own_version, 2, "snapshot-needs-own-version", "a program refuses the snapshots of an earlier version of a type", "", {}},
     {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
+    {"M86", bug::copied_state_votes, 2, "copied-state-votes", "a faulty member and a copy of its state outvote the healthy member", "", {}},
+    {"M87", bug::copied_snapshot_kept, 2, "copied-snapshot-kept", "a snapshot from a member that is found to differ is used at the next start", "", {}},
 };
 // clang-format on
 

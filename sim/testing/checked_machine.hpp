@@ -64,7 +64,7 @@ class checked_machine_host final : public resources::machine_host {
     for (const resources::task& each : work.tasks)
       if (each.kind == resources::task_kind::upgraded) in_force_ = each.version;
     // Before its own version, an earlier class holds the state, or added fields have no meaning.
-    if (work.clock->empty() || in_force_ < own_version()) return results;
+    if (work.clock->empty() || in_force_ < own_version() || stayed_at()) return results;
     for (const claim_on<M>& each : claims_) {
       if (!each.holds(host_.machine())) broken_(each.claim, work.clock->back().index);
     }
@@ -88,6 +88,10 @@ class checked_machine_host final : public resources::machine_host {
     in_force_ = version;
     host_.begin_at(version);
   }
+  [[nodiscard]] std::optional<resources::type_version> stayed_at() const override {
+    return host_.stayed_at();
+  }
+  void stay_at(resources::type_version version) override { host_.stay_at(version); }
   [[nodiscard]] std::optional<std::string> save() const override { return host_.save(); }
   [[nodiscard]] std::string state_shape() const override { return host_.state_shape(); }
   [[nodiscard]] bool load(std::string_view saved) override { return host_.load(saved); }

@@ -113,7 +113,7 @@ TEST(users_machine, that_throws_fails_the_call_and_the_cluster_goes_on) {
   EXPECT_EQ(certainty_of(failed), certainty::unknown);
   EXPECT_TRUE(servers.said("resource 'm': the maximum threw an exception in"));
   EXPECT_EQ(*await(c.get<maximum>("m").offer(2)), 2);
-  EXPECT_EQ(servers.at(servers.leader()).status(long_enough)->local.machine_exceptions, 1U);
+  EXPECT_EQ(servers.at(servers.leader()).status(long_enough)->machine_exceptions, 1U);
 }
 
 TEST(users_machine, whose_error_fits_no_frame_has_it_cut) {

@@ -39,6 +39,10 @@ MISTAKES = {
     "field without version": ("auto state() { return fields(a, since<1>(b)); }", "Raise the machine's"),
     "field in front": ("static constexpr unsigned version = 1; auto state() { return fields(since<1>(b), a); }", "at the end"),
     "operation without version": ("using added = op_list<added_in<1, Put>>;" + STATE, "Added operations"),
+    "migration without earlier": ("static constexpr unsigned version = 1; void migrate(commit_context&, const base&) {}" + STATE,
+                                  "using earlier"),
+    "migration with a status": ("struct earlier : base {" + STATE + "}; static constexpr unsigned version = 1;"
+                                "absl::Status migrate(commit_context&, const earlier&);" + STATE, "needs 'void migrate"),
     "hook": ("void on_timer(timer_key) {}" + STATE, "A hook is private"),
 }
 
@@ -71,7 +75,8 @@ class Mistakes(unittest.TestCase):
         self.assertIn("unordered container", done.stderr)
 
     def test_queries_events_and_hooks_may_be_left_out(self):
-        for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE):
+        for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE,
+                        "using commands = op_list<>; void apply() = delete;" + STATE):
             done = self.compile(members)
             self.assertEqual((done.returncode, done.stderr), (0, ""))
 

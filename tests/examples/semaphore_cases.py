@@ -44,6 +44,12 @@ class Load(threading.Thread):
         self.client, self.over, self.done, self.errors = client, threading.Event(), 0, []
 
     def run(self):
+        try:
+            self.work()
+        except (AssertionError, OSError) as error:
+            self.errors.append(error)
+
+    def work(self):
         while not self.over.wait(0.01):
             token = self.client.ask("acquire load")
             released = self.client.ask(f"release {token}")
@@ -124,7 +130,7 @@ class Semaphore(unittest.TestCase):
         self.assertEqual(ann.usage("held"), (1, 0))
         replicas.run_release(0, "n2", "n1")
 
-    def upgrade_for_good(self, replicas, ann, held):
+    def upgrade_and_finish(self, replicas, ann, held):
         bob = self.client(replicas.servers)
         replicas.run_release(2, "n1", "n2", "n3")
         replicas.await_upgrade_status("version 1 of semaphore\tready\t", "version 2 of semaphore\tready\t")
@@ -187,7 +193,7 @@ class Semaphore(unittest.TestCase):
         load.start()
         try:
             self.upgrade_and_go_back(replicas, ann)
-            self.upgrade_for_good(replicas, ann, held)
+            self.upgrade_and_finish(replicas, ann, held)
         finally:
             load.end()
         self.assertEqual(load.errors, [])

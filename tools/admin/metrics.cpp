@@ -133,7 +133,7 @@ void add_clients(exposition& out, const member_status& s) {
 
 void add_machines(exposition& out, const member_status& s) {
   out.metric("atomix_machine_exceptions_total", "Exceptions that state machines have thrown.")
-      .is(s.local.machine_exceptions);
+      .is(s.machine_exceptions);
   out.metric("atomix_state_differences", "Members whose state differs from this member's.")
       .is(s.differences.size());
   out.metric("atomix_pending_features", "Features that some members have, and that are not on.")

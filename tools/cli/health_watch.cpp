@@ -61,7 +61,8 @@ std::string health_word(const actors::cluster_health& health, const std::string&
       if (f.endpoint == endpoint) return std::string(actors::name_of_issue(f.issue));
   }
   for (const actors::health_finding& f : health.problems) {
-    if (f.issue == health_issue::no_leader || f.issue == health_issue::several_clusters)
+    if (f.issue == health_issue::no_leader || f.issue == health_issue::several_clusters
+        || f.issue == health_issue::not_migrated)
       return std::string(actors::name_of_issue(f.issue));
   }
   return "ok";

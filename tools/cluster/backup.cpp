@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cluster/backup.hpp"
 
+#include "actors/base/escaped_text.hpp"
+
 #include "raft/storage/snapshot_stream.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -111,6 +113,14 @@ class backup_run {
     record result{{"file", a_.file}, {"index", index}, {"bytes", received_.bytes()}};
     if (a_.stale && a_.output == output_format::json) result.push_back({"stale", true});
     if (!target_.is_standard_output()) print_record(a_.output, result);
+    for (const state_difference& d : source.differences) {
+      say(absl::StrFormat(
+          "The backup may be wrong: it is from %s, whose resource '%s' differs from that on %s. "
+          "Choose a member with --from.",
+          source.name,
+          actors::escaped(d.resource),
+          actors::escaped(d.member)));
+    }
     if (!a_.stale) return absl::OkStatus();
     say(absl::StrFormat(
         "Acknowledged writes may be missing: the backup ends with entry %d, "

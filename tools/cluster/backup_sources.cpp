@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cluster/backup_sources.hpp"
 
+#include "actors/health/cluster_health.hpp"
+
 #include "net/address.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -77,16 +79,20 @@ absl::StatusOr<std::vector<backup_source>> current_sources(
       found.begin(), found.end(), [&](const auto& a, const auto& b) { return rank(a) > rank(b); });
   std::vector<backup_source> sources;
   for (const answering_member& m : found) {
-    if (sources.empty() || rank(m).first > 0)
-      sources.push_back({m.status.name, m.endpoint, leader->commit, m.status.last});
+    if (!sources.empty() && rank(m).first == 0) continue;
+    sources.push_back(
+        {m.status.name, m.endpoint, leader->commit, m.status.last, m.status.differences});
   }
+  // A member that differs from many is likely to be the wrong one.
+  std::ranges::stable_sort(
+      sources, {}, [](const backup_source& s) { return s.differences.size(); });
   return sources;
 }
 
 absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members& found) {
   std::vector<backup_source> sources;
-  for (const auto& [endpoint, status] : found)
-    if (status.commit > 0) sources.push_back({status.name, endpoint, status.commit, status.last});
+  for (const auto& [endpoint, s] : found)
+    if (s.commit > 0) sources.push_back({s.name, endpoint, s.commit, s.last, s.differences});
   std::stable_sort(sources.begin(), sources.end(), [](const auto& a, const auto& b) {
     return a.at_least > b.at_least;
   });
@@ -119,6 +125,8 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
     return absl::UnavailableError(
         absl::StrCat("No member answers at ", a.servers, ". Name one that runs with --connect."));
   }
+  for (answering_member& m : found)
+    m.status.differences = actors::differences_from(m.status.name, given);
   if (!has_address && !a.from.empty()) {
     if (auto s = keep_named(found, a.from); !s.ok()) return s;
   }

@@ -21,8 +21,9 @@ struct backup_arguments : call_arguments {
 struct backup_source {
   std::string name;
   std::string endpoint;
-  std::uint64_t at_least = 0;  ///< the entry that its snapshot must cover
-  std::uint64_t last = 0;      ///< the last entry of its log
+  std::uint64_t at_least = 0;                      ///< the entry that its snapshot must cover
+  std::uint64_t last = 0;                          ///< the last entry of its log
+  std::vector<state_difference> differences = {};  ///< between it and other members
 };
 
 /// The best first. Ensures: there is at least one.

@@ -111,6 +111,8 @@ int run(const call_arguments& a) {
       health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
   print_table(a.output, columns(), lines_of(found, a.output));
   if (const std::string due = actors::upgrade_sentences(found.answers); !due.empty()) say(due);
+  if (const std::string thrown = actors::exception_sentences(found.answers); !thrown.empty())
+    say(thrown);
   summarize(found.health);
   return found.health.is_good() ? exit_ok : exit_no;
 }

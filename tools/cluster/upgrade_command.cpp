@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix upgrade status` and `atomix upgrade finish`.
+#include "actors/health/cluster_health.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "tools/cli/arguments.hpp"
@@ -35,7 +38,25 @@ int status(const call_arguments& a) {
   }
   print_table(a.output, {"feature", "state", "lacking"}, lines);
   if (lines.empty()) say("All features that the members have are on.");
+  if (leader->status.unmigrated.count > 0) say(actors::migration_sentences(leader->status));
   return exit_ok;
+}
+
+// Resources are migrated when the entry that turns their version on is applied.
+absl::Status await_migrations(const call_arguments& a) {
+  std::optional<std::uint64_t> committed;
+  return retry_for(a.timeout, [&] {
+    const auto leader = find_current_leader(a);
+    if (!leader.ok()) return leader.status();
+    const member_status& s = leader->status;
+    if (!committed) committed = s.commit;
+    if (s.applied < *committed) {
+      return absl::UnavailableError(
+          "The features are on, but the leader is still upgrading resources. Repeat the command.");
+    }
+    const std::string failed = actors::migration_sentences(s);
+    return failed.empty() ? absl::OkStatus() : absl::AbortedError(failed);
+  });
 }
 
 int finish(const call_arguments& a) {
@@ -53,6 +74,7 @@ int finish(const call_arguments& a) {
   for (const std::string& feature : features)
     lines.push_back({{"feature", feature}, {"state", std::string("on")}});
   print_table(a.output, {"feature", "state"}, lines);
+  if (const absl::Status migrated = await_migrations(a); !migrated.ok()) return fail(migrated);
   say("All features that the members have are on.");
   return exit_ok;
 }

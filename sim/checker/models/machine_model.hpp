@@ -40,13 +40,17 @@ struct model_answer {
   value first;  ///< field of it
   bool failed = false;
   bool wants_time = false;
+  bool has_reply = false;
 
   void take(const google::protobuf::MessageLite& reply) {
     // All operations here are full messages: `machine_model` asks for their names.
     const auto& full = dynamic_cast<const google::protobuf::Message&>(reply);
     result = value_of(full);
     first = first_of(full);
+    has_reply = true;
   }
+  /// The machine has returned this.
+  void end_with(const absl::Status& status) { failed = failed || (!status.ok() && !has_reply); }
 };
 
 class model_commit final : public resources::commit_context {
@@ -106,7 +110,8 @@ class machine_model final : public model {
       look(message);
       if (!filled.ok()) return;
       model_commit context{answer, stand_ins{}.next_place(), caller_of(op)};
-      M{}.apply(context, message);
+      M fresh;
+      resources::apply_to_machine(fresh, context, message).IgnoreError();
     };
     if (!with(typename M::commands{}, op, apply) && !with(resources::queries_of<M>{}, op, look))
       return absl::InvalidArgumentError(cat("'", op.f, "' is no operation of a ", name_, "."));
@@ -162,7 +167,7 @@ class machine_model final : public model {
       if (question.GetDescriptor()->field_count() != 0) return;
       model_answer answer;
       model_query context{answer, {}};
-      resources::query_machine(of.machine, context, question);
+      resources::query_machine(of.machine, context, question).IgnoreError();
       const std::string said = to_text(with_names(answer.result, of.known));
       append(text, text.empty() ? "" : ", ", word_of(question), " with ", said);
     };
@@ -213,12 +218,12 @@ class machine_model final : public model {
     const auto ask = [&](auto& message) {
       ready(message);
       model_query context{answer, caller};
-      resources::query_machine(after, context, message);
+      answer.end_with(resources::query_machine(after, context, message));
     };
     const auto apply = [&](auto& message) {
       ready(message);
       model_commit context{answer, known.next_place(), caller};
-      after.apply(context, message);
+      answer.end_with(resources::apply_to_machine(after, context, message));
     };
     if (op.f == end_session) {
       model_commit context{answer, known.next_place(), {}};

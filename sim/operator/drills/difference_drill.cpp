@@ -3,6 +3,7 @@
 #include "actors/node/state_comparison.hpp"
 #include "sim/operator/drills/drill_cluster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
+#include "sim/operator/drills/skewed_counter.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/counter/machine.hpp"
@@ -20,18 +21,6 @@
 
 namespace atomix::sim {
 namespace {
-
-/// Sets one more than it is told to.
-class skewed_counter : public resources::counter::machine {
- public:
-  using resources::counter::machine::apply;
-  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): a host calls it by its class
-  void apply(resources::commit_context& c, const resources::counter::proto::Set& op) {
-    resources::counter::proto::Set more;
-    more.set_value(op.value() + 1);
-    resources::counter::machine::apply(c, more);
-  }
-};
 
 /// Has a field of each kind that a difference can name.
 struct sample_machine {
@@ -66,7 +55,9 @@ class difference_drill {
         absl::StatusCode::kFailedPrecondition,
         "the state of resource 'number' on t1 differs from that on ");
     if (!cluster_.await_leader()) return;
-    cluster_.expect_problem(cluster_.addresses(), "states_differ t2", "resource 'number' than t1");
+    const auto answers = cluster_.context().ask_all(cluster_.addresses());
+    cluster_.expect("the others know of it", actors::differences_from("t1", answers).size() == 2);
+    cluster_.expect_problem(cluster_.addresses(), "states_differ t1", "'number' than t2 and t3");
     cluster_.expect("the majority goes on", cluster_.value_of("get", number_.get()) == 5);
   }
 
@@ -153,6 +144,7 @@ class difference_drill {
 }  // namespace
 
 void run_difference_drill(operator_context& context, prng chance) {
+  run_copied_state_drill(context);
   const bool has_majority = chance.chance(1, 2);
   const std::size_t bytes = chance.chance(1, 2) ? 1 : 1'000;
   const auto with_one_skewed = [bytes](actors::replica_setup& setup) {

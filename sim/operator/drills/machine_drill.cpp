@@ -33,6 +33,8 @@ class careless_machine {
   static constexpr std::int64_t throws_when_read = -6;
   static constexpr std::int64_t sets_timer = -7;
   static constexpr std::int64_t answers_too_much = -8;
+  static constexpr std::int64_t lacks_memory_when_read = -9;
+  static constexpr std::int64_t asks_for_no_size = -10;
 
   static constexpr std::string_view type_name = counter::type_name;
   static constexpr resources::type_version version = 1;
@@ -44,6 +46,7 @@ class careless_machine {
     value_ = op.value();
     if (value_ == throws_error) throw std::runtime_error{"careless"};
     if (value_ == lacks_memory) throw std::bad_alloc{};
+    if (value_ == asks_for_no_size) throw std::bad_array_new_length{};
     if (value_ == throws_number) throw 1;
     if (value_ == sets_timer) c.schedule(1, c.now());
     if (value_ != answers_too_much) return;
@@ -53,6 +56,7 @@ class careless_machine {
   }
   void query(resources::query_context& c, const resources::counter::proto::Get& /*op*/) const {
     if (value_ == throws_when_read) throw std::out_of_range{"unread"};
+    if (value_ == lacks_memory_when_read) throw std::bad_alloc{};
     resources::counter::proto::Current reply;
     reply.set_value(value_);
     if (value_ == shows_session) reply.set_value(static_cast<std::int64_t>(c.session().value()));
@@ -65,6 +69,7 @@ class careless_machine {
   }
   [[nodiscard]] std::optional<resources::holder_view> holder() const {
     if (value_ == throws_when_read) throw std::out_of_range{"unread"};
+    if (value_ == lacks_memory_when_read) throw std::bad_alloc{};
     return std::nullopt;
   }
   void walk(resources::state_walk& walk) const { walk.number(static_cast<std::uint64_t>(value_)); }
@@ -163,21 +168,23 @@ class machine_drill {
     fail_command(careless_machine::throws_error, kInternal, "std::runtime_error: careless");
     cluster_.expect_logged(server(), "resource 'number': the counter threw an exception in ");
     fail_command(careless_machine::throws_number, kInternal, ": int");
+    fail_command(careless_machine::asks_for_no_size, kInternal, "std::bad_array_new_length");
+    cluster_.value_of("set", number_.set(careless_machine::lacks_memory_when_read));
+    cluster_.expect_error(
+        "a query", cluster_.finish(number_.get()).status(), kInternal, "std::bad_alloc");
+    expect_no_holders();
     fail_command(careless_machine::answers_too_much, kResourceExhausted, "has taken effect");
     cluster_.value_of("set", number_.set(careless_machine::sets_timer));
     cluster_.expect_logged(server(), "lacks on_timer()");
     cluster_.value_of("set", number_.set(careless_machine::throws_when_read));
     cluster_.expect_error("a query", cluster_.finish(number_.get()).status(), kInternal, "unread");
     cluster_.expect_logged(server(), "std::out_of_range: unread");
-    status_scope scope;
-    scope.with_holders = true;
-    cluster_.expect(
-        "status leaves out a holder that throws", cluster_.status(scope).holders.empty());
+    expect_no_holders();
     cluster_.expect("the cluster goes on", set_and_get(1) == 1);
   }
 
   void exhaust_memory() const {
-    const char* const words = "out of memory";
+    const char* const words = "Set of the counter 'number': give this process more";
     static_cast<void>(number_.set(careless_machine::lacks_memory));
     cluster_.expect_soon("lack of memory stops the server", [&] { return !server().is_running(); });
     cluster_.expect_error("the server", server().failure(), absl::StatusCode::kUnknown, words);
@@ -189,6 +196,11 @@ class machine_drill {
   [[nodiscard]] std::uint64_t set_and_get(std::int64_t number) const {
     cluster_.value_of("set", number_.set(number));
     return static_cast<std::uint64_t>(cluster_.value_of("get", number_.get()));
+  }
+  void expect_no_holders() const {
+    cluster_.expect(
+        "status leaves out a holder that throws",
+        cluster_.status({.with_holders = true}).holders.empty());
   }
   void fail_command(std::int64_t number, absl::StatusCode code, const char* words) const {
     const absl::Status failed = cluster_.finish(number_.set(number));

@@ -180,6 +180,7 @@ class upgrade_drill {
 }  // namespace
 
 void run_upgrade_drill(operator_context& context, prng /*chance*/) {
+  run_migration_drill(context);
   drill_cluster cluster{context};
   if (cluster.found(3, upgrade_drill::make_older)) upgrade_drill{cluster}.play();
 }

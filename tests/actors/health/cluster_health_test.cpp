@@ -215,6 +215,23 @@ TEST(ClusterHealth, OlderServersAgreeIfTheyShareMembers) {
   EXPECT_EQ(at_once(c), "several_clusters, survives 0");
 }
 
+TEST(ClusterHealth, NamesTheMembersWhoseStateIsOdd) {
+  answering_cluster c;
+  c.at(1).differences = c.at(2).differences = {{"n3", "r", 9}};
+  EXPECT_EQ(at_once(c), "states_differ n3, survives 1");
+  c.at(2).differences.push_back({"n1", "r", 9});
+  EXPECT_EQ(at_once(c), "states_differ n1, states_differ n2, states_differ n3, survives 1");
+  c.at(2).differences.pop_back();
+  c.silence(3);
+  EXPECT_EQ(at_once(c), "silent n3, states_differ n3, survives 0");
+}
+
+TEST(ClusterHealth, AFailedMigrationIsOneProblem) {
+  answering_cluster c;
+  c.at(1).unmigrated = c.at(2).unmigrated = {1, "r"};
+  EXPECT_EQ(at_once(c), "not_migrated, survives 1");
+}
+
 TEST(ClusterHealth, WordsOfMembersStayText) {
   answering_cluster c{1};
   c.at(1).role = "follower";

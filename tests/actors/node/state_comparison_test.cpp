@@ -21,10 +21,11 @@ struct compared_states : testing::Test {
         {{index_t{index}, {{1, hash}}}, {"r"}, std::move(from), std::move(next)});
   }
   nodes other(node_id from, std::uint64_t index, std::uint64_t hash) {
-    return subject.add(from, {index_t{index}, {{1, hash}}});
+    return subject.add(from, {index_t{index}, {{1, hash}}, from != copy});
   }
 
   const std::set<node_id> voters{node_id{1}, n2, n3};
+  node_id copy;  // its state is not independent
   state_comparison subject;
 };
 
@@ -45,15 +46,26 @@ TEST_F(compared_states, only_a_majority_that_agrees_outvotes_a_member) {
   EXPECT_EQ(other(n2, 6, 20), nodes{});
   EXPECT_EQ(own(6, 10), nodes{n2});
   EXPECT_EQ(subject.differences().at(n2).name, "r");
-  EXPECT_EQ(subject.majority_against(index_t{6}, voters), nodes{});
+  EXPECT_EQ(subject.majority_against(index_t{6}, voters).members, nodes{});
   EXPECT_EQ(other(n3, 6, 30), nodes{n3});
-  EXPECT_EQ(subject.majority_against(index_t{6}, voters), nodes{});
+  EXPECT_EQ(subject.majority_against(index_t{6}, voters).members, nodes{});
   other(node_id{4}, 6, 30);
-  EXPECT_EQ(subject.majority_against(index_t{6}, voters), nodes{}) << "a learner does not count";
+  EXPECT_EQ(subject.majority_against(index_t{6}, voters).members, nodes{})
+      << "a learner does not count";
   own(7, 10);
   EXPECT_EQ(other(n2, 7, 20), nodes{}) << "it is known already";
   other(n3, 7, 20);
-  EXPECT_EQ(subject.majority_against(index_t{7}, voters), (nodes{n2, n3}));
+  EXPECT_EQ(subject.majority_against(index_t{7}, voters).members, (nodes{n2, n3}));
+}
+
+TEST_F(compared_states, a_majority_with_a_copy_is_not_independent) {
+  for (const std::uint64_t index : {6U, 7U}) {
+    own(index, 10);
+    other(n2, index, 20);
+    other(n3, index, 20);
+    EXPECT_EQ(subject.majority_against(index_t{index}, voters).is_independent, copy.is_none());
+    copy = n3;
+  }
 }
 
 TEST_F(compared_states, a_difference_stays_until_the_whole_resource_is_equal) {

@@ -82,5 +82,25 @@ TEST_F(machine_exceptions, do_not_include_lack_of_memory) {
   EXPECT_THROW(static_cast<void>(t.add(5)), std::bad_alloc);
 }
 
+struct machine_with_statuses : release_0 {
+  absl::Status apply(commit_context& c, const messages::Add& op) {
+    if (op.delta() == 1) return absl::OutOfRangeError("returned");
+    release_0::apply(c, op);
+    return op.delta() == 2 ? absl::OutOfRangeError("too late") : absl::OkStatus();
+  }
+  absl::Status query(query_context&, const messages::Get&) const {
+    return absl::NotFoundError(std::to_string(sum));
+  }
+};
+
+TEST(returned_statuses, fail_a_call_that_has_no_answer) {
+  local_replica replica{machine_registry{}.add<machine_with_statuses>()};
+  const client_handle t{replica.connect(), "t"};
+  EXPECT_EQ(t.add(1).get().status(), absl::OutOfRangeError("returned"));
+  EXPECT_EQ(t.add(2).get().value_or(0), 2);
+  EXPECT_EQ(t.add(3).get().value_or(0), 5);
+  EXPECT_EQ(t.sum().get().status(), absl::NotFoundError("5"));
+}
+
 }  // namespace
 }  // namespace atomix::tally

@@ -87,6 +87,37 @@ TEST(type_versions, a_migration_follows_the_versions_before_it) {
   EXPECT_EQ(loaded->state_hash(), host->state_hash());
 }
 
+/// Its migration fails until version 3.
+template <unsigned Version>
+struct failing_release : release_2 {
+  static constexpr unsigned version = Version;
+  void migrate(commit_context& c, const earlier& old) {
+    c.schedule(1, log_time{9});
+    if (c.version() < 3) throw std::range_error{"not yet"};
+    release_2::migrate(c, old);
+    additions = old.additions;
+  }
+  auto state() { return fields(sum, since<Version>(additions)); }
+  std::int64_t additions = 0;
+};
+
+TEST(type_versions, a_failed_migration_changes_nothing_and_the_next_version_tries_again) {
+  const auto host = host_at<failing_release<2>>(1);
+  apply_to(*host, addition(41));
+  const std::string before = bytes_of(*host);
+  EXPECT_EQ(run_task(*host, {task_kind::upgraded, index_t{8}, {}, 0, {}, 2}).failures.size(), 1U);
+  EXPECT_EQ(host->stayed_at(), 1U);
+  EXPECT_EQ(bytes_of(*host), before);
+  const auto later = machine_registry{}.add<failing_release<3>>().make("tally");
+  later->stay_at(1);
+  ASSERT_TRUE(later->load(before));
+  upgrade_to(*later, 3);
+  EXPECT_FALSE(later->stayed_at());
+  EXPECT_EQ(dynamic_cast<typed_machine_host<failing_release<3>>&>(*later).machine().additions, 101);
+  EXPECT_EQ(later->next_deadline(), log_time{9});
+  EXPECT_EQ(apply_to(*later, addition(1)).result, current(42).SerializeAsString());
+}
+
 TEST(type_versions, a_snapshot_in_progress_keeps_its_version) {
   const auto host = host_at<release_1>(0);
   for (std::int64_t i = 0; i < 20; ++i)

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/health/machine_findings.hpp"
+
+#include "actors/base/escaped_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+namespace atomix::actors {
+namespace health_rules {
+namespace {
+
+using differences_by_member = std::map<std::string, const state_difference*>;
+
+// In both directions, because a member that differs may have stopped.
+std::map<std::string, differences_by_member> all_differences(const std::vector<server>& servers) {
+  std::map<std::string, differences_by_member> all;
+  for (const server& s : servers) {
+    for (const state_difference& d : s.status->differences) {
+      all[s.status->name][d.member] = &d;
+      all[d.member].emplace(s.status->name, &d);
+    }
+  }
+  return all;
+}
+
+health_finding odd_state(
+    const std::string& name,
+    const differences_by_member& from,
+    const std::vector<server>& servers) {
+  const state_difference& first = *from.begin()->second;
+  const auto name_of_other = [](std::string* out, const auto& each) {
+    out->append(escaped(each.first));
+  };
+  const std::string predicate = absl::StrCat(
+      "has another state of resource '",
+      escaped(first.resource),
+      "' than ",
+      absl::StrJoin(from, " and ", name_of_other),
+      ", after entry ",
+      first.index,
+      ". Read its log. Correct the machine or the hardware; then delete the resource, or give the "
+      "wrong member an empty data directory.");
+  for (const server& s : servers)
+    if (s.status->name == name) return about(s, health_issue::states_differ, predicate);
+  return {health_issue::states_differ, name, "", absl::StrCat(escaped(name), " ", predicate)};
+}
+
+}  // namespace
+
+std::vector<health_finding> faults_of_machines(const std::vector<server>& servers) {
+  std::vector<health_finding> found;
+  const auto all = all_differences(servers);
+  for (const auto& [name, from] : all) {
+    const auto is_no_worse = [&all, count = from.size()](const auto& other) {
+      return all.at(other.first).size() <= count;
+    };
+    if (std::ranges::any_of(from, is_no_worse)) found.push_back(odd_state(name, from, servers));
+  }
+  const auto has_unmigrated = [](const server& s) {
+    return s.status->unmigrated.count > 0;
+  };
+  if (const auto s = std::ranges::find_if(servers, has_unmigrated); s != servers.end())
+    found.push_back({health_issue::not_migrated, "", "", migration_sentences(*s->status)});
+  return found;
+}
+
+}  // namespace health_rules
+
+std::vector<state_difference> differences_from(
+    const std::string& member, const member_answers& given) {
+  std::vector<health_rules::server> servers;
+  for (const auto& [endpoint, answer] : given)
+    if (answer.ok()) servers.push_back({endpoint, &*answer});
+  auto all = health_rules::all_differences(servers);
+  std::vector<state_difference> found;
+  for (const auto& [other, d] : all[member])
+    found.push_back({other, d->resource, d->index});
+  return found;
+}
+
+std::string migration_sentences(const member_status& member) {
+  const auto& [count, first] = member.unmigrated;
+  if (count == 0) return {};
+  return absl::StrCat(
+      "The migration of resource '",
+      escaped(first),
+      count == 1 ? "'" : absl::StrCat("' and of ", count - 1, " more"),
+      " has failed; the members have logged why. Nothing is lost: such a resource keeps its state "
+      "and its earlier version. Correct migrate() in a new version of the type, or delete the "
+      "resource.");
+}
+
+std::string exception_sentences(const member_answers& given) {
+  std::map<std::string, std::uint64_t> counts;
+  for (const auto& [endpoint, answer] : given) {
+    if (answer.ok() && answer->machine_exceptions > 0)
+      counts[escaped(answer->name)] = answer->machine_exceptions;
+  }
+  if (counts.empty()) return {};
+  return absl::StrCat(
+      "State machines have thrown exceptions since the members started (",
+      absl::StrJoin(counts, ", ", absl::PairFormatter(": ")),
+      "). See their logs.");
+}
+
+}  // namespace atomix::actors

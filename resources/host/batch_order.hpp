@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The order in which a batch reaches a machine: see `machine_host::run`.
+#pragma once
+
+#include "resources/host/machine_contexts.hpp"
+#include "resources/host/machine_host.hpp"
+#include "resources/host/timers.hpp"
+
+namespace atomix::resources {
+
+/// The calls of one machine. The context is at their entry.
+class batch_target {
+ public:
+  virtual ~batch_target() = default;
+  virtual void fire(run_context& context, timer_key key) = 0;
+  virtual void run_task(run_context& context, const task& next) = 0;
+  /// After the last closing of an entry.
+  virtual void settle(run_context& context) = 0;
+};
+
+[[nodiscard]] batch_results run_batch(
+    const batch& work, timers& clocks, type_version version, batch_target& target);
+
+}  // namespace atomix::resources
