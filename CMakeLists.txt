@@ -9,6 +9,7 @@ option(ATOMIX_INSTALL "Install with the project" ${PROJECT_IS_TOP_LEVEL})
 option(ATOMIX_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(ATOMIX_PEERS "Build the load generators for etcd and ZooKeeper, if their libraries are here" OFF)
 option(ATOMIX_UNITY "Compile several sources as one: faster from nothing, slower after a change of one source" OFF)
+option(ATOMIX_SHARE_OBJECTS "Compile sources once for production and simulator; OFF is faster if only one is built" ON)
 set(ATOMIX_SANITIZER "" CACHE STRING "Value of -fsanitize=, empty for none")
 set(ATOMIX_PROFILE "" CACHE STRING "record: programs note what they run; use: compiled for that; lines: they count lines; empty: none of these")
 
