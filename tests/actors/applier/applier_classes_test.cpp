@@ -35,7 +35,7 @@ TEST(applier_phases, a_pause_returns_to_the_phase_that_it_interrupted) {
 TEST(resource_tables, a_deleted_resource_sees_no_later_entry_and_leaves_no_deadline_or_hash) {
   resource_table table;
   for (const resource_number number : {1U, 2U, 3U})
-    table.add(number, "r", nullptr);
+    table.add(number, "r", resources::make_machine_host("counter"));
   table.update(2, log_time{20}, 7);
   table.update(3, log_time{21}, 8);
   const std::uint64_t hash = table.hash();
