@@ -2,6 +2,7 @@
 #include "actors/applier/applier.hpp"
 
 #include "actors/applier/applier_view.hpp"
+#include "actors/applier/query_result.hpp"
 #include "actors/applier/resource.hpp"
 #include "actors/base/alarm.hpp"
 #include "actors/base/escaped_text.hpp"
@@ -18,6 +19,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <chrono>
+
 namespace atomix::actors {
 namespace {
 
@@ -27,7 +30,7 @@ void spawn_resource(applier_self self, resource_number number) {
   auto& s = self->state;
   const bool hash_states = s.world.observer != nullptr;
   const resource_table::slot& slot = s.log.table().slots().at(number);
-  const resource_parts parts{number, applier_actor{self}, s.actors.gateway, hash_states, slot.name};
+  const resource_parts parts{number, applier_actor{self}, hash_states, slot.name};
   resource_actor& actor = s.resource_actors[number];
   actor = self->spawn(resource, parts, slot.host);
   report_exceptions(actor, s.world.on_exception);
@@ -139,20 +142,37 @@ void start_run(applier_self self) {
   dispatch(self);
 }
 
+bool is_slice_used_up(alarm::time_point::duration spent) {
+  constexpr std::chrono::milliseconds query_slice{1};
+  return spent >= query_slice && !planted(bug::queries_not_sliced);
+}
+
+query_answer answer_next(applier_self self) {
+  auto& s = self->state;
+  const query_order q = s.turns.take();
+  query_answer done{q.connection, q.id, s.log.applied(), result_of_query(s.log, q)};
+  if (s.world.observer != nullptr) s.world.observer->answered_query();
+  if (done.result.has_thrown) report_failures(self, {{done.index, done.result.error}});
+  return done;
+}
+
+// After a slice, a timer resumes them: the event loop serves its sockets before that.
 void answer_queries(applier_self self) {
-  if (!self->state.phase.is_idle()) return;
-  self->state.queries.release(self->state.log, [self](ready_queries& ready) {
-    auto& s = self->state;
-    for (applied_output& reminder : ready.reminders)
-      self->send(s.actors.gateway, std::move(reminder));
-    report_failures(self, failures_in(ready.answered));
-    if (!ready.answered.answers.empty()) self->send(s.actors.gateway, std::move(ready.answered));
-    for (auto& [number, queries] : ready.by_resource) {
-      self->send(
-          s.resource_actors.at(number),
-          resource_queries{s.log.applied(), s.log.reached().time, std::move(queries)});
-    }
-  });
+  auto& s = self->state;
+  if (!s.phase.is_idle()) return;
+  if (applied_output reminder = s.queries.release(s.log, s.turns); !reminder.awaited.empty())
+    self->send(s.actors.gateway, std::move(reminder));
+  if (s.turns.empty() || is_slice_used_up(s.query_time)) return;
+  query_answers out;
+  const auto began = self->clock().now() - s.query_time;
+  while (!s.turns.empty() && !is_slice_used_up(s.query_time)) {
+    out.answers.push_back(answer_next(self));
+    s.query_time = self->clock().now() - began;
+  }
+  self->send(s.actors.gateway, std::move(out));
+  if (!is_slice_used_up(s.query_time)) return;
+  if (!s.turns.empty()) sometimes(probe::queries_give_way);
+  self->scheduled_send(applier_actor{self}, began + s.query_time, queries_due{});
 }
 
 void resume(applier_self self, const resume_session& r) {
@@ -252,11 +272,19 @@ applier_actor::behavior_type applier(
           continue_from(self, *from);
         proceed(self);
       },
-      [=](const asker_gone& a) { self->state.queries.forget(a.connection); },
+      [=](const queries_due&) {
+        self->state.query_time = {};
+        answer_queries(self);
+      },
+      [=](const asker_gone& a) {
+        self->state.queries.forget(a.connection);
+        self->state.turns.forget(a.connection);
+      },
       [=](const resume_session& r) { resume(self, r); },
       [=](const leadership& now) {
         self->state.role.leads = now.leader == self->state.role.self;
         self->state.queries.clear();  // all clients ask again
+        self->state.turns.clear();
       },
       [=](const number_renewed& now) { self->state.role.self = now.self; },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
@@ -275,7 +303,6 @@ applier_actor::behavior_type applier(
         proceed(self);
       },
       [=](const load_done& in) { on_loaded(self, in); },
-      [=](const machines_failed& in) { report_failures(self, in.failures); },
       [=](const view_request& wanted) {
         applier_view view = view_of(self->state.log, wanted);
         view.machine_exceptions = self->state.machine_exceptions;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The actor that applies committed entries, one run at a time. Entries that commit meanwhile
-/// form the next run, so batches grow with the load. Queries and snapshots are served between runs.
+/// form the next run, so batches grow with the load. Queries and snapshots are served between runs,
+/// in slices.
 ///
 ///   idle --entries--> plan --tasks--> resources --results of all--> finish --> gateway, node
 ///     ^                                                               |
@@ -30,6 +31,8 @@ struct applier_state {
   log_applier log;
   snapshot_capture capture;
   waiting_queries queries;
+  query_turns turns;
+  caf::actor_clock::duration_type query_time{};  // of the present slice
   std::map<resource_number, resource_actor> resource_actors;
   std::vector<resume_session> resumes;  // wait until the phase `has_sessions`
   snapshot_plan next_snapshot;

@@ -32,28 +32,7 @@ void run(resource_self self, const resources::batch& work) {
   self->send(s.parts.applier, std::move(out));
 }
 
-void answer(resource_self self, const resource_queries& in) {
-  auto& s = self->state;
-  query_answers out;
-  out.answers.reserve(in.queries.size());
-  for (const auto& q : in.queries) {
-    out.answers.push_back(
-        {q.connection, q.id, in.index, s.host->query(q.session, in.now, q.operation)});
-    name_failures(out.answers.back().result, s.parts.name);
-  }
-  if (auto failures = failures_in(out); !failures.empty())
-    self->send(s.parts.applier, machines_failed{std::move(failures)});
-  self->send(s.parts.gateway, std::move(out));
-}
-
 }  // namespace
-
-std::vector<resources::machine_failure> failures_in(const query_answers& all) {
-  std::vector<resources::machine_failure> found;
-  for (const query_answer& a : all.answers)
-    if (a.result.has_thrown) found.push_back({a.index, a.result.error});
-  return found;
-}
 
 resource_actor::behavior_type resource(
     resource_self self,
@@ -63,7 +42,6 @@ resource_actor::behavior_type resource(
   self->state.host = host;
   return {
       [=](const resource_work& work) { run(self, work.batch); },
-      [=](const resource_queries& in) { answer(self, in); },
   };
 }
 

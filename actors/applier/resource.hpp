@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The actor of one resource. It runs batches and queries on the machine, in log order.
+/// \file The actor of one resource. It runs batches of commands on the machine, in log order.
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
@@ -11,7 +11,6 @@ namespace atomix::actors {
 struct resource_parts {
   std::uint64_t number = 0;
   applier_actor applier;
-  gateway_actor gateway;
   bool hash_states = false;  ///< an observer compares replicas
   std::string name = {};
 };
@@ -22,9 +21,6 @@ struct resource_state {
   resource_parts parts;
   std::shared_ptr<resources::machine_host> host;
 };
-
-/// The exceptions that these queries have caused.
-[[nodiscard]] std::vector<resources::machine_failure> failures_in(const query_answers& all);
 
 resource_actor::behavior_type resource(
     resource_actor::stateful_pointer<resource_state> self,

@@ -4,20 +4,12 @@
 #pragma once
 
 #include "actors/applier/log_applier.hpp"
+#include "actors/applier/query_turns.hpp"
 
-#include <functional>
-#include <map>
 #include <utility>
 #include <vector>
 
 namespace atomix::actors {
-
-/// What follows from one batch of queries.
-struct ready_queries {
-  std::vector<applied_output> reminders;  ///< ask sessions to acknowledge their events
-  query_answers answered;                 ///< without a resource
-  std::map<resource_number, std::vector<query_order>> by_resource;
-};
 
 class waiting_queries {
  public:
@@ -25,8 +17,9 @@ class waiting_queries {
   /// Drops the queries of a closed connection. They may wait for an index that never comes.
   void forget(net::connection_id connection);
   void clear() { batches_.clear(); }
-  /// Passes on the queries that need not wait any longer, batch by batch. Requires: no run.
-  void release(const log_applier& state, const std::function<void(ready_queries&)>& send);
+  /// Passes on the queries that need not wait any longer. The result names the sessions that are
+  /// to acknowledge their events. Requires: no run.
+  [[nodiscard]] applied_output release(const log_applier& state, query_turns& ready);
 
  private:
   std::vector<query_orders> batches_;

@@ -31,8 +31,7 @@ using peers_actor = caf::typed_actor<
     caf::reacts_to<connection_opened>,
     caf::reacts_to<inbound>,
     caf::reacts_to<connection_closed>>;
-using resource_actor =
-    caf::typed_actor<caf::reacts_to<resource_work>, caf::reacts_to<resource_queries>>;
+using resource_actor = caf::typed_actor<caf::reacts_to<resource_work>>;
 using snapshots_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
     caf::reacts_to<roster>,
@@ -82,7 +81,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<part_encoded>,
     caf::reacts_to<state_installed>,
     caf::reacts_to<load_done>,
-    caf::reacts_to<machines_failed>,
+    caf::reacts_to<queries_due>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -124,10 +123,10 @@ struct replica_refs {
   X(client_frame) X(committed_entries) X(cut_order) X(deliveries_due) X(encode_state) \
   X(expelled) X(features_wanted) X(hand_over) X(handed_over) X(hashed_slice) X(keep_alives_due) \
   X(leadership) X(load_done) X(load_order) X(log_failed) X(log_loaded) X(log_saved) \
-  X(machines_failed) X(member_removed) X(node_view) X(number_renewed) X(outbox) X(part_encoded) \
+  X(member_removed) X(node_view) X(number_renewed) X(outbox) X(part_encoded) \
   X(part_read) X(part_stored) X(part_wanted) X(peer_down) X(peer_frames) X(peer_greeted) \
   X(peer_hashes) X(peer_messages) X(prepare_done) X(proposals) X(query_answers) X(query_orders) \
-  X(read_granted) X(read_request) X(redial_due) X(removal) X(replica_refs) X(resource_queries) \
+  X(read_granted) X(read_request) X(redial_due) X(removal) X(replica_refs) X(queries_due) \
   X(resource_results) X(resource_work) X(resume_session) X(roster) X(save_order) X(slice_due) \
   X(snapshot_checked) X(snapshot_due) X(snapshot_fetched) X(snapshot_plan) X(snapshot_ready) \
   X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \

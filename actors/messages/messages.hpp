@@ -236,10 +236,6 @@ struct resource_results {
   resources::batch_results results;
   std::uint64_t state_hash = 0;  ///< only with an observer
 };
-/// Of queries; those of commands come with their results.
-struct machines_failed {
-  std::vector<resources::machine_failure> failures;
-};
 struct query_order {
   net::connection_id connection;
   std::uint64_t id = 0;
@@ -258,6 +254,8 @@ struct query_orders {
   index_t at_least;
   std::vector<query_order> queries;
 };
+/// From its own timer: the next slice of queries may begin.
+struct queries_due {};
 /// A client's connection is gone: nobody waits for answers to its queries.
 struct asker_gone {
   net::connection_id connection;
@@ -272,11 +270,6 @@ struct resume_session {
 
 struct resource_work {
   resources::batch batch;
-};
-struct resource_queries {
-  index_t index;
-  log_time now;
-  std::vector<query_order> queries;
 };
 
 }  // namespace atomix::actors

@@ -50,6 +50,8 @@ class core_observer {
       node_id node, const applied_state& now, const std::vector<applied_resource>& /*all*/) {
     applied(node, now);
   }
+  /// The simulator lets time pass for it.
+  virtual void answered_query() {}
   /// The state that follows is that of a snapshot.
   virtual void loaded_snapshot(node_id /*node*/, index_t /*index*/) {}
   /// The node has compared its state with that of another member, and reports this difference.

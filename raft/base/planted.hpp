@@ -100,6 +100,8 @@ enum class bug : std::uint8_t {
   finish_answered_early,
   copied_state_votes,
   copied_snapshot_kept,
+  queries_not_sliced,
+  queries_in_order_of_arrival,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -123,6 +123,7 @@
   X(events_sent_again, "events are sent again to a client that missed them") \
   X(applier_behind, "entries are committed faster than they are applied") \
   X(query_waits, "a query waits until its index is applied") \
+  X(queries_give_way, "queries wait because their slice of time is used up") \
   X(commands_proposed_together, "several commands are proposed in one batch") \
   X(commands_given_up, "commands that were not proposed yet are dropped because the leader changed") \
   X(reads_given_up, "reads are dropped because the leader changed") \

@@ -76,6 +76,8 @@ void cluster::add_replica(std::size_t number) {
   if (((options_.older_programs >> number) & 1U) != 0) added->installed = program_age::older;
   added->observer = std::make_unique<replica_observer>(
       properties_, [this, number](node_id renewed) { on_renumbered(number, renewed); });
+  // Where steps take time, a few queries use up a slice.
+  if (options_.step != 0) added->observer->on_query([this] { world_.spend(600 * microsecond); });
   register_node(*added);
   if (recorder* const record = world_.recording()) record->add_lane(self.name, true);
   replicas_.push_back(std::move(added));

@@ -31,6 +31,8 @@ class replica_observer final : public actors::core_observer {
   /// The log of a second cluster is not compared with the first: clients must not see it.
   void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
+  void on_query(std::function<void()> then) { on_query_ = std::move(then); }
+
   void started(const raft::status& now) override {
     if (now.self != number_) renumbered_(now.self);
     if (!is_muted_) checks_.started(now);
@@ -52,6 +54,9 @@ class replica_observer final : public actors::core_observer {
       const std::vector<actors::applied_resource>& all) override {
     if (!is_muted_) checks_.applied_to(number_, now, all);
   }
+  void answered_query() override {
+    if (on_query_) on_query_();
+  }
   void loaded_snapshot(node_id /*node*/, index_t index) override {
     checks_.loaded_snapshot(number_, index);
   }
@@ -68,6 +73,7 @@ class replica_observer final : public actors::core_observer {
   node_id number_;
   bool is_muted_ = false;
   std::function<void()> on_founding_;
+  std::function<void()> on_query_;
 };
 
 }  // namespace atomix::sim

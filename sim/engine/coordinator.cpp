@@ -34,7 +34,7 @@ sim_time nanoseconds_of(caf::actor_clock::time_point t) {
 }  // namespace
 
 caf::actor_clock::time_point actor_timers::now() const noexcept {
-  const auto shown = static_cast<std::int64_t>(time_.local(world_.now()));
+  const auto shown = static_cast<std::int64_t>(time_.local(world_.now_for_actor()));
   return time_point{std::chrono::nanoseconds{shown}};
 }
 
@@ -67,7 +67,10 @@ void actor_timers::schedule_message(
 void actor_timers::arm() {
   if (schedule_.empty()) return;
   const sim_time due = time_.global(nanoseconds_of(schedule_.begin()->first));
-  if (due >= armed_) return;
+  if (due < armed_) wake_at(due);
+}
+
+void actor_timers::wake_at(sim_time due) {
   // An event that was posted for a later timer is overtaken by this one and will do nothing.
   armed_ = due;
   world_.at(due, owner_, [this, number = ++wakes_] {
@@ -76,6 +79,7 @@ void actor_timers::arm() {
 }
 
 void actor_timers::wake() {
+  if (world_.is_in_turn(owner_)) return wake_at(world_.now() + 100 * microsecond);
   armed_ = ~sim_time{0};
   while (!schedule_.empty() && schedule_.begin()->first <= now())
     fire_one();

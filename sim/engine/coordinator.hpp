@@ -42,6 +42,7 @@ class actor_timers final : public caf::detail::simple_actor_clock {
 
  private:
   void arm();
+  void wake_at(sim_time due);
   void wake();
   void fire_one();
 

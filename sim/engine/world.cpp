@@ -157,7 +157,11 @@ void world::run_one_actor(process_id who) {
   running_ = who;
   next.runner->resume(next.what);
   running_ = {};
-  if (step_time_ != 0) keep_busy(who);
+  constexpr unsigned turn_steps_max = 200;
+  if (spent_ != 0 && owner.steps_in_turn == 0) owner.steps_in_turn = turn_steps_max;
+  if (owner.steps_in_turn != 0) --owner.steps_in_turn;
+  if (owner.actors.empty()) owner.steps_in_turn = 0;
+  if (step_time_ != 0 || spent_ != 0) keep_busy(who);
   if (!interruptions_.empty()) interrupt();
 }
 
@@ -165,7 +169,8 @@ void world::keep_busy(process_id who) {
   process_entry& owner = entry(who);
   owner.busy = true;
   set_idle(who);
-  const sim_time until = now_ + owner.pick.between(1, 2 * step_time_);
+  const sim_time until = now_ + std::exchange(spent_, 0)
+                         + owner.pick.between(1, std::max<sim_duration>(2 * step_time_, 1));
   queue_.push({until, 0, [this, who] {
                  process_entry& rested = entry(who);
                  rested.busy = false;

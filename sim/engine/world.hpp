@@ -75,6 +75,13 @@ class world {
   /// From now on a process is busy for about so long with each step of an actor. What arrives
   /// meanwhile queues up, so that more of its actors have something to do at once.
   void set_step_time(sim_duration each) { step_time_ = each; }
+  /// The actor that runs works for so long. Its process does nothing else meanwhile.
+  void spend(sim_duration time) { spent_ += time; }
+  /// `now`, and what the actor that runs has spent.
+  [[nodiscard]] sim_time now_for_actor() const { return now_ + spent_; }
+  /// Time was spent, and the actors of the process have not come to rest since. Its timers wait for
+  /// that, as those of a reactor do.
+  [[nodiscard]] bool is_in_turn(process_id who) const { return entry(who).steps_in_turn != 0; }
   /// Runs `what` at that moment (now, if it has passed) unless `owner` has ended by then.
   void at(sim_time when, process_id owner, action what);
   void after(sim_duration wait, process_id owner, action what) {
@@ -159,6 +166,7 @@ class world {
     sim_time paused_at = 0;
     sim_duration slept = 0;  // before that
     bool busy = false;
+    unsigned steps_in_turn = 0;      // that may still come before its timers
     std::deque<action> held_events;  // in the order in which they were due
     /// These come before any actor runs: after a pause a reactor reads all sockets first.
     bool reads_held_events = false;
@@ -192,6 +200,7 @@ class world {
   sim_duration grain_ = 1;
   sim_duration step_time_ = 0;
   sim_time now_ = 0;
+  sim_duration spent_ = 0;  // in this step
   event_queue queue_;
   std::vector<process_id> ready_;  // processes with actors that may run, not paused
   std::vector<std::unique_ptr<process_entry>> processes_;  // by id; the first is the world itself

@@ -95,6 +95,8 @@ constexpr zoo_entry zoo_entries[] = {
     {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
     {"M86", bug::copied_state_votes, 2, "copied-state-votes", "a faulty member and a copy of its state outvote the healthy member", "", {}},
     {"M87", bug::copied_snapshot_kept, 2, "copied-snapshot-kept", "a snapshot from a member that is found to differ is used at the next start", "", {}},
+    {"M100", bug::queries_not_sliced, 2, "queries-not-sliced", "all queries that wait are answered before the next heartbeat is sent", "", {}},
+    {"M101", bug::queries_in_order_of_arrival, 2, "queries-in-order-of-arrival", "a query waits for all earlier queries of another client", "", {}},
 };
 // clang-format on
 

@@ -196,6 +196,7 @@ class status_drill {
 }  // namespace
 
 void run_status_drill(operator_context& context, prng chance) {
+  run_greedy_drill(context, chance);
   const auto with_slow_log = [](actors::replica_setup& setup) {
     setup.slow_request = std::chrono::milliseconds{140};
     setup.compare_every = std::chrono::hours{1};  // the script counts the writes

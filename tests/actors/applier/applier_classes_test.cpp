@@ -112,10 +112,10 @@ TEST_F(applied_log, queries_wait_for_the_read_index_and_for_the_commands_of_thei
   };
   const auto answered = [&] {
     numbers ids;
-    queries.release(state, [&](const ready_queries& ready) {
-      for (const query_answer& answer : ready.answered.answers)
-        ids.push_back(answer.id);
-    });
+    query_turns ready;
+    EXPECT_TRUE(queries.release(state, ready).awaited.empty());
+    while (!ready.empty())
+      ids.push_back(ready.take().id);
     return ids;
   };
   ask(1, 2, 0);
@@ -128,6 +128,23 @@ TEST_F(applied_log, queries_wait_for_the_read_index_and_for_the_commands_of_thei
   EXPECT_EQ(answered(), numbers{2});
   apply({addition()});
   EXPECT_EQ(answered(), numbers{3});
+}
+
+TEST(ready_queries, connections_take_turns) {
+  query_turns turns;
+  const auto ask = [&turns](std::uint64_t connection, const numbers& ids) {
+    for (const std::uint64_t id : ids)
+      turns.add({net::connection_id{connection}, id, {}, 0, {}, {}, {}, {}, {}});
+  };
+  ask(2, {20, 21, 22});
+  ask(3, {30, 31});
+  numbers taken{turns.take().id};
+  ask(1, {10});
+  ask(4, {40});
+  turns.forget(net::connection_id{4});
+  while (!turns.empty())
+    taken.push_back(turns.take().id);
+  EXPECT_EQ(taken, (numbers{20, 30, 10, 21, 31, 22}));
 }
 
 TEST_F(applied_log, a_capture_waits_for_its_index_and_saves_a_resource_before_it_changes) {

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/applier/query_turns.hpp"
+
+#include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
+
+#include <utility>
+
+namespace atomix::actors {
+
+void query_turns::add(query_order query) {
+  const bool shares_line = planted(bug::queries_in_order_of_arrival);
+  auto& line = lines_[shares_line ? net::connection_id{} : query.connection];
+  line.push_back(std::move(query));
+}
+
+query_order query_turns::take() {
+  ATOMIX_CHECK(!empty(), "only a query that was added is taken");
+  auto line = lines_.upper_bound(served_);
+  if (line == lines_.end()) line = lines_.begin();
+  served_ = line->first;
+  query_order next = std::move(line->second.front());
+  line->second.pop_front();
+  if (line->second.empty()) lines_.erase(line);
+  return next;
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Queries that can be answered. Connections take turns, so that a client with many slow
+/// queries delays another one by at most one of them. Pure.
+#pragma once
+
+#include "actors/messages/messages.hpp"
+
+#include <deque>
+#include <map>
+
+namespace atomix::actors {
+
+class query_turns {
+ public:
+  void add(query_order query);
+  /// The oldest query of the connection whose turn it is. Requires: there is one.
+  [[nodiscard]] query_order take();
+  void forget(net::connection_id connection) { lines_.erase(connection); }
+  void clear() { lines_.clear(); }
+
+  [[nodiscard]] bool empty() const { return lines_.empty(); }
+
+ private:
+  std::map<net::connection_id, std::deque<query_order>> lines_;  // none is empty
+  net::connection_id served_;                                    // last
+};
+
+}  // namespace atomix::actors
