@@ -28,6 +28,12 @@ std::map<std::string, differences_by_member> all_differences(const std::vector<s
   return all;
 }
 
+const server* server_named(const std::string& name, const std::vector<server>& servers) {
+  const auto found =
+      std::ranges::find(servers, name, [](const server& s) { return s.status->name; });
+  return found == servers.end() ? nullptr : &*found;
+}
+
 health_finding odd_state(
     const std::string& name,
     const differences_by_member& from,
@@ -43,10 +49,9 @@ health_finding odd_state(
       absl::StrJoin(from, " and ", name_of_other),
       ", after entry ",
       first.index,
-      ". Read its log. Correct the machine or the hardware; then delete the resource, or give the "
-      "wrong member an empty data directory.");
-  for (const server& s : servers)
-    if (s.status->name == name) return about(s, health_issue::states_differ, predicate);
+      ". Read its log, and find out which state is right before you empty any data directory.");
+  if (const server* const s = server_named(name, servers))
+    return about(*s, health_issue::states_differ, predicate);
   return {health_issue::states_differ, name, "", absl::StrCat(escaped(name), " ", predicate)};
 }
 
@@ -56,10 +61,10 @@ std::vector<health_finding> faults_of_machines(const std::vector<server>& server
   std::vector<health_finding> found;
   const auto all = all_differences(servers);
   for (const auto& [name, from] : all) {
-    const auto is_no_worse = [&all, count = from.size()](const auto& other) {
-      return all.at(other.first).size() <= count;
+    const auto was_outvoted = [&, count = from.size()](const auto& other) {
+      return all.at(other.first).size() > count && server_named(other.first, servers) == nullptr;
     };
-    if (std::ranges::any_of(from, is_no_worse)) found.push_back(odd_state(name, from, servers));
+    if (!std::ranges::all_of(from, was_outvoted)) found.push_back(odd_state(name, from, servers));
   }
   const auto has_unmigrated = [](const server& s) {
     return s.status->unmigrated.count > 0;
