@@ -156,6 +156,11 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
   // A voter that lacks the log tolerates no failure: it learns first. Older leaders would promote
   // it beside the member that it replaces, so with them it takes the place at once.
   const node_id voter = voter_of(c, holders);
+  const auto offers_it = [&](const auto& member) {
+    return offers_of(c, member.first).contains(feature_successors);
+  };
+  const bool is_needed = !voter.is_none() && g.features.contains(feature_successors);
+  if (is_needed && std::ranges::all_of(c.members, offers_it)) c.features.insert(feature_successors);
   const bool learns = voter.is_none() || c.features.contains(feature_successors);
   for (const node_id id : holders)
     if (id != voter || !learns) erase_member(c, id);

@@ -128,7 +128,13 @@ void operator_context::when(condition holds, sim_time until, std::function<void(
 
 bool operator_context::is_settled() const {
   const raft::configuration& now = cluster.properties().committed_under();
-  return cluster.can_spare_one() && now.features.contains(actors::feature_successors);
+  // The first replacement turns the feature on, if the log says that all members have it.
+  const auto offers_it = [](const auto& member) {
+    return member.second.offers.contains(actors::feature_successors);
+  };
+  const bool can_replace = now.features.contains(actors::feature_successors)
+                           || (!now.members.empty() && std::ranges::all_of(now.members, offers_it));
+  return cluster.can_spare_one() && can_replace;
 }
 
 bool operator_context::wait_until(const condition& holds, sim_duration limit, sim_duration step) {

@@ -151,6 +151,7 @@ void rolling_upgrade::stepped(const core_step& step) {
   std::ranges::set_difference(known.on, before, std::inserter(added, added.end()));
   if (added.empty()) return;
   check_members(added, step);
+  if (!step.after.members().successors.empty()) added.erase(actors::feature_successors);
   cluster& c = context_.cluster;
   if (finishes_ == 0) check_need(added, c.machine_of(c.replica_of(step.now.self)).name());
 }

@@ -257,5 +257,32 @@ TEST(regression, clients_hear_of_the_uuid_of_a_cluster_only_when_it_is_committed
   expect_clean_seed(316150, 100);
 }
 
+// All members had the newer program, but the upgrade was not finished. So a server with the name of
+// a member that was away took its place at once, and the member was removed.
+TEST(regression, a_replacement_learns_first_during_an_unfinished_upgrade) {
+  expect_clean(with_usual_fields(R"json({
+  "check": "log",
+  "sentence": "fails: FAILED_PRECONDITION: this member was removed from the cluster",
+  "seed": 688,
+  "time_ns": 9000000000,
+  "replicas": 3,
+  "clients": 1,
+  "election_ticks": 40,
+  "session_timeout_ms": 5000,
+  "older_programs": 7,
+  "snapshot_bytes": 65536,
+  "upgrade_ms": 2000,
+  "finish": 2,
+  "delay_ns": 50000,
+  "delay_tail_ns": 100000,
+  "calm_noise": false,
+  "faults": [
+    {"kind":"killed","start_ns":7460161147,"duration_ns":389000000,"target":3,"group":4,"detail":48,"aim":"leader"},
+    {"kind":"twin","start_ns":7743731032,"duration_ns":20617187,"target":5,"group":2,"detail":43}
+  ],
+  "calls": []
+})json"));
+}
+
 }  // namespace
 }  // namespace atomix::sim
