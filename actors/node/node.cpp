@@ -216,7 +216,7 @@ void after_ticks(node_self self, Act act) {
 }
 
 void wake(node_self self, const tick_due& ring) {
-  if (!self->state.next_ticks.rings(ring)) return;
+  if (!self->state.next_ticks.rings(ring) || stop_if_outvoted(self)) return;
   self->state.timing.set_time(self->clock().now());
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);

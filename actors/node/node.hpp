@@ -94,6 +94,8 @@ struct node_state {
   state_comparison comparison;
   alarm::time_point next_comparison;
   bool told_difference = false;  // what the snapshot keeper knows
+  absl::Status outvoted;         // why it stops at `stops_at`; ok: it does not
+  alarm::time_point stops_at;
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

@@ -12,6 +12,7 @@
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace atomix::actors {
@@ -57,7 +58,7 @@ void tell_snapshot_keeper(node_self self) {
 }
 
 void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
-  const auto& s = self->state;
+  auto& s = self->state;
   for (const node_id other : newly_different) {
     const std::string text = difference_text(s, {other});
     if (s.parts.observer != nullptr) s.parts.observer->found_difference(s.parts.options.self, text);
@@ -75,7 +76,10 @@ void judge_round(node_self self, index_t index, const std::vector<node_id>& newl
         "Its machine is not deterministic, the programs differ without a new version of the type, "
         "or the hardware is faulty. Correct that, move its data directory away, and start it with "
         "--no-new-cluster: it gets the state of the others";
-    return fail(self, absl::FailedPreconditionError(text + advice));
+    // The others need its hashes, which are still on their way: they must drop its snapshots.
+    constexpr std::chrono::milliseconds time_to_tell{200};
+    if (s.outvoted.ok()) s.stops_at = self->clock().now() + time_to_tell;
+    return s.outvoted.Update(absl::FailedPreconditionError(text + advice));
   }
   if (newly_different.empty()) return;
   s.parts.log(
@@ -90,6 +94,13 @@ void compare_with(node_self self, const std::set<node_id>& members) {
   self->state.comparison.keep_only(members);
   self->state.comparison.start_over();
   tell_snapshot_keeper(self);
+}
+
+bool stop_if_outvoted(node_self self) {
+  const auto& s = self->state;
+  if (s.outvoted.ok() || self->clock().now() < s.stops_at) return false;
+  fail(self, absl::Status{s.outvoted});
+  return true;
 }
 
 void request_comparison(node_self self) {

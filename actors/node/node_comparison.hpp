@@ -10,7 +10,8 @@ namespace atomix::actors {
 void compare_with(node_self self, const std::set<node_id>& members);
 /// A leader asks for the next slice, if that is due.
 void request_comparison(node_self self);
-/// Both stop this member if its state differs from that of a majority of independent states.
+/// Stops this member soon after its state was found to differ from a majority of independent ones.
+[[nodiscard]] bool stop_if_outvoted(node_self self);
 void on_own_slice(node_self self, hashed_slice own);
 void on_peer_hashes(node_self self, peer_hashes in);
 [[nodiscard]] std::vector<state_difference> differences_of(const node_state& s);

@@ -277,8 +277,8 @@ TEST(regression, a_replacement_learns_first_during_an_unfinished_upgrade) {
   "delay_tail_ns": 100000,
   "calm_noise": false,
   "faults": [
-    {"kind":"killed","start_ns":7460161147,"duration_ns":389000000,"target":3,"group":4,"detail":48,"aim":"leader"},
-    {"kind":"twin","start_ns":7743731032,"duration_ns":20617187,"target":5,"group":2,"detail":43}
+    {"kind":"killed","start_ns":7460161147,"duration_ns":900000000,"target":2,"group":4,"detail":48},
+    {"kind":"twin","start_ns":7743731032,"duration_ns":500000000,"target":5,"group":2,"detail":43}
   ],
   "calls": []
 })json"));
