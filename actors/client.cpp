@@ -3,6 +3,7 @@
 
 #include "actors/base/name_check.hpp"
 #include "actors/base/parse.hpp"
+#include "actors/handler_thread.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 #include "actors/session/state_notifier.hpp"
@@ -41,6 +42,7 @@ struct client::parts {
 
   /// Calls from now on fail. The result comes with the cluster's answer.
   [[nodiscard]] future<void> begin_close() const {
+    session->finish_work(runtime->is_within() ? std::chrono::milliseconds{0} : options.task_grace);
     const promise<void> done;
     session->close([done] { done.set(absl::OkStatus()); });
     return done.get_future();
@@ -87,6 +89,7 @@ absl::StatusOr<actors::session_options> translate(const client_options& options)
   out.outstanding_max = options.outstanding_max;
   out.ends_if_rejected = true;
   out.reopen = options.reopen_session;
+  out.new_thread = actors::new_handler_thread;
   return out;
 }
 

@@ -41,6 +41,9 @@ struct client_options {
   /// threads for each batch of answers, but they must not wait for anything, nor take long.
   bool callback_threads = true;
   tls_options tls = {};
+  /// Closing stops the client's workers, and waits this long for the tasks that they are doing.
+  /// Then those tasks go back, and their tries do not count.
+  std::chrono::milliseconds task_grace{10'000};
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
@@ -113,8 +116,8 @@ class client {
   client& operator=(client&&) noexcept;
   client(const client&) = delete;
   client& operator=(const client&) = delete;
-  /// Closes the session; waits at most a second for the cluster's word, and for callbacks that run.
-  /// In a callback of its own it does not wait.
+  /// Closes the session. Waits for tasks (`task_grace`), at most a second for the cluster's word,
+  /// and for callbacks that run. In a callback of its own it does not wait.
   ~client();
 
   /// A handle to the resource called `name`, made on first use: `get<atomix::lock>("deploy")`.
@@ -143,6 +146,7 @@ class client {
   /// works.
   void on_state_change(state_listener listener) const;
   /// Ends the session, so that everything bound to it (locks, candidacies) is released at once.
+  /// Tasks that its workers are doing may finish first: see `task_grace`.
   void close();
 
   /// For handles.

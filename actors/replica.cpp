@@ -4,6 +4,8 @@
 #include "actors/assembly/directory_watch.hpp"
 #include "actors/assembly/reachability_check.hpp"
 #include "actors/assembly/replica_actors.hpp"
+#include "actors/client.hpp"
+#include "actors/handler_thread.hpp"
 #include "actors/replica_options.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
@@ -190,6 +192,7 @@ std::shared_ptr<invoker> replica::session() const {
   options.timeout_ms = static_cast<std::uint64_t>(p.options.session_timeout.count());
   options.callbacks = p.queues.callbacks;
   options.notices = p.queues.notices;
+  options.new_thread = actors::new_handler_thread;
   std::shared_ptr<actors::session> session;
   // All first uses come by here, one after the other.
   runtime->call([&](caf::actor_system& system, const actors::world& world) {
@@ -249,6 +252,7 @@ void wind_down(
     const std::shared_ptr<actors::session>& session,
     std::chrono::milliseconds election_timeout) {
   if (session) {
+    session->finish_work(client_options{}.task_grace);
     const promise<void> done;
     session->close([done] { done.set(absl::OkStatus()); });
     (void)done.get_future().get_for(std::chrono::milliseconds{1500});

@@ -125,7 +125,10 @@ EXCEPTIONS = {
     ("resources/bus/bus.cpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/tasks/tasks_worker.cpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("resources/tasks/worker_slot.hpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("resources/tasks/worker_slot.cpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("resources/tasks/tasks_base.cpp", "time"): "a time of day that a user names becomes a delay",
+    ("resources/tasks/tasks_base.cpp", "clock"): "a time of day that a user names becomes a delay",
 }
 
 # --- Reading C++ ------------------------------------------------------------------------------------------

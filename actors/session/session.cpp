@@ -9,9 +9,13 @@
 #include "actors/session/session_lifecycle.hpp"
 #include "actors/session/session_mailbox.hpp"
 
+#include "resources/handle/background_work.hpp"
+
 #include <algorithm>
 #include <chrono>
+#include <mutex>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -182,6 +186,22 @@ class session_proxy final : public session {
   [[nodiscard]] std::shared_ptr<callback_queue> notices() const override {
     return mailbox_->options().notices;
   }
+  [[nodiscard]] std::shared_ptr<callback_queue> new_thread() const override {
+    const auto& make = mailbox_->options().new_thread;
+    return make ? make() : nullptr;
+  }
+  void finish_before_close(const std::weak_ptr<background_work>& work) override {
+    const std::lock_guard lock{work_mutex_};
+    if (work_.size() == work_.capacity())
+      std::erase_if(work_, [](const auto& each) { return each.expired(); });
+    work_.push_back(work);
+  }
+  void finish_work(std::chrono::milliseconds grace) override {
+    std::unique_lock lock{work_mutex_};
+    const auto all = std::exchange(work_, {});
+    lock.unlock();
+    finish_within(all, grace);
+  }
   [[nodiscard]] session_id id() const override { return mailbox_->id(); }
   [[nodiscard]] session_state state() const override { return mailbox_->state(); }
   [[nodiscard]] std::string server_errors() const override { return mailbox_->server_errors(); }
@@ -193,6 +213,8 @@ class session_proxy final : public session {
 
   caf::weak_actor_ptr actor_;
   std::shared_ptr<session_mailbox> mailbox_;
+  std::mutex work_mutex_;
+  std::vector<std::weak_ptr<background_work>> work_;
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include <caf/fwd.hpp>
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -23,6 +24,9 @@ class session : public invoker {
   /// Closes the session in the cluster if it can be reached, then calls `done`. Calls after this
   /// fail. If a process exits without closing, its session expires after the timeout.
   virtual void close(std::function<void()> done) = 0;
+  /// Stops the work that was passed to `finish_before_close`. Blocks for at most `grace`, then
+  /// gives back what has not finished.
+  virtual void finish_work(std::chrono::milliseconds grace) = 0;
   /// None while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;
   [[nodiscard]] virtual session_state state() const = 0;

@@ -6,6 +6,7 @@
 #include "resources/handle/callback_queue.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <string>
@@ -31,6 +32,7 @@ struct session_options {
   /// Where users' callbacks run. Null, here and below: on the session's thread.
   std::shared_ptr<callback_queue> callbacks;
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run
+  std::function<std::shared_ptr<callback_queue>()> new_thread;  ///< see `invoker`; null: none
 };
 
 inline constexpr std::uint64_t no_deadline = std::numeric_limits<std::uint64_t>::max();

@@ -18,6 +18,7 @@
 
 namespace atomix {
 
+class background_work;
 class direct_port;
 
 /// A client's view of its session.
@@ -84,6 +85,11 @@ class invoker {
   [[nodiscard]] virtual std::shared_ptr<callback_queue> callbacks() const { return nullptr; }
   /// Where listeners for losses and states run: they never wait for a running callback.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> notices() const { return nullptr; }
+  /// A further thread for users' code. The last owner waits for what runs there, and ends the
+  /// thread. Null: this session may be used by one thread only.
+  [[nodiscard]] virtual std::shared_ptr<callback_queue> new_thread() const { return nullptr; }
+  /// An orderly close lets `work` finish first, if it still exists.
+  virtual void finish_before_close(const std::weak_ptr<background_work>& /*work*/) {}
 };
 
 }  // namespace atomix

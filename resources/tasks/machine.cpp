@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+// Tasks, from their submission to their end. Workers and tries are in machine_workers.cpp.
 #include "resources/tasks/machine.hpp"
 
 #include "raft/base/limit.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
-#include <vector>
 
 namespace atomix::resources::tasks {
 namespace {
-
-// A worker may say as much as it likes; this is for people to read.
-constexpr std::size_t reason_bytes_max = 1024;
 
 proto::Count count(std::size_t tasks) {
   proto::Count reply;
@@ -20,112 +16,151 @@ proto::Count count(std::size_t tasks) {
   return reply;
 }
 
-}  // namespace
-
-void machine::apply(commit_context& c, const proto::Submit& op) {
-  if (tasks_.size() >= count_limit(backlog_items_max)
-      || bytes_ + op.content().size() > bytes_limit(backlog_bytes_max))
-    return c.fail(backlog_is_full("The list of tasks has", backlog_items_max));
-  bytes_ += op.content().size();
-  const session_id submitter = op.reports() ? c.session() : session_id{};
-  tasks_.emplace_hint(tasks_.end(), c.index(), task{op.content(), submitter, 0, {}});
-  waiting_.push_back(c.index());
+proto::Submitted submitted(index_t number) {
   proto::Submitted reply;
-  reply.set_task(c.index().value());
-  c.reply(reply);
-  assign(c);
+  reply.set_task(number.value());
+  return reply;
 }
 
-void machine::assign(commit_context& c) {
-  while (!waiting_.empty() && !idle_.empty()) {
-    const index_t number = waiting_.front();
-    const worker_id worker = idle_.front();
-    waiting_.pop_front();
-    idle_.pop_front();
-    workers_[worker] = number;
-    task& what = tasks_.at(number);
-    proto::Assigned event;
-    event.set_task(number.value());
-    event.set_listener(worker.second);
-    event.set_tries(++what.tries);
-    event.set_content(what.content);
-    c.publish(worker.first, encode_op<events>(event));
-  }
-}
-
-// --- Workers ---------------------------------------------------------------------------------
-
-void machine::apply(commit_context& c, const proto::Work& op) {
-  const worker_id worker{c.session(), op.listener()};
-  if (!workers_.emplace(worker, index_t{}).second) return;
-  idle_.push_back(worker);
-  assign(c);
-}
-
-void machine::apply(commit_context& c, const proto::StopWork& op) {
-  const auto worker = workers_.find({c.session(), op.listener()});
-  if (worker == workers_.end()) return;
-  const index_t number = worker->second;
-  remove_worker(worker);
-  if (number.is_none()) return;
-  --tasks_.at(number).tries;
-  waiting_.push_front(number);
-  assign(c);
-}
-
-void machine::remove_worker(all_workers::iterator which) {
-  if (which->second.is_none()) std::erase(idle_, which->first);
-  workers_.erase(which);
-}
-
-void machine::apply(commit_context& c, const proto::Finish& op) {
-  const auto worker = workers_.find({c.session(), op.listener()});
-  const auto done = tasks_.find(index_t{op.task()});
-  const bool has_it =
-      worker != workers_.end() && done != tasks_.end() && worker->second == done->first;
-  c.reply(yes_or_no_reply<proto::Answer>(has_it));
-  if (!has_it) return;
-  worker->second = {};
-  idle_.push_back(worker->first);
-  if (op.failed()) {
-    fail(c, done->first, op.reason());
-  } else {
-    end(c, done, {});
-  }
-  assign(c);
-}
-
-void machine::fail(commit_context& c, index_t number, std::string reason) {
-  const auto which = tasks_.find(number);
-  reason.resize(std::min(reason.size(), reason_bytes_max));
-  which->second.reason = std::move(reason);
-  const std::uint64_t most = tries_max_ == 0 ? tries_default : tries_max_;
-  if (which->second.tries < most) return waiting_.push_front(number);
-  failed_.insert(number);
+proto::Ended failure(const std::string& reason) {
   proto::Ended event;
   event.set_failed(true);
-  event.set_reason(which->second.reason);
+  event.set_reason(reason);
+  return event;
+}
+
+}  // namespace
+
+// --- Submissions -----------------------------------------------------------------------------
+
+void machine::apply(commit_context& c, const proto::Submit& op) {
+  add(c, {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, {}}, 0);
+}
+
+void machine::apply(commit_context& c, const proto::Schedule& op) {
+  if (op.key().size() > key_bytes_max) {
+    return c.fail(absl::InvalidArgumentError(
+        absl::StrCat("The key of a task has at most ", key_bytes_max, " bytes.")));
+  }
+  if (const auto known = keys_.find(op.key()); known != keys_.end())
+    return repeat(c, known->second, op.reports());
+  if (!op.key().empty() && keys_.size() >= count_limit(backlog_items_max))
+    return c.fail(backlog_is_full("The list of keys of tasks has", backlog_items_max));
+  add(c, {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, op.key()}, op.delay_ms());
+}
+
+void machine::add(commit_context& c, task added_task, std::uint64_t delay_ms) {
+  if (tasks_.size() >= count_limit(backlog_items_max)
+      || bytes_ + added_task.content.size() > bytes_limit(backlog_bytes_max))
+    return c.fail(backlog_is_full("The list of tasks has", backlog_items_max));
+  const index_t number = c.index();
+  bytes_ += added_task.content.size();
+  if (!added_task.key.empty()) keys_[added_task.key] = number;
+  tasks_.emplace_hint(tasks_.end(), number, std::move(added_task));
+  c.reply(submitted(number));
+  if (delay_ms > 0) {
+    delayed_.insert(number);
+    return c.schedule(number.value(), later(c.now(), delay_ms));
+  }
+  waiting_.push_back(number);
+  assign(c);
+}
+
+void machine::repeat(commit_context& c, index_t number, bool reports) {
+  c.reply(submitted(number));
+  if (!reports) return;
+  const bool has_failed = failed_.contains(number);
+  if (tasks_.contains(number) && !has_failed) {
+    repeaters_[{number, c.index()}] = c.session();
+    return;
+  }
+  proto::Ended event = has_failed ? failure(tasks_.at(number).reason) : proto::Ended{};
   event.set_task(number.value());
+  event.set_request(c.index().value());
+  c.publish(c.session(), encode_op<events>(event));
+}
+
+void machine::put_first(commit_context& c, index_t number) {
+  if (c.version() == 0 || tasks_.at(number).tries == 0) return waiting_.push_front(number);
+  retries_.insert(number);
+}
+
+void machine::on_timer(commit_context& c, timer_key key) {
+  const index_t number{key};
+  if (key == holding_timer) {
+    is_holding_ = false;
+    const worker_id worker = idle_.front();
+    idle_.pop_front();
+    give(c, retries_.extract(retries_.begin()).value(), worker);
+  } else if (const auto done = done_keys_.extract(number)) {
+    keys_.erase(done.mapped());
+  } else if (delayed_.erase(number) == 0) {
+    exceed_limit(c, number);
+  } else if (tasks_.at(number).tries == 0) {
+    waiting_.push_back(number);
+  } else {
+    retries_.insert(number);
+  }
+  assign(c);
+}
+
+// --- Ends of tasks ---------------------------------------------------------------------------
+
+void machine::fail(
+    commit_context& c, index_t number, std::string_view reason, std::uint64_t pause_ms) {
+  const auto which = tasks_.find(number);
+  which->second.reason = reason.substr(0, reason_bytes_max);
+  if (which->second.tries >= tries_max()) {
+    failed_.insert(number);
+    return report(c, which, failure(which->second.reason));
+  }
+  if (pause_ms == 0) return put_first(c, number);
+  delayed_.insert(number);
+  c.schedule(number.value(), later(c.now(), pause_ms));
+}
+
+void machine::report(commit_context& c, all_tasks::iterator which, proto::Ended how) {
+  const index_t number = which->first;
+  how.set_task(number.value());
   const session_id submitter = std::exchange(which->second.submitter, session_id{});
-  if (!submitter.is_none()) c.publish(submitter, encode_op<events>(event));
+  if (!submitter.is_none()) c.publish(submitter, encode_op<events>(how));
+  auto i = repeaters_.lower_bound({number, index_t{}});
+  for (; i != repeaters_.end() && i->first.first == number; i = repeaters_.erase(i)) {
+    how.set_request(i->first.second.value());
+    c.publish(i->second, encode_op<events>(how));
+  }
 }
 
 void machine::end(commit_context& c, all_tasks::iterator which, const proto::Ended& how) {
-  proto::Ended event = how;
-  event.set_task(which->first.value());
-  if (!which->second.submitter.is_none())
-    c.publish(which->second.submitter, encode_op<events>(event));
+  report(c, which, how);
+  keys_.erase(which->second.key);
   bytes_ -= which->second.content.size();
   tasks_.erase(which);
 }
 
-// --- Failed tasks ----------------------------------------------------------------------------
+void machine::keep_key(commit_context& c, all_tasks::iterator which) {
+  if (which->second.key.empty() || times_.key_ms == 0) return;
+  done_keys_[which->first] = std::exchange(which->second.key, {});
+  c.schedule(which->first.value(), later(c.now(), times_.key_ms));
+}
 
-void machine::apply(commit_context& c, const proto::Configure& op) {
-  if (tries_max_ == 0) tries_max_ = op.tries_max() == 0 ? tries_default : op.tries_max();
-  proto::Configuration reply;
-  reply.set_tries_max(tries_max_);
-  c.reply(reply);
+void machine::apply(commit_context& c, const proto::Cancel& op) {
+  const index_t number{op.task()};
+  const auto which = tasks_.find(number);
+  c.reply(yes_or_no_reply<proto::Answer>(which != tasks_.end()));
+  if (which == tasks_.end()) return;
+  if (const auto owner = owners_.find(number); owner != owners_.end()) {
+    const worker_id worker = owner->second;
+    const phase was = phase_of(worker);
+    if (was == phase::running) revoke(c, number, true);
+    detach(c, number);
+    if (was == phase::offered) make_idle(worker);
+  } else if (delayed_.erase(number) + retries_.erase(number) + failed_.erase(number) == 0) {
+    waiting_.erase(std::ranges::find(waiting_, number));
+  }
+  c.cancel(number.value());
+  end(c, which, failure("The task was cancelled."));
+  assign(c);
 }
 
 template <class Operation>
@@ -152,10 +187,71 @@ void machine::apply(commit_context& c, const proto::Discard& op) {
   c.reply(count(all.size()));
 }
 
+void machine::on_deleted(commit_context& c) {
+  const proto::Ended deleted = failure("The list of tasks was deleted.");
+  while (!tasks_.empty())
+    end(c, tasks_.begin(), deleted);
+  for (const auto& [worker, number] : workers_) {
+    proto::Dismissed event;
+    event.set_listener(worker.second);
+    c.publish(worker.first, encode_op<events>(event));
+  }
+}
+
+// --- The configuration -----------------------------------------------------------------------
+
+void machine::apply(commit_context& c, const proto::Configure& op) {
+  if (tries_max_ == 0) tries_max_ = op.tries_max() == 0 ? tries_default : op.tries_max();
+  reply_configuration(c);
+}
+
+void machine::apply(commit_context& c, const proto::Reconfigure& op) {
+  const bool has_values = op.has_tries_max() || op.has_pause_ms() || op.has_pause_max_ms()
+                          || op.has_time_limit_ms() || op.has_key_lifetime_ms();
+  if (!has_values || (op.only_first() && tries_max_ != 0)) return reply_configuration(c);
+  if (op.has_tries_max()) tries_max_ = op.tries_max();
+  tries_max_ = tries_max();
+  if (op.has_pause_ms()) times_.pause_ms = op.pause_ms();
+  if (op.has_pause_max_ms()) times_.pause_max_ms = op.pause_max_ms();
+  if (op.has_time_limit_ms()) times_.limit_ms = op.time_limit_ms();
+  if (op.has_key_lifetime_ms()) times_.key_ms = op.key_lifetime_ms();
+  reply_configuration(c);
+}
+
+void machine::reply_configuration(commit_context& c) const {
+  proto::Configuration reply;
+  reply.set_tries_max(tries_max());
+  if (c.version() >= 1) {
+    reply.set_pause_ms(times_.pause_ms);
+    reply.set_pause_max_ms(times_.pause_max_ms);
+    reply.set_time_limit_ms(times_.limit_ms);
+    reply.set_key_lifetime_ms(times_.key_ms);
+  }
+  c.reply(reply);
+}
+
+std::uint64_t machine::tries_max() const {
+  return tries_max_ == 0 ? tries_default : tries_max_;
+}
+
+std::uint64_t machine::longest_pause_ms() const {
+  return std::max(times_.pause_ms, times_.pause_max_ms);
+}
+
+std::uint64_t machine::pause_ms_after(std::uint64_t tries) const {
+  const std::uint64_t longest = longest_pause_ms();
+  std::uint64_t pause = times_.pause_ms;
+  for (; tries > 1 && pause != 0 && pause < longest; --tries)
+    pause += std::min(pause, longest - pause);
+  return pause;
+}
+
+// --- Queries ---------------------------------------------------------------------------------
+
 void machine::query(query_context& c, const proto::GetCounts&) const {
   proto::Counts reply;
-  reply.set_waiting(waiting_.size());
-  reply.set_assigned(tasks_.size() - waiting_.size() - failed_.size());
+  reply.set_waiting(tasks_.size() - owners_.size() - failed_.size());
+  reply.set_assigned(owners_.size());
   reply.set_failed(failed_.size());
   reply.set_workers(workers_.size());
   c.reply(reply);
@@ -168,7 +264,7 @@ void machine::query(query_context& c, const proto::GetFailed& op) const {
   for (auto at = failed_.upper_bound(index_t{op.after()}); at != failed_.end(); ++at) {
     if (op.limit() != 0 && listed++ == op.limit()) break;
     const task& what = tasks_.at(*at);
-    bytes += what.content.size();
+    bytes += what.content.size() + what.reason.size();
     if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& shown = *reply.add_tasks();
     shown.set_task(at->value());
@@ -179,46 +275,39 @@ void machine::query(query_context& c, const proto::GetFailed& op) const {
   c.reply(reply);
 }
 
-// --- Ends ------------------------------------------------------------------------------------
-
-void machine::on_session_closed(commit_context&, session_id session) {
-  closed_.insert(session);
+void machine::query(query_context& c, const proto::List& op) const {
+  proto::Tasks reply;
+  std::size_t bytes = 0;
+  std::uint64_t listed = 0;
+  for (auto at = tasks_.upper_bound(index_t{op.after()}); at != tasks_.end(); ++at) {
+    if (op.limit() != 0 && listed++ == op.limit()) break;
+    const auto& [number, what] = *at;
+    bytes += what.content.size() + what.reason.size() + what.key.size();
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+    auto& shown = *reply.add_tasks();
+    shown.set_task(number.value());
+    shown.set_content(what.content);
+    shown.set_stage(stage_of(number));
+    shown.set_tries(what.tries);
+    shown.set_reason(what.reason);
+    shown.set_key(what.key);
+  }
+  c.reply(reply);
 }
 
-// All that end are out before their tasks are given to others. The oldest task is then the first.
-void machine::settle(commit_context& c) {
-  const std::set<session_id> closed = std::exchange(closed_, {});
-  std::set<index_t> left;
-  for (const session_id session : closed) {
-    for (auto i = workers_.lower_bound({session, 0});
-         i != workers_.end() && i->first.first == session;) {
-      const auto worker = i++;
-      if (!worker->second.is_none()) left.insert(worker->second);
-      remove_worker(worker);
-    }
-  }
-  for (auto i = left.rbegin(); i != left.rend(); ++i)
-    fail(c, *i, "The worker's session ended.");
-  assign(c);
-}
-
-void machine::on_deleted(commit_context& c) {
-  proto::Ended deleted;
-  deleted.set_failed(true);
-  deleted.set_reason("The list of tasks was deleted.");
-  while (!tasks_.empty())
-    end(c, tasks_.begin(), deleted);
-  for (const auto& [worker, number] : workers_) {
-    proto::Dismissed event;
-    event.set_listener(worker.second);
-    c.publish(worker.first, encode_op<events>(event));
-  }
+proto::Stage machine::stage_of(index_t number) const {
+  if (failed_.contains(number)) return proto::FAILED;
+  if (delayed_.contains(number)) return proto::DELAYED;
+  return owners_.contains(number) ? proto::ASSIGNED : proto::WAITING;
 }
 
 void machine::on_loaded() {
   bytes_ = 0;
   for (const auto& [number, what] : tasks_)
     bytes_ += what.content.size();
+  owners_.clear();
+  for (const auto& [worker, number] : workers_)
+    if (!number.is_none() && phase_of(worker) != phase::detached) owners_[number] = worker;
 }
 
 }  // namespace atomix::resources::tasks

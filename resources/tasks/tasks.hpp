@@ -22,8 +22,8 @@ template <class Work, class T>
 concept returns_future = std::is_same_v<result_of_work<Work, T>, future<void>>;
 
 /// Tasks wait in the order of their submission, at most 1,000,000 and 256 MiB, for a worker of any
-/// client. One whose worker fails, or ends with its session, is tried again, before all others. `T`
-/// needs a `codec`. Thread-safe.
+/// client. One whose worker fails is tried again after a pause, and at once if the worker's session
+/// ends: see `tasks_config`. `T` needs a `codec`. Thread-safe.
 ///
 /// A task may be done twice: a worker may end after it has done it and before the cluster knows.
 template <class T = std::string>
@@ -36,32 +36,51 @@ class tasks : public tasks_base {
   [[nodiscard]] tasks with(consistency level) const { return asking(*this, level); }
 
   /// Ready when the cluster has the task: its number.
-  /// Errors: resource_exhausted – too many tasks are there.
-  [[nodiscard]] future<index_t> submit(const T& task) const {
-    return submit_bytes(codec<T>::encode(task));
+  /// Errors: resource_exhausted – too many tasks are there; invalid_argument – an option is out of
+  /// its range.
+  [[nodiscard]] future<index_t> submit(const T& task, const task_options& options = {}) const {
+    return submit_bytes(codec<T>::encode(task), options);
   }
   /// Ready when a worker has done the task. Errors: as `submit`; aborted – it failed in all its
-  /// tries, with the last reason, or the list of tasks was deleted.
+  /// tries, with the last reason, it was cancelled, or the list of tasks was deleted.
   /// Certainty: unknown if the session ends before; the task is done all the same.
-  [[nodiscard]] future<void> run(const T& task) const { return run_bytes(codec<T>::encode(task)); }
+  [[nodiscard]] future<void> run(const T& task, const task_options& options = {}) const {
+    return run_bytes(codec<T>::encode(task), options);
+  }
 
   /// Calls `work` with one task after the other, on the thread of callbacks. A task is done if it
   /// returns ok, and has failed if it returns an error or throws. The reason is then the
   /// exception's `what()`, or else its type.
   template <returns_status<T> Work>
   [[nodiscard]] task_worker work(Work work) const {
-    return work_on([work = std::move(work)](const assigned_task<T>& task) {
-      return ready_future<void>(work(task));
-    });
+    return work_on_bytes(decoding(returning_future(std::move(work))));
   }
-  /// The same for work that goes on elsewhere: the task has ended when the future is ready. Several
-  /// workers of one client work at the same time.
+  /// The same on threads of the worker's own, one for each task at once, so `work` holds up no
+  /// callback. It must be thread-safe. `local_replica` and the simulator use no threads.
+  template <returns_status<T> Work>
+  [[nodiscard]] task_worker work(Work work, const worker_options& options) const {
+    return work_on_bytes(
+        decoding(returning_future(std::move(work))), options, task_worker::runs_on::own_threads);
+  }
+  /// For work that goes on elsewhere: `work` is called on the thread of callbacks, and the task has
+  /// ended when the future is ready. Several workers of one client work at the same time.
   template <returns_future<T> Work>
-  [[nodiscard]] task_worker work(Work work) const {
-    return work_on(std::move(work));
+  [[nodiscard]] task_worker work(Work work, const worker_options& options = {}) const {
+    return work_on_bytes(decoding(std::move(work)), options);
   }
 
-  /// Tasks that failed in all their tries: at most `count` behind number `after`; 0: all.
+  /// Tasks in all stages, by number: at most `count` behind number `after`; 0: all.
+  /// Errors: resource_exhausted – they have more than 32 MiB: ask for fewer.
+  [[nodiscard]] future<std::vector<listed_task<T>>> list(
+      index_t after = {}, std::size_t count = 0, freshness level = {}) const {
+    return resources::all_decoded<listed_task<T>>(
+        scan(after, count, level), [](const auto& t) -> absl::StatusOr<listed_task<T>> {
+          absl::StatusOr<T> content = resources::decode_one<T>(t.content);
+          if (!content.ok()) return content.status();
+          return listed_task<T>{t.number, *std::move(content), t.stage, t.tries, t.reason, t.key};
+        });
+  }
+  /// The same for the tasks that failed in all their tries.
   [[nodiscard]] future<std::vector<failed_task<T>>> failed(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<failed_task<T>>(
@@ -73,13 +92,20 @@ class tasks : public tasks_base {
   }
 
  private:
-  [[nodiscard]] task_worker work_on(
-      std::function<future<void>(const assigned_task<T>&)> work) const {
-    return work_on_bytes([work = std::move(work)](const assigned_task<std::string>& raw) {
+  using handler = std::function<future<void>(const assigned_task<T>&)>;
+
+  template <class Work>
+  [[nodiscard]] static handler returning_future(Work work) {
+    return [work = std::move(work)](const assigned_task<T>& task) {
+      return ready_future<void>(work(task));
+    };
+  }
+  [[nodiscard]] static task_worker::body decoding(handler work) {
+    return [work = std::move(work)](const assigned_task<std::string>& raw) {
       absl::StatusOr<T> content = resources::decode_one<T>(raw.content);
       if (!content.ok()) return ready_future<void>(content.status());
-      return work({raw.number, raw.tries, *std::move(content)});
-    });
+      return work({raw.number, raw.tries, *std::move(content), raw.revoked});
+    };
   }
 };
 

@@ -5,6 +5,7 @@
 #include "resources/handle/handle.hpp"
 #include "resources/tasks/tasks_worker.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -18,10 +19,37 @@ namespace atomix {
 /// Of one list of tasks, for all clients.
 struct tasks_config {
   std::uint64_t tries_max = 10;  ///< a task that fails this often is set aside; at least 1
+  /// Between the first failure of a task and its next try. It doubles with each further try.
+  std::chrono::milliseconds pause{1'000};
+  /// The longest pause, unless `pause` is longer. A retry also waits this long for a busy worker
+  /// that has failed less often than the idle ones.
+  std::chrono::milliseconds pause_max{60'000};
+  std::chrono::milliseconds time_limit{0};  ///< a try that takes longer has failed; 0: no limit
+  std::chrono::milliseconds key_lifetime{3'600'000};  ///< of the key of a task that is done
+};
+
+/// Of a `tasks_config`. What is absent stays as it is.
+struct tasks_changes {
+  std::optional<std::uint64_t> tries_max = {};
+  std::optional<std::chrono::milliseconds> pause = {};
+  std::optional<std::chrono::milliseconds> pause_max = {};
+  std::optional<std::chrono::milliseconds> time_limit = {};
+  std::optional<std::chrono::milliseconds> key_lifetime = {};
+};
+
+/// Of one submission.
+struct task_options {
+  /// No worker gets the task earlier. In log time, which stands still while there is no leader.
+  std::chrono::milliseconds delay{0};
+  /// The same as a time of day, which this client's clock turns into a delay. The later one counts.
+  std::optional<std::chrono::system_clock::time_point> at = {};
+  /// If a task with this key is in the list, or was done within `key_lifetime`, the call stands for
+  /// that task and adds none. At most 256 bytes; empty: no key.
+  std::string key = {};
 };
 
 struct task_counts {
-  std::uint64_t waiting = 0;
+  std::uint64_t waiting = 0;   ///< with the delayed ones
   std::uint64_t assigned = 0;  ///< workers have them
   std::uint64_t failed = 0;    ///< in all their tries
   std::uint64_t workers = 0;
@@ -33,6 +61,23 @@ struct failed_task {
   T content;
   std::uint64_t tries = 0;
   std::string reason;  ///< of the last failure
+};
+
+enum class task_stage : std::uint8_t {
+  waiting,   ///< for a worker
+  delayed,   ///< until its time, or the end of a pause
+  assigned,  ///< a worker has it
+  failed,    ///< in all its tries
+};
+
+template <class T>
+struct listed_task {
+  index_t number;
+  T content;
+  task_stage stage = task_stage::waiting;
+  std::uint64_t tries = 0;  ///< with the one that is assigned
+  std::string reason;       ///< of the last failure
+  std::string key;
 };
 
 /// Users take `tasks<T>`.
@@ -48,13 +93,25 @@ class tasks_base : public handle {
   /// Sets the configuration, unless that was done before, and returns what holds.
   /// Errors: invalid_argument – a value is out of its range.
   [[nodiscard]] future<tasks_config> configure(const tasks_config& wanted) const;
+  /// Changes the configuration, and returns what holds. Pauses and tries that have begun keep their
+  /// times. Errors: as `configure`.
+  [[nodiscard]] future<tasks_config> reconfigure(const tasks_changes& changes) const;
+  /// Forgets a task in any stage, with its key. A handler that runs is told by `revoked`. False if
+  /// there is no such task, for example because it is done.
+  [[nodiscard]] future<bool> cancel(index_t number) const;
 
  protected:
   tasks_base(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  [[nodiscard]] future<index_t> submit_bytes(std::string content) const;
-  [[nodiscard]] future<void> run_bytes(std::string content) const;
-  [[nodiscard]] task_worker work_on_bytes(task_worker::body work) const;
+  [[nodiscard]] future<index_t> submit_bytes(
+      std::string content, const task_options& options = {}) const;
+  [[nodiscard]] future<void> run_bytes(std::string content, const task_options& options = {}) const;
+  [[nodiscard]] task_worker work_on_bytes(
+      task_worker::body work,
+      const worker_options& options = {},
+      task_worker::runs_on where = task_worker::runs_on::callback_thread) const;
+  [[nodiscard]] future<std::vector<listed_task<std::string>>> scan(
+      index_t after, std::size_t limit, freshness level) const;
   [[nodiscard]] future<std::vector<failed_task<std::string>>> scan_failed(
       index_t after, std::size_t limit, freshness level) const;
 

@@ -1,89 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_worker.hpp"
 
-#include "resources/handle/callback_guard.hpp"
-#include "resources/handle/registration.hpp"
-#include "resources/handle/reply.hpp"
-#include "resources/handle/retry_when_full.hpp"
-#include "resources/handle/subscription.hpp"
-#include "resources/tasks/machine.hpp"
+#include "resources/handle/background_work.hpp"
+#include "resources/tasks/worker_slot.hpp"
 
 #include "raft/base/check.hpp"
 
-#include <mutex>
+#include <algorithm>
 #include <optional>
 #include <utility>
+#include <vector>
 
 namespace atomix {
 
-namespace worker_proto = resources::tasks::proto;
-using worker_machine = resources::tasks::machine;
-using resources::decode_as;
-using resources::encode_op;
-
-struct task_worker::state : std::enable_shared_from_this<state> {
-  std::shared_ptr<invoker> session;
-  resource_name tasks;
-  body work;
-  std::mutex mutex;  // guards all below
-  subscription events;
-  std::size_t under_way = 0;  // one, and older ones whose session has expired meanwhile
-  bool stops = false;         // once nothing is under way
-
-  void on_event(std::uint64_t worker, std::string_view event) {
-    const auto e = decode_as<worker_machine::events, worker_proto::Assigned>(event);
-    if (!e || e->listener() != worker) return;  // of another worker, or the end of a task
-    {
-      const std::lock_guard lock{mutex};
-      if (stops) return;  // the end of the worker gives it back
-      ++under_way;
-    }
-    worker_proto::Finish end;
-    end.set_task(e->task());
-    end.set_listener(worker);
-    start({index_t{e->task()}, e->tries(), e->content()})
-        .then([self = shared_from_this(), end](const absl::Status& how) {
-          self->finished(end, how);
-        });
-  }
-  [[nodiscard]] future<void> start(const assigned_task<std::string>& task) const {
-    const auto log = session->callbacks();
-    std::optional<future<void>> ended;
-    const absl::Status thrown = resources::try_callback(
-        {.kind = "A task handler", .resource = tasks.name, .log = log.get(), .may_throw = true},
-        [&] { ended = work(task); });
-    return ended ? *ended : ready_future<void>(thrown);
-  }
-  void finished(worker_proto::Finish end, const absl::Status& how) {
-    end.set_failed(!how.ok());
-    if (!how.ok()) end.set_reason(std::string(how.message()));
-    subscription ended;  // after the task
-    {
-      const std::lock_guard lock{mutex};
-      if (--under_way == 0 && stops) ended = std::move(events);
-    }
-    resources::command_with_retry(
-        session, tasks, encode_op<worker_machine::commands>(end), resources::ignore_reply);
-  }
+struct task_worker::state {
+  std::vector<std::shared_ptr<background_work>> active;  // the slots, until the worker stops
+  std::vector<std::weak_ptr<background_work>> slots;     // a stopped one lives until its try ends
+  std::optional<future<void>> ready;                     // until the worker stops
+  std::vector<std::shared_ptr<callback_queue>> threads;
 };
 
 task_worker::task_worker(
-    const std::shared_ptr<invoker>& session, const resource_name& tasks, body work)
+    const std::shared_ptr<invoker>& session,
+    const resource_name& tasks,
+    body work,
+    const worker_options& options,
+    runs_on where)
     : state_(std::make_shared<state>()) {
-  state_->session = session;
-  state_->tasks = tasks;
-  state_->work = std::move(work);
-  const std::weak_ptr<state> weak = state_;
-  subscription events = resources::register_for<worker_machine, worker_proto::Dismissed>(
-      session,
-      tasks,
-      worker_proto::Work{},
-      worker_proto::StopWork{},
-      [weak](std::uint64_t worker, std::string_view event) {
-        if (const auto self = weak.lock()) self->on_event(worker, event);
-      });
-  const std::lock_guard lock{state_->mutex};
-  state_->events = std::move(events);
+  const auto shared_work = std::make_shared<const body>(std::move(work));
+  std::vector<future<void>> registered;
+  for (std::size_t i = 0; i < std::max<std::size_t>(options.concurrency, 1); ++i) {
+    const auto thread = where == runs_on::own_threads ? session->new_thread() : nullptr;
+    const auto slot =
+        std::make_shared<resources::tasks::worker_slot>(session, tasks, shared_work, thread);
+    registered.push_back(slot->begin());
+    session->finish_before_close(slot);
+    state_->active.push_back(slot);
+    state_->slots.emplace_back(slot);
+    state_->threads.push_back(thread);
+  }
+  state_->ready = when_all(registered, session->callbacks());
 }
 
 task_worker& task_worker::operator=(task_worker&& other) noexcept {
@@ -94,18 +50,21 @@ task_worker& task_worker::operator=(task_worker&& other) noexcept {
 }
 
 future<void> task_worker::ready() const {
-  ATOMIX_CHECK(state_ != nullptr, "only a worker that was not stopped becomes ready");
-  const std::lock_guard lock{state_->mutex};
-  return state_->events.ready();
+  const std::optional<future<void>> ready = state_ == nullptr ? std::nullopt : state_->ready;
+  ATOMIX_CHECK(ready.has_value(), "only a worker that was not stopped becomes ready");
+  return *ready;  // NOLINT(bugprone-unchecked-optional-access): checked above
 }
 
 void task_worker::stop() {
-  const std::shared_ptr<state> stopped = std::exchange(state_, nullptr);
-  if (stopped == nullptr) return;
-  subscription ended;
-  const std::lock_guard lock{stopped->mutex};
-  stopped->stops = true;
-  if (stopped->under_way == 0) ended = std::move(stopped->events);
+  if (state_ == nullptr) return;
+  state_->ready.reset();
+  for (const auto& slot : std::exchange(state_->active, {}))
+    static_cast<void>(slot->finish());
+}
+
+bool task_worker::stop_within(std::chrono::milliseconds grace) {
+  stop();
+  return state_ == nullptr || finish_within(state_->slots, grace);
 }
 
 }  // namespace atomix

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A worker of `atomix::tasks`: it gets one task at a time.
+/// \file A worker of `atomix::tasks`: it gets one task at a time, or several.
 #pragma once
 
 #include "resources/handle/future.hpp"
 #include "resources/handle/invoker.hpp"
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -12,12 +14,29 @@
 
 namespace atomix {
 
+namespace resources {
+/// For an `assigned_task` that a test makes itself.
+[[nodiscard]] inline future<void> never_revoked() {
+  static const promise<void> never;
+  return never.get_future();
+}
+}  // namespace resources
+
 /// What a worker is given.
 template <class T>
 struct assigned_task {
   index_t number;           ///< the same in each try
   std::uint64_t tries = 1;  ///< with this one
   T content;
+  /// Becomes ready when the handler should stop, because its result no longer counts. A long
+  /// handler polls `is_ready`, or uses `then`. It is ok once the try has ended without that.
+  /// Errors: deadline_exceeded – the time limit; cancelled – the task was cancelled or given back;
+  ///         aborted – the session has ended, and another worker may get the task at once.
+  future<void> revoked = resources::never_revoked();
+};
+
+struct worker_options {
+  std::size_t concurrency = 1;  ///< tasks at once; 0 counts as 1
 };
 
 /// Gets tasks for as long as it lives, also in the next session if its own expires. Then the tasks
@@ -26,21 +45,33 @@ class task_worker {
  public:
   /// Ready when the task has ended; its status says how.
   using body = std::function<future<void>(const assigned_task<std::string>&)>;
+  /// Where `body` is called.
+  enum class runs_on : std::uint8_t { callback_thread, own_threads };
 
   task_worker() = default;
-  task_worker(const std::shared_ptr<invoker>& session, const resource_name& tasks, body work);
+  task_worker(
+      const std::shared_ptr<invoker>& session,
+      const resource_name& tasks,
+      body work,
+      const worker_options& options = {},
+      runs_on where = runs_on::callback_thread);
   task_worker(task_worker&&) noexcept = default;
   task_worker& operator=(task_worker&& other) noexcept;
   task_worker(const task_worker&) = delete;
   task_worker& operator=(const task_worker&) = delete;
+  /// Stops. If the worker has threads of its own, it also waits until their handlers return.
   ~task_worker() { stop(); }
 
   /// Once the cluster has taken note. Requires: not stopped.
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. The worker
   ///         then starts in the next session.
   [[nodiscard]] future<void> ready() const;
-  /// Takes no further task. Does not wait: one that is being done is finished and reported.
+  /// Takes no further task. Does not wait: one that is being done is finished and reported. If its
+  /// handler now ends with the code `cancelled`, the task goes back, and the try does not count.
   void stop();
+  /// Stops, and waits until the tasks that are being done are reported. After `grace` they are
+  /// revoked and go back, and their tries do not count. Returns false in that case.
+  bool stop_within(std::chrono::milliseconds grace);
 
  private:
   struct state;

@@ -23,6 +23,7 @@ std::uint64_t of_any_length(prng& chance, std::uint64_t bits) {
 std::set<std::string> newest_features() {
   return {
       actors::feature_of_type("multimap"),
+      actors::feature_of_version("tasks", 1),
       actors::feature_keep_alives,
       actors::feature_snapshots,
       actors::feature_successors};

@@ -53,6 +53,8 @@ class specification {
     now_ = now;
     expire();
   }
+  /// The version of the type that is in force from now on.
+  void use_version(resources::type_version version) { version_ = version; }
   virtual void end_sessions(const std::set<session_id>& sessions) = 0;
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
@@ -80,6 +82,7 @@ class specification {
  protected:
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] log_time now() const { return now_; }
+  [[nodiscard]] resources::type_version version() const { return version_; }
 
   void publish(session_id to, std::string event) { events_.push_back({to, std::move(event)}); }
 
@@ -123,6 +126,7 @@ class specification {
 
   index_t index_;
   log_time now_;
+  resources::type_version version_ = resources::newest_version;
   std::vector<specified_event> events_;
 };
 

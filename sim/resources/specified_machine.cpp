@@ -73,7 +73,9 @@ specified_machine::specified_machine(
     : resource_{std::move(name), std::string(machine->type_name())},
       machine_(std::move(machine)),
       specification_(specify(resource_.type)),
-      version_(version) {}
+      version_(version) {
+  if (specification_ != nullptr) specification_->use_version(version);
+}
 
 resources::batch_results specified_machine::run(
     resources::clock_mark mark, std::vector<task> tasks) {
@@ -100,6 +102,7 @@ specified_machine::done specified_machine::specified(
     if (t.kind == task_kind::session_closed) ended.insert(t.session);
   }
   if (!ended.empty()) specification_->end_sessions(ended);
+  specification_->use_version(version_);
   if (const task* const c = command_of(tasks)) {
     const std::string_view operation = c->operation.view();
     all.answer = version_ < first_version_with(resource_.type, operation)

@@ -95,6 +95,10 @@ constexpr zoo_entry zoo_entries[] = {
     {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
     {"M86", bug::copied_state_votes, 2, "copied-state-votes", "a faulty member and a copy of its state outvote the healthy member", "", {}},
     {"M87", bug::copied_snapshot_kept, 2, "copied-snapshot-kept", "a snapshot from a member that is found to differ is used at the next start", "", {}},
+    {"M94", bug::task_retried_at_once, 1, "task-retried-at-once", "a failed task is tried again without a pause", "", {}},
+    {"M95", bug::broken_worker_gets_retries, 2, "broken-worker-gets-retries", "a worker that keeps failing gets retries, although another one does not fail", "", {}},
+    {"M96", bug::unstarted_try_counts, 2, "unstarted-try-counts", "a task loses a try to a worker that never started it", "", {}},
+    {"M97", bug::huge_reason_sent, 2, "huge-reason-sent", "a worker keeps its task for ever if the error text is too large to be sent", "", {}},
     {"M100", bug::queries_not_sliced, 2, "queries-not-sliced", "all queries that wait are answered before the next heartbeat is sent", "", {}},
     {"M101", bug::queries_in_order_of_arrival, 2, "queries-in-order-of-arrival", "a query waits for all earlier queries of another client", "", {}},
 };

@@ -34,15 +34,17 @@ class Messaging(unittest.TestCase):
 
     def test_tasks_outlive_their_workers_and_the_leader(self):
         lost = self.start("tasks", "work", "jobs", "--", "sleep", "100", ready="waiting")
-        self.expect("tasks submit jobs build --wait --timeout 100ms", code=1)
+        waits = self.enterContext(self.cluster.process("tasks", "submit", "jobs", "build", "--wait"))
+        until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is submitted")
         self.change_leader()
         until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
         lost.signal(9)
         self.start("tasks", "work", "jobs", "--", "sh", "-c", "echo try $ATOMIX_TRY: $(cat)", ready="try 2: build")
         until(lambda: "0        0         0" in self.cluster.call("tasks", "status", "jobs").stdout, "no task is left")
+        self.assertEqual(waits.wait(), 0)
 
     def test_a_worker_that_is_asked_to_end_gives_its_task_back(self):
-        worker = self.start("tasks", "work", "jobs", "--", "sleep", "100", ready="waiting")
+        worker = self.start("tasks", "work", "jobs", "--grace", "10ms", "--", "sleep", "100", ready="waiting")
         self.cluster.call("tasks", "submit", "jobs", "build")
         until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
         worker.signal(15)

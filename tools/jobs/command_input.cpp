@@ -12,18 +12,22 @@ namespace atomix::tools {
 
 unnamed_file::unnamed_file(const std::string& content)
     : fd_(::memfd_create("atomix", MFD_CLOEXEC)) {
+  if (fd_ < 0 || replace(content)) return;
+  ::close(fd_);
+  fd_ = -1;
+}
+
+bool unnamed_file::replace(const std::string& content) const {
+  if (::ftruncate(fd_, 0) != 0) return false;
   std::size_t written = 0;
-  while (fd_ >= 0 && written < content.size()) {
-    const auto more = ::write(fd_, content.data() + written, content.size() - written);
+  while (written < content.size()) {
+    const auto more = ::pwrite(
+        fd_, content.data() + written, content.size() - written, static_cast<off_t>(written));
     if (more < 0 && errno == EINTR) continue;
-    if (more <= 0) {
-      ::close(fd_);
-      fd_ = -1;
-      return;
-    }
+    if (more <= 0) return false;
     written += static_cast<std::size_t>(more);
   }
-  if (fd_ >= 0) ::lseek(fd_, 0, SEEK_SET);
+  return true;
 }
 
 unnamed_file::~unnamed_file() {

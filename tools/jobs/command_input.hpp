@@ -17,6 +17,8 @@ class unnamed_file {
 
   [[nodiscard]] bool is_open() const { return fd_ >= 0; }
   [[nodiscard]] int fd() const { return fd_; }
+  /// False if there is no memory for `content`.
+  [[nodiscard]] bool replace(const std::string& content) const;
   /// All that was written to it.
   [[nodiscard]] std::string content() const;
 

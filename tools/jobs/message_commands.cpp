@@ -16,11 +16,11 @@
 
 namespace atomix::tools {
 
-void message_commands::add(std::string content, std::vector<std::string> environment, end done) {
+void message_commands::add(std::string content, end done) {
   {
     const std::lock_guard lock{mutex_};
     if (!is_stopped_) {
-      queued_.push_back({std::move(content), std::move(environment), std::move(done)});
+      queued_.push_back({std::move(content), std::move(done)});
       done = nullptr;
     }
   }
@@ -72,9 +72,8 @@ absl::StatusOr<std::string> message_commands::run_for(
     return absl::ErrnoToStatus(errno, "No memory for the message");
   child_setup setup;
   setup.command = command_;
-  setup.environment = m.environment;
   setup.input = input.fd();
-  if (output_ == command_output::returned) setup.output_file = output.fd();
+  setup.output_file = output.fd();
   const absl::StatusOr<pid_t> child = start_child(setup);
   if (!child.ok()) return child.status();
   const int code = wait_for(*child, signals);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Runs a command for one message after the other, as `atomix tasks work` and `atomix bus
-/// serve` do.
+/// \file Runs a command for one message after the other, as `atomix bus serve` does.
 #pragma once
 
 #include <absl/status/statusor.h>
@@ -17,19 +16,15 @@
 
 namespace atomix::tools {
 
-enum class command_output : std::uint8_t { inherited, returned };
-
 class message_commands {
  public:
   /// Hears what the command printed, or that its exit code was not 0.
   using end = std::function<void(absl::StatusOr<std::string>)>;
 
-  message_commands(std::vector<std::string> command, command_output output)
-      : command_(std::move(command)), output_(output) {}
+  explicit message_commands(std::vector<std::string> command) : command_(std::move(command)) {}
 
-  /// The command will have `content` on its standard input, and `environment` ("NAME=text"). From
-  /// any thread.
-  void add(std::string content, std::vector<std::string> environment, end done);
+  /// The command will have `content` on its standard input. From any thread.
+  void add(std::string content, end done);
   /// Runs commands until a signal comes or `stop` was called. A signal also goes to the command
   /// that runs; its end is awaited. On the thread that started the process.
   void run(const stop_signals& signals);
@@ -40,7 +35,6 @@ class message_commands {
  private:
   struct message {
     std::string content;
-    std::vector<std::string> environment;
     end done;
   };
   [[nodiscard]] std::optional<message> next();
@@ -48,7 +42,6 @@ class message_commands {
   [[nodiscard]] int wait_for(pid_t child, const stop_signals& signals);
 
   const std::vector<std::string> command_;
-  const command_output output_;
   const bell news_;
   mutable std::mutex mutex_;  // guards all below
   std::deque<message> queued_;

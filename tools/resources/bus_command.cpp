@@ -35,11 +35,11 @@ int serve(const client& c, const arguments& a, const stop_signals& signals) {
   const bus here = c.get<bus>(a.name);
   const absl::StatusOr<std::string> address = await(here.open(a.listen), a.timeout);
   if (!address.ok()) return fail(address.status());
-  const auto commands = std::make_shared<message_commands>(a.command, command_output::returned);
+  const auto commands = std::make_shared<message_commands>(a.command);
   const bus_consumer consumer = here.consume(
       without_mark(a.topic), [commands](const std::string& message) -> absl::StatusOr<std::string> {
         const promise<std::string> answer;
-        commands->add(message, {}, [answer](absl::StatusOr<std::string> printed) {
+        commands->add(message, [answer](absl::StatusOr<std::string> printed) {
           answer.set(std::move(printed));
         });
         return answer.get_future().get();

@@ -3,27 +3,72 @@
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/time/time.h>
+
+#include <array>
 
 #include "tools/cli/bench_operation.hpp"
-#include "tools/jobs/message_commands.hpp"
+#include "tools/cli/quantities.hpp"
+#include "tools/cli/read_in_parts.hpp"
 #include "tools/resources/resource_verbs.hpp"
+#include "tools/resources/tasks_work.hpp"
 #include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::tasks_command {
 namespace {
 
-struct arguments : verb_arguments {
+using text = std::optional<std::string>;
+
+struct arguments : work_arguments {
   bool wait = false;
+  std::chrono::milliseconds delay{0};
+  text at;
+  std::string key;
   std::uint64_t number = 0;  // 0: all
-  std::uint64_t tries = tasks_config{}.tries_max;
+  std::uint64_t after = 0;
+  std::uint64_t limit = 0;  // 0: all
+  // Absent: the default, or no change.
+  text tries;
+  text pause;
+  text pause_max;
+  text time_limit;
+  text key_lifetime;
 };
 using strings = tasks<>;
 
-int submit(const strings& t, const arguments& a) {
-  if (a.wait) return finish(a, t.run(a.value));
-  const auto number = await(t.submit(a.value), a.timeout);
-  if (!number.ok()) return show(a, number.status());
-  return show(a, absl::StatusOr<std::uint64_t>{number->value()});
+int wrong_usage(const char* flag, const std::string& why) {
+  say(absl::StrCat(flag, ": ", why));
+  return exit_usage;
+}
+
+// `--timeout` limits the wait for the cluster, not that for the worker.
+int run(const strings& t, const arguments& a, const task_options& options) {
+  const future<void> done = t.run(a.value, options);
+  // A query is answered after the commands before it.
+  const absl::Status reached = await(t.counts(), a.timeout).status();
+  if (!reached.ok() && !done.is_ready()) return show(a, unknown_outcome(reached));
+  const absl::Status how = done.get();
+  const int code = show(a, how);
+  const bool is_no = absl::IsAborted(how) || absl::IsResourceExhausted(how);
+  return reached.ok() && is_no && certainty_of(how) == certainty::not_done ? exit_no : code;
+}
+
+int submit(const arguments& given) {
+  task_options options{.delay = given.delay, .key = given.key};
+  if (given.at) {
+    absl::Time at;
+    if (!absl::ParseTime(absl::RFC3339_full, *given.at, &at, nullptr))
+      return wrong_usage("--at", "expected a time with its zone, such as 2030-01-31T08:00:00Z");
+    options.at = absl::ToChronoTime(at);
+  }
+  arguments a = given;
+  if (a.wait) a.failed = exit_no_answer;
+  return with_client(a, [&](const client& c) {
+    if (a.wait) return run(c.get<strings>(a.name), a, options);
+    const auto number = await(c.get<strings>(a.name).submit(a.value, options), a.timeout);
+    if (!number.ok()) return show(a, number.status());
+    return show(a, absl::StatusOr<std::uint64_t>{number->value()});
+  });
 }
 
 int print_counts(const strings& t, const arguments& a) {
@@ -39,10 +84,40 @@ int print_counts(const strings& t, const arguments& a) {
   return exit_ok;
 }
 
+// The tasks that `--after` and `--limit` name. `read(after, count)` asks for some.
+template <class Task, class Read>
+absl::StatusOr<std::vector<Task>> read_tasks(const arguments& a, const Read& read) {
+  std::size_t have = 0;
+  return read_in_parts<Task>([&](const Task* last, std::size_t count) {
+    using part = absl::StatusOr<std::vector<Task>>;
+    if (a.limit != 0 && have == a.limit) return part{std::vector<Task>{}};
+    if (a.limit != 0 && (count == 0 || count > a.limit - have)) count = a.limit - have;
+    part some = await(read(last == nullptr ? index_t{a.after} : last->number, count), a.timeout);
+    if (some.ok()) have += some->size();
+    return some;
+  });
+}
+
 int print_failed(const strings& t, const arguments& a) {
-  const auto all = await(t.failed({}, 0, a.level), a.timeout);
+  const auto all = read_tasks<failed_task<std::string>>(
+      a, [&](index_t after, std::size_t count) { return t.failed(after, count, a.level); });
   return show_table(a, all, {"task", "tries", "reason", "value"}, [](const auto& task) {
     return table_row{task.number.value(), task.tries, task.reason, task.content};
+  });
+}
+
+int print_list(const strings& t, const arguments& a) {
+  const auto all = read_tasks<listed_task<std::string>>(
+      a, [&](index_t after, std::size_t count) { return t.list(after, count, a.level); });
+  return show_table(a, all, {"task", "stage", "tries", "key", "reason", "value"}, [](auto& task) {
+    constexpr std::array stages{"waiting", "delayed", "assigned", "failed"};
+    return table_row{
+        task.number.value(),
+        std::string{stages.at(static_cast<std::size_t>(task.stage))},
+        task.tries,
+        unless_empty(task.key),
+        unless_empty(task.reason),
+        task.content};
   });
 }
 
@@ -50,54 +125,118 @@ std::optional<index_t> one_or_all(const arguments& a) {
   return a.number == 0 ? std::nullopt : std::optional{index_t{a.number}};
 }
 
-int configure(const strings& t, const arguments& a) {
-  const auto now = await(t.configure({a.tries}), a.timeout);
+// Passes the options of a configuration to `call`.
+int with_changes(
+    const arguments& a, int (*call)(const strings&, const arguments&, const tasks_changes&)) {
+  tasks_changes changes;
+  int code = exit_ok;
+  const auto read = [&code](const char* flag, const text& given, auto parse, auto& into) {
+    if (!given) return;
+    const auto value = parse(*given);
+    if (value.ok()) into = *value;
+    if (!value.ok()) code = wrong_usage(flag, std::string(value.status().message()));
+  };
+  read("--tries", a.tries, parse_count, changes.tries_max);
+  read("--pause", a.pause, parse_duration, changes.pause);
+  read("--pause-max", a.pause_max, parse_duration, changes.pause_max);
+  read("--time-limit", a.time_limit, parse_duration, changes.time_limit);
+  read("--key-lifetime", a.key_lifetime, parse_duration, changes.key_lifetime);
+  if (code != exit_ok) return code;
+  return with_client(a, [&](const client& c) { return call(c.get<strings>(a.name), a, changes); });
+}
+
+int configure(const strings& t, const arguments& a, const tasks_changes& given) {
+  const tasks_config usual;
+  const tasks_config wanted{
+      given.tries_max.value_or(usual.tries_max),
+      given.pause.value_or(usual.pause),
+      given.pause_max.value_or(usual.pause_max),
+      given.time_limit.value_or(usual.time_limit),
+      given.key_lifetime.value_or(usual.key_lifetime)};
+  const auto now = await(t.configure(wanted), a.timeout);
   if (!now.ok()) return show(a, now.status());
   return show(a, absl::StatusOr<std::uint64_t>{now->tries_max});
 }
 
-void say_failure(const assigned_task<std::string>& task, const absl::Status& why) {
-  say(absl::StrCat(
-      "Task ",
-      task.number.value(),
-      " failed (",
-      std::string(why.message()),
-      "), try ",
-      task.tries,
-      "."));
-}
-
-int work_on_tasks(const client& c, const arguments& a, const stop_signals& signals) {
-  const auto commands = std::make_shared<message_commands>(a.command, command_output::inherited);
-  std::uint64_t ended = 0;
-  task_worker worker;
-  worker = c.get<tasks<>>(a.name).work([&, commands](const assigned_task<std::string>& task) {
-    const promise<void> done;
-    std::vector<std::string> environment{
-        absl::StrCat("ATOMIX_TASK=", task.number.value()), absl::StrCat("ATOMIX_TRY=", task.tries)};
-    commands->add(
-        task.content,
-        std::move(environment),
-        [&, commands, task, done](const absl::StatusOr<std::string>& how) {
-          if (!how.ok()) say_failure(task, how.status());
-          if (++ended == a.count) commands->stop();
-          // No further task may come after the last one.
-          if (commands->is_stopped()) worker.stop();
-          done.set(how.status());
-        });
-    return done.get_future();
-  });
-  const absl::Status ready = await(worker.ready(), a.timeout);
-  if (!ready.ok()) return show(a, ready);
-  say("waiting for tasks; Ctrl-C ends it.");
-  commands->run(signals);
+int reconfigure(const strings& t, const arguments& a, const tasks_changes& given) {
+  const auto now = await(t.reconfigure(given), a.timeout);
+  if (!now.ok()) return show(a, now.status());
+  const record line{
+      {"tries", now->tries_max},
+      {"pause", to_text(now->pause)},
+      {"pause_max", to_text(now->pause_max)},
+      {"time_limit", to_text(now->time_limit)},
+      {"key_lifetime", to_text(now->key_lifetime)}};
+  print_table(a.output, keys_of(line), {line});
   return exit_ok;
 }
 
-// SIGINT and SIGTERM end the command. A task that it does not finish then is tried again.
-int run_tasks(const arguments& a) {
-  const stop_signals signals;
-  return with_client(a, signals, [&](const client& c) { return work_on_tasks(c, a, signals); });
+using task_verbs = resource_verbs<strings, arguments>;
+
+void add_submit_and_work(task_verbs& verbs) {
+  verbs.add_program(
+      "submit",
+      "Submit a task and print its number",
+      {takes::value("The task"),
+       takes::option(
+           "--wait",
+           &arguments::wait,
+           "Until a worker has done it, however long that takes; exit code 1 if it failed"),
+       takes::option("--delay", &arguments::delay, "No worker gets it earlier"),
+       takes::option(
+           "--at",
+           &arguments::at,
+           "Nor before this time: 2030-01-31T08:00:00Z",
+           {.type_name = "TIME"}),
+       takes::option("--key", &arguments::key, "If a task has this key, no other is added")},
+      submit);
+  verbs.add_program(
+      "work",
+      "Run a command for each task, which it has on its standard input. Exit code 0: the task is\n"
+      "done; any other: it is tried again. Its number and try are in ATOMIX_TASK and ATOMIX_TRY",
+      {takes::option("--count", &arguments::count, "End after this many tasks; 0: never"),
+       takes::option(
+           "--concurrency", &arguments::concurrency, "Commands at once", {.shows_default = true}),
+       takes::option(
+           "--grace",
+           &arguments::grace,
+           "After SIGTERM or Ctrl-C, commands may run this long; then their tasks go back"),
+       takes::option(
+           "--session-timeout",
+           &arguments::session_timeout,
+           "Out of touch for this long, commands are killed and their tasks go to other workers"),
+       takes::command,
+       takes::new_sessions},
+      [](const arguments& a) { return work_on_tasks(a); });
+}
+
+void add_configuration(task_verbs& verbs) {
+  const takes::style duration{.type_name = "DURATION"};
+  verb_options options{
+      takes::option("--tries", &arguments::tries, "At least 1; at first 10", {.type_name = "UINT"}),
+      takes::option(
+          "--pause",
+          &arguments::pause,
+          "Before the second try, then doubled; at first 1s",
+          duration),
+      takes::option("--pause-max", &arguments::pause_max, "Longest pause; at first 1m", duration),
+      takes::option("--time-limit", &arguments::time_limit, "Of a try; at first 0: none", duration),
+      takes::option(
+          "--key-lifetime",
+          &arguments::key_lifetime,
+          "After a task is done; at first 1h",
+          duration)};
+  verbs.add_program(
+      "configure",
+      "Set the configuration, unless that was done before; print how often a task is tried",
+      options,
+      [](const arguments& a) { return with_changes(a, configure); });
+  options.emplace_back(takes::no_header);
+  verbs.add_program(
+      "reconfigure",
+      "Change the values that are given, and print the configuration",
+      options,
+      [](const arguments& a) { return with_changes(a, reconfigure); });
 }
 
 }  // namespace
@@ -105,33 +244,25 @@ int run_tasks(const arguments& a) {
 void add_to(CLI::App& app, int& exit_code) {
   const verb_option take_number =
       takes::option("TASK", &arguments::number, "Its number; without it: all of them");
-  resource_verbs<strings, arguments> verbs{
-      app, exit_code, "tasks", "Tasks that workers do, each at least once"};
-  verbs.add(
-      "submit",
-      "Submit a task and print its number",
-      {takes::value("The task"),
-       takes::option(
-           "--wait", &arguments::wait, "Until a worker has done it; exit code 1 if it failed")},
-      submit);
-  verbs.add_program(
-      "work",
-      "Run a command for each task, which it has on its standard input. Exit code 0: the task is\n"
-      "done; any other: it is tried again. Its number and try are in ATOMIX_TASK and ATOMIX_TRY",
-      {takes::option("--count", &arguments::count, "End after this many tasks; 0: never"),
-       takes::command,
-       takes::new_sessions},
-      run_tasks);
+  const verb_options page{
+      takes::option("--after", &arguments::after, "Only tasks with a higher number"),
+      takes::option("--limit", &arguments::limit, "At most this many; 0: all"),
+      takes::level,
+      takes::no_header};
+  task_verbs verbs{app, exit_code, "tasks", "Tasks that workers do, each at least once"};
+  add_submit_and_work(verbs);
   verbs.add(
       "status",
       "Print how many tasks wait, are being done and have failed, and how many workers there are",
       {takes::level, takes::no_header},
       print_counts);
+  verbs.add("list", "Print the tasks that are not done", page, print_list);
+  verbs.add("failed", "Print the tasks that failed in all their tries", page, print_failed);
   verbs.add(
-      "failed",
-      "Print the tasks that failed in all their tries",
-      {takes::level, takes::no_header},
-      print_failed);
+      "cancel",
+      "Forget a task, and end its command if that runs; exit code 1 if there is no such task",
+      {takes::required("TASK", &arguments::number, "Its number"), takes::no_as_answer},
+      [](auto& t, auto& a) { return finish(a, t.cancel(index_t{a.number})); });
   verbs.add(
       "retry", "Let failed tasks start over, print how many", {take_number}, [](auto& t, auto& a) {
         return finish(a, t.retry(one_or_all(a)));
@@ -139,11 +270,7 @@ void add_to(CLI::App& app, int& exit_code) {
   verbs.add("discard", "Forget failed tasks, print how many", {take_number}, [](auto& t, auto& a) {
     return finish(a, t.discard(one_or_all(a)));
   });
-  verbs.add(
-      "configure",
-      "Set how often a task is tried, unless that was done before; print what holds",
-      {takes::option("--tries", &arguments::tries, "At least 1", {.shows_default = true})},
-      configure);
+  add_configuration(verbs);
   verbs.add_delete();
 }
 

@@ -124,6 +124,7 @@ void run_callback_drill(operator_context& context, prng /*chance*/) {
   drill.throw_in_consumer();
   drill.throw_in_task_handler();
   drill.break_an_invariant();
+  run_worker_drill(cluster);
 }
 
 }  // namespace atomix::sim

@@ -7,6 +7,8 @@
 
 namespace atomix::sim {
 
+class drill_cluster;
+
 /// Runs the drill that the cluster's options name, if any. The replicas and clients of the run are
 /// suspended for good. Lets the world run.
 void run_scripted_drill(operator_context& context);
@@ -29,5 +31,7 @@ void run_peer_drill(operator_context& context, prng chance);
 void run_greedy_drill(operator_context& context, prng chance);
 void run_migration_drill(operator_context& context);
 void run_copied_state_drill(operator_context& context);
+/// Part of `run_callback_drill`.
+void run_worker_drill(drill_cluster& cluster);
 
 }  // namespace atomix::sim

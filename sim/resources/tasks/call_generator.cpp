@@ -7,14 +7,18 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <stdexcept>
 
 namespace atomix {
 
-inline std::string fields_of(const tasks_config& config) {
-  return sim::as_text(config.tries_max);
+inline std::string fields_of(const tasks_config& c) {
+  return sim::text_of_all(c.tries_max, c.pause, c.pause_max, c.time_limit, c.key_lifetime);
+}
+inline std::string fields_of(const listed_task<std::string>& t) {
+  return sim::text_of_all(t.number, t.content, t.stage, t.tries, t.reason, t.key);
 }
 inline std::string fields_of(const task_counts& c) {
   return sim::text_of_all(c.waiting, c.assigned, c.failed, c.workers);
@@ -31,10 +35,11 @@ namespace {
 namespace tasks_proto = resources::tasks::proto;
 
 using text_tasks = tasks<std::string>;
+using std::chrono_literals::operator""ms;
 
-std::string end_of_task(std::uint64_t task, const any_message& event) {
+std::string end_of_task(std::uint64_t request, const any_message& event) {
   const auto* e = message_as<tasks_proto::Ended>(event);
-  if (e == nullptr || e->task() != task) return {};
+  if (e == nullptr || (e->request() == 0 ? e->task() : e->request()) != request) return {};
   return as_text(e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
 }
 
@@ -61,7 +66,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const std::string task = absl::StrCat(parts().client, " ", ++submitted_);
     const freshness level = draw_level(chance);
     const auto number = chance.chance(1, 2) ? std::optional{failed_} : std::nullopt;
-    switch (chance.below(has_everything() ? 12 : 8)) {
+    switch (chance.below(has_everything() ? 17 : 8)) {
       case 0:
       case 1:
       case 2:
@@ -80,6 +85,16 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       case 11:
         start_working();
         return wait_for(worker_.ready());
+      case 7:
+      case 12:
+        return schedule(chance, task);
+      case 13:
+        return read_list(number.value_or(index_t{}), chance.below(3), level);
+      case 14:
+        return cancel(chance.chance(1, 2) ? newest_ : running_);
+      case 15:
+      case 16:
+        return reconfigure(chance);
       default:
         return submit(task);
     }
@@ -100,26 +115,79 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
 
   [[nodiscard]] listening observe_events() override {
     return monitor()->observe([this](index_t /*at*/, const any_message& event) {
-      if (message_as<tasks_proto::Assigned>(event)) assigned_ = as_text(event);
+      if (const auto* e = message_as<tasks_proto::Assigned>(event))
+        assigned_.insert(text_of_all(e->task(), e->tries(), e->content()));
     });
   }
 
   void submit(const std::string& task) {
     command<tasks_proto::Submit, tasks_proto::Submitted>(task, false)
         .from(it().submit(task), [this, task](const absl::StatusOr<index_t>& accepted) {
-          if (accepted.ok()) accepted_.insert(task);
+          if (accepted.ok()) accept(*accepted, task);
         });
   }
 
-  void run(const text_tasks& with, const std::string& task) {
-    const auto inspect = [this, task](const absl::Status& done) {
+  void accept(index_t number, const std::string& task) {
+    newest_ = number;
+    accepted_.insert(task);
+  }
+
+  // All clients use the same few keys. A task with a key has that as its content.
+  void schedule(prng& chance, const std::string& unique) {
+    const std::string key = chance.chance(1, 2) ? absl::StrCat("key ", chance.below(4)) : "";
+    const std::string task = key.empty() ? unique : key;
+    const bool waits = !key.empty() && chance.chance(1, 2);
+    const auto drawn = draw_patience(chance, 800);
+    const task_options options{.delay = key.empty() && drawn == 0ms ? 1ms : drawn, .key = key};
+    auto call =
+        command<tasks_proto::Schedule, tasks_proto::Submitted>(task, waits, options.delay, key);
+    if (waits) {
+      return call.gives<tasks_proto::Submitted>([](const auto&) { return std::string{}; })
+          .or_ends_with(end_of_task)
+          .from(it().run(task, options), is_done(task));
+    }
+    call.from(it().submit(task, options), [this, task](const absl::StatusOr<index_t>& accepted) {
+      if (accepted.ok()) accept(*accepted, task);
+    });
+  }
+
+  void cancel(index_t number) {
+    command<tasks_proto::Cancel, tasks_proto::Answer>(number).from(it().cancel(number));
+  }
+
+  // Pauses are short, so that tasks which exceed a limit again and again still end in time.
+  void reconfigure(prng& chance) {
+    const tasks_config c{
+        chance.between(1, 4),
+        draw_patience(chance, 200),
+        draw_patience(chance, 600),
+        chance.chance(1, 2) ? 0ms : draw_patience(chance, 300),
+        draw_patience(chance, 3'000)};
+    const bool is_first = chance.chance(1, 4);
+    const auto tries = is_first || chance.chance(1, 2) ? std::optional{c.tries_max} : std::nullopt;
+    auto call = command<tasks_proto::Reconfigure, tasks_proto::Configuration>(
+        tries, c.pause, c.pause_max, c.time_limit, c.key_lifetime, is_first);
+    const tasks_changes changes{tries, c.pause, c.pause_max, c.time_limit, c.key_lifetime};
+    call.from(is_first ? it().configure(c) : it().reconfigure(changes));
+  }
+
+  void read_list(index_t after, std::size_t count, freshness level) {
+    query<tasks_proto::List, tasks_proto::Tasks>(level, after, count)
+        .from(it().list(after, count, level));
+  }
+
+  [[nodiscard]] inspection<void> is_done(const std::string& task) {
+    return [this, task](const absl::Status& done) {
       if (done.ok() && !parts().notes.contains(task))
         by().report("tasks", "the task \"" + task + "\" is reported as done, but no worker did it");
     };
+  }
+
+  void run(const text_tasks& with, const std::string& task) {
     command<tasks_proto::Submit>(task, true)
         .gives<tasks_proto::Submitted>([](const auto&) { return std::string{}; })
         .or_ends_with(end_of_task)
-        .from(with.run(task), inspect);
+        .from(with.run(task), is_done(task));
   }
 
   void configure(std::uint64_t tries_max) {
@@ -147,19 +215,29 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const auto later = [this, worker, of = std::weak_ptr{monitor()}](const assignment& task) {
       check_assignment(worker, task);
       const std::uint64_t number = ++begun_;
-      const auto takes = (task.number.value() % 8) * 40 * millisecond;
-      by().after(takes, [this, number, task, of] { end(number, task, of.lock() == monitor()); });
+      running_ = task.number;
+      by().after(duration_of(task), [this, number, task, of] {
+        end(number, task, of.lock() == monitor());
+      });
       return at_work_[number].get_future();
     };
-    worker_ = command<tasks_proto::Work>().made(
-        noise().chance(1, 4) ? it().work(at_once) : it().work(later));
+    const worker_options options{.concurrency = noise().chance(1, 4) ? 2U : 1U};
+    worker_ = command<tasks_proto::Work>(true).made(
+        noise().chance(1, 4) ? it().work(at_once, options) : it().work(later, options));
+  }
+
+  // One try of a client may take so long that the cluster stops waiting for it.
+  [[nodiscard]] sim_duration duration_of(const assignment& task) {
+    if (has_everything() && task.number.value() % 16 == 7 && !std::exchange(has_hung_, true))
+      return 5'500 * millisecond;
+    return (task.number.value() % 8) * 40 * millisecond;
   }
 
   void check_assignment(std::uint64_t worker, const assignment& task) {
     if (worker != workers_) by().report("tasks", "a worker that was stopped got a task");
     const std::string got = text_of_all(task.number, task.tries, task.content);
-    if (got != assigned_)
-      by().report("tasks", absl::StrCat("a worker got the task ", got, ", not ", assigned_));
+    if (!assigned_.contains(got))
+      by().report("tasks", absl::StrCat("a worker got the task ", got, ", which was not assigned"));
   }
 
   [[nodiscard]] absl::Status work_on(const assignment& task) {
@@ -192,9 +270,12 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   std::map<std::uint64_t, promise<void>> at_work_;  // goes after the worker
   std::uint64_t begun_ = 0;
   task_worker worker_;
-  std::uint64_t workers_ = 0;  // so far; only the last one is not stopped
-  std::string assigned_;       // by the last such event of the session
-  index_t failed_{1};          // the number of a task that has failed, once there is one
+  std::uint64_t workers_ = 0;       // so far; only the last one is not stopped
+  std::set<std::string> assigned_;  // by events
+  index_t newest_{1};               // the last task that this client has submitted
+  index_t running_{1};              // the last one that it has begun
+  bool has_hung_ = false;
+  index_t failed_{1};  // the number of a task that has failed, once there is one
   std::uint64_t submitted_ = 0;
   std::set<std::string> accepted_;
 };

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/machine_operations.hpp"
 #include "sim/resources/resource_type.hpp"
+#include "sim/resources/tasks/specified_tasks.hpp"
 
 #include "resources/tasks/machine.hpp"
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
 namespace atomix::sim {
@@ -18,217 +20,353 @@ class tasks_specification final
     : public specification_of<tasks_specification, tasks_machine, checker_model::none> {
  public:
   specified_answer command(session_id from, std::string_view operation) override {
+    if (!exists(operation)) return refused(absl::StatusCode::kInvalidArgument);
     specified_answer answer = specification_of::command(from, operation);
     assign();
     return answer;
   }
+  [[nodiscard]] bool is_undo(std::string_view operation) const override {
+    return exists(operation) && specification_of::is_undo(operation);
+  }
   void end_sessions(const std::set<session_id>& sessions) override {
-    std::vector<task> left;
-    for (const worker& w : workers_) {
-      if (w.task && sessions.contains(w.session)) left.push_back(take(*w.task));
-    }
-    std::erase_if(workers_, [&](const worker& w) { return sessions.contains(w.session); });
-    std::sort(
-        left.begin(), left.end(), [](const task& a, const task& b) { return a.number > b.number; });
-    for (task& t : left)
-      fail(std::move(t), "The worker's session ended.");
+    const auto has_ended = [&](const auto& each) {
+      return sessions.contains(each.session);
+    };
+    std::map<number, bool, std::greater<>> left;  // whether each was started
+    for (const worker& w : workers_)
+      if (w.owns && has_ended(w)) left[w.task] = w.has_started;
+    std::erase_if(workers_, has_ended);
+    for (const session_id session : sessions)
+      failures_.erase(session);
+    for (auto& [n, t] : tasks_)
+      std::erase_if(t.waiters, [&](const waiter& w) { return w.request != 0 && has_ended(w); });
+    for (const auto& [n, has_started] : left)
+      has_started ? fail(n, "The worker's session ended.", 0) : give_back(n);
     assign();
   }
   void remove() override {
-    std::vector<task> all;
-    for (const auto* some : {&waiting_, &assigned_, &failed_})
-      all.insert(all.end(), some->begin(), some->end());
-    std::sort(
-        all.begin(), all.end(), [](const task& a, const task& b) { return a.number < b.number; });
-    for (const task& t : all)
-      report(t, true, "The list of tasks was deleted.");
-    std::vector<std::pair<session_id, std::uint64_t>> dismissed;
-    dismissed.reserve(workers_.size());
+    for (const auto& [n, t] : tasks_)
+      report(n, "The list of tasks was deleted.");
+    std::set<std::pair<session_id, std::uint64_t>> dismissed;
     for (const worker& w : workers_)
-      dismissed.emplace_back(w.session, w.listener);
-    std::sort(dismissed.begin(), dismissed.end());
+      dismissed.emplace(w.session, w.listener);
     for (const auto& [session, listener] : dismissed) {
       tasks_proto::Dismissed event;
       event.set_listener(listener);
       tell(session, event);
     }
   }
+  [[nodiscard]] std::optional<log_time> next_deadline() const override {
+    return earliest(deadlines_, [](const auto& each) { return each.second; });
+  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
-    return encoded(tasks_proto::GetCounts{}, tasks_proto::GetFailed{});
+    if (version() == 0) return encoded(tasks_proto::GetCounts{}, tasks_proto::GetFailed{});
+    return encoded(tasks_proto::GetCounts{}, tasks_proto::List{});
   }
 
  private:
   friend specification_of;
-  using undo = resources::
-      op_list<tasks_proto::StopWork, tasks_proto::Finish, tasks_proto::Retry, tasks_proto::Discard>;
+  using undo = resources::op_list<
+      tasks_proto::StopWork,
+      tasks_proto::Finish,
+      tasks_proto::Retry,
+      tasks_proto::Discard,
+      tasks_proto::Started,
+      tasks_proto::Cancel>;
+  using number = std::uint64_t;
+  using waiter = specified_tasks::waiter;
   static constexpr auto yes = yes_or_no<tasks_proto::Answer>;
+  static constexpr const char* too_slow = "The try exceeded its time limit.";
+  static constexpr number any_worker = 0;  // its deadline: the first retry takes any worker
 
-  struct task {
-    index_t number;
-    std::string content;
-    session_id submitter;  // none: it does not want to hear of the end
-    std::uint64_t tries = 0;
-    std::string reason;
-  };
   struct worker {
     session_id session;
     std::uint64_t listener = 0;
-    std::optional<index_t> task;
+    bool confirms = false;
+    number task = 0;    // 0: it is idle
+    bool owns = false;  // that task
+    bool has_started = false;
+    bool is_overdue = false;
   };
-  using all_tasks = std::vector<task>;
+  using some_worker = std::vector<worker>::iterator;
+
+  // Version 0 has the first seven commands.
+  [[nodiscard]] bool exists(std::string_view command) const {
+    return version() >= 1 || command.empty() || static_cast<unsigned char>(command.front()) < 7;
+  }
 
   // --- Commands
   specified_answer apply(session_id from, const tasks_proto::Submit& m) {
-    waiting_.push_back({index(), m.content(), m.reports() ? from : session_id{}, 0, {}});
+    tasks_proto::Schedule same;
+    same.set_content(m.content());
+    same.set_reports(m.reports());
+    return apply(from, same);
+  }
+  specified_answer apply(session_id from, const tasks_proto::Schedule& m) {
+    if (m.key().size() > 256) return refused(absl::StatusCode::kInvalidArgument);
+    const number request = index().value();
+    const number n = m.key().empty() ? request : keys_.try_emplace(m.key(), request).first->second;
+    if (n == request) {
+      tasks_[n] = {m.content(), m.key()};
+      m.delay_ms() == 0 ? waiting_.push_back(n) : delay(n, m.delay_ms());
+    }
+    const waiter w{from, n == request ? 0 : request};
+    if (m.reports() && !tasks_.contains(n)) {
+      report_to(w, n, std::nullopt);
+    } else if (m.reports() && tasks_[n].at == tasks_proto::FAILED) {
+      report_to(w, n, tasks_[n].reason);
+    } else if (m.reports()) {
+      tasks_[n].waiters.push_back(w);
+    }
     tasks_proto::Submitted reply;
-    reply.set_task(index().value());
+    reply.set_task(n);
     return with(reply);
   }
   specified_answer apply(session_id from, const tasks_proto::Work& m) {
-    if (find(from, m.listener()) == workers_.end()) workers_.push_back({from, m.listener(), {}});
+    if (find(from, m.listener()) == workers_.end())
+      workers_.push_back({from, m.listener(), m.confirms() && version() >= 1});
     return {};
   }
   specified_answer apply(session_id from, const tasks_proto::StopWork& m) {
     const auto w = find(from, m.listener());
     if (w == workers_.end()) return {};
-    if (w->task) {
-      task given_back = take(*w->task);
-      --given_back.tries;
-      waiting_.insert(waiting_.begin(), given_back);
-    }
+    if (w->owns) w->is_overdue ? fail_try(*w, too_slow) : give_back(w->task);
     workers_.erase(w);
     return {};
   }
+  specified_answer apply(session_id from, const tasks_proto::Started& m) {
+    const auto w = find(from, m.listener());
+    if (w == workers_.end() || !w->owns || w->task != m.task() || w->has_started) return yes(false);
+    start(*w);
+    return yes(true);
+  }
   specified_answer apply(session_id from, const tasks_proto::Finish& m) {
     const auto w = find(from, m.listener());
-    if (w == workers_.end() || w->task != index_t{m.task()}) return yes(false);
-    task done = take(*w->task);
-    // The one that has been idle for longest is the first.
-    workers_.erase(w);
-    workers_.push_back({from, m.listener(), {}});
-    if (m.failed()) {
-      fail(std::move(done), m.reason());
-    } else {
-      report(done, false, {});
+    if (w == workers_.end() || !w->has_started || w->task != m.task()) return yes(false);
+    const worker was = *w;
+    make_idle(w);
+    if (!was.owns) return yes(false);
+    if (was.is_overdue || m.failed()) {
+      fail_try(was, was.is_overdue ? too_slow : m.reason().substr(0, 1024));
+      return yes(true);
+    }
+    const std::string key = tasks_[was.task].key;
+    failures_.erase(from);
+    report(was.task, std::nullopt);
+    forget(was.task);
+    if (!key.empty() && config_.now().key_lifetime_ms() != 0) {
+      keys_[key] = was.task;
+      deadlines_[was.task] = later(now(), config_.now().key_lifetime_ms());
     }
     return yes(true);
   }
-  specified_answer apply(session_id, const tasks_proto::Configure& m) {
-    if (!tries_max_) tries_max_ = m.tries_max() == 0 ? tasks_machine::tries_default : m.tries_max();
+  specified_answer apply(session_id, const tasks_proto::Cancel& m) {
+    if (!tasks_.contains(m.task())) return yes(false);
+    if (const auto w = owner_of(m.task()); w != workers_.end()) {
+      w->owns = false;
+      if (w->has_started && !w->is_overdue) revoke(*w, true);
+      if (!w->has_started) make_idle(w);
+    }
+    report(m.task(), "The task was cancelled.");
+    forget(m.task());
+    return yes(true);
+  }
+  specified_answer apply(session_id from, const tasks_proto::Configure& m) {
+    tasks_proto::Reconfigure same;
+    same.set_tries_max(m.tries_max());
+    same.set_only_first(true);
+    return apply(from, same);
+  }
+  specified_answer apply(session_id, const tasks_proto::Reconfigure& m) {
+    config_.change(m);
     tasks_proto::Configuration reply;
-    reply.set_tries_max(*tries_max_);
+    if (version() >= 1)
+      reply.ParseFromString(config_.now().SerializeAsString());  // the same fields
+    reply.set_tries_max(config_.now().tries_max());
     return with(reply);
   }
   specified_answer apply(session_id, const tasks_proto::Retry& m) {
-    all_tasks again = take_failed(m);
-    for (task& t : again) {
-      t.tries = 0;
-      waiting_.push_back(t);
-    }
-    return count(again.size());
+    return with_failed(m, [this](number n) {
+      tasks_[n].tries = 0;
+      tasks_[n].at = tasks_proto::WAITING;
+      waiting_.push_back(n);
+    });
   }
   specified_answer apply(session_id, const tasks_proto::Discard& m) {
-    return count(take_failed(m).size());
+    return with_failed(m, [this](number n) { forget(n); });
+  }
+  template <class Operation>
+  specified_answer with_failed(const Operation& m, const std::function<void(number)>& act) {
+    std::vector<number> all;
+    for (const auto& [n, t] : tasks_)
+      if (t.at == tasks_proto::FAILED && (!m.has_task() || n == m.task())) all.push_back(n);
+    std::ranges::for_each(all, act);
+    tasks_proto::Count reply;
+    reply.set_tasks(all.size());
+    return with(reply);
   }
 
   // --- Queries
   [[nodiscard]] specified_answer ask(const tasks_proto::GetCounts&) const {
-    tasks_proto::Counts reply;
-    reply.set_waiting(waiting_.size());
-    reply.set_assigned(assigned_.size());
-    reply.set_failed(failed_.size());
-    reply.set_workers(workers_.size());
-    return with(reply);
+    return with(specified_tasks::counts_of(tasks_, workers_.size()));
   }
   [[nodiscard]] specified_answer ask(const tasks_proto::GetFailed& m) const {
-    tasks_proto::Failed reply;
-    for (const task& t : failed_) {
-      const auto listed = static_cast<std::uint64_t>(reply.tasks_size());
-      if (t.number.value() <= m.after() || (m.limit() != 0 && listed == m.limit())) continue;
-      auto& shown = *reply.add_tasks();
-      shown.set_task(t.number.value());
-      shown.set_content(t.content);
-      shown.set_tries(t.tries);
-      shown.set_reason(t.reason);
-    }
-    return with(reply);
+    return with(specified_tasks::page_of<tasks_proto::Failed>(tasks_, m.after(), m.limit()));
+  }
+  [[nodiscard]] specified_answer ask(const tasks_proto::List& m) const {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    return with(specified_tasks::page_of<tasks_proto::Tasks>(tasks_, m.after(), m.limit()));
   }
 
-  // --- Shared by commands and queries
-  // The first task that waits goes to the first worker that is idle.
+  // --- Time
+  void expire() override {
+    std::set<std::pair<log_time, number>> all_due;
+    for (const auto& [n, at] : deadlines_)
+      if (at <= now()) all_due.emplace(at, n);
+    for (const auto& [at, n] : all_due) {
+      if (!deadlines_.contains(n) || deadlines_[n] != at) continue;
+      deadlines_.erase(n);
+      on_deadline(n);
+      assign();
+    }
+  }
+  void on_deadline(number n) {
+    const auto w = owner_of(n);
+    if (n == any_worker) {
+      give(*std::ranges::find(workers_, 0U, &worker::task), *retries_.begin());
+    } else if (!tasks_.contains(n)) {
+      std::erase_if(keys_, [n](const auto& each) { return each.second == n; });
+    } else if (w == workers_.end()) {
+      tasks_[n].at = tasks_proto::WAITING;
+      tasks_[n].tries == 0 ? waiting_.push_back(n) : put_first(n);
+    } else if (std::exchange(w->is_overdue, true)) {
+      w->owns = false;
+      fail_try(*w, too_slow);
+    } else {
+      revoke(*w, false);
+      deadlines_[n] = later(now(), 5'000);
+    }
+  }
+  void delay(number n, std::uint64_t ms) {
+    tasks_[n].at = tasks_proto::DELAYED;
+    deadlines_[n] = later(now(), ms);
+  }
+
+  // --- Workers
+  // Retries go to the sessions with the fewest failures in a row. Then the first task that waits
+  // goes to the first worker that is idle.
   void assign() {
+    std::set<std::uint64_t> failures;
+    for (const worker& w : workers_)
+      failures.insert(failures_[w.session]);
     for (worker& w : workers_) {
-      if (w.task || waiting_.empty()) continue;
-      task next = waiting_.front();
-      waiting_.erase(waiting_.begin());
-      ++next.tries;
-      w.task = next.number;
-      send(w, next);
-      assigned_.push_back(next);
+      if (w.task != 0 || retries_.empty() || failures_[w.session] != *failures.begin()) continue;
+      give(w, *retries_.begin());
+      deadlines_.erase(any_worker);
+    }
+    for (worker& w : workers_)
+      if (w.task == 0 && !waiting_.empty()) give(w, waiting_.front());
+    if (retries_.empty() || std::ranges::count(workers_, 0U, &worker::task) == 0) {
+      deadlines_.erase(any_worker);
+    } else {
+      deadlines_.try_emplace(any_worker, later(now(), config_.longest_pause_ms()));
     }
   }
-  void send(const worker& to, const task& t) {
+  void give(worker& w, number n) {
+    retries_.erase(n);
+    std::erase(waiting_, n);
+    tasks_[n].at = tasks_proto::ASSIGNED;
+    w = {w.session, w.listener, w.confirms, n, true};
     tasks_proto::Assigned event;
-    event.set_task(t.number.value());
-    event.set_listener(to.listener);
-    event.set_tries(t.tries);
-    event.set_content(t.content);
-    tell(to.session, event);
+    event.set_task(n);
+    event.set_listener(w.listener);
+    event.set_tries(++tasks_[n].tries);
+    event.set_content(tasks_[n].content);
+    event.set_needs_start(w.confirms);
+    tell(w.session, event);
+    if (!w.confirms) start(w);
   }
-  void fail(task t, const std::string& reason) {
-    t.reason = reason;
-    if (t.tries < tries_max_.value_or(tasks_machine::tries_default)) {
-      waiting_.insert(waiting_.begin(), std::move(t));
-      return;
-    }
-    report(t, true, reason);
-    t.submitter = {};
-    failed_.push_back(std::move(t));
-    std::sort(failed_.begin(), failed_.end(), [](const task& a, const task& b) {
-      return a.number < b.number;
-    });
+  void start(worker& w) {
+    w.has_started = true;
+    if (config_.now().time_limit_ms() != 0)
+      deadlines_[w.task] = later(now(), config_.now().time_limit_ms());
   }
-  void report(const task& t, bool failed, const std::string& reason) {
-    if (t.submitter.is_none()) return;
-    tasks_proto::Ended event;
-    event.set_task(t.number.value());
-    event.set_failed(failed);
-    event.set_reason(reason);
-    tell(t.submitter, event);
+  void revoke(const worker& w, bool is_cancelled) {
+    tasks_proto::Revoked event;
+    event.set_task(w.task);
+    event.set_listener(w.listener);
+    event.set_is_cancelled(is_cancelled);
+    tell(w.session, event);
   }
-  [[nodiscard]] std::vector<worker>::iterator find(session_id session, std::uint64_t listener) {
-    return std::find_if(workers_.begin(), workers_.end(), [&](const worker& w) {
-      return w.session == session && w.listener == listener;
-    });
+  // The one that has been idle for longest is the first.
+  void make_idle(some_worker w) {
+    const worker idle{w->session, w->listener, w->confirms};
+    workers_.erase(w);
+    workers_.push_back(idle);
   }
-  /// Out of those that are assigned.
-  [[nodiscard]] task take(index_t number) {
-    const auto at = std::find_if(
-        assigned_.begin(), assigned_.end(), [&](const task& t) { return t.number == number; });
-    task taken = *at;
-    assigned_.erase(at);
-    return taken;
+  [[nodiscard]] some_worker find(session_id session, std::uint64_t listener) {
+    return std::ranges::find_if(
+        workers_, [&](const worker& w) { return w.session == session && w.listener == listener; });
   }
-  template <class Operation>
-  [[nodiscard]] all_tasks take_failed(const Operation& m) {
-    all_tasks taken;
-    all_tasks kept;
-    for (const task& t : failed_)
-      (m.has_task() && t.number.value() != m.task() ? kept : taken).push_back(t);
-    failed_ = kept;
-    return taken;
-  }
-  static specified_answer count(std::size_t tasks) {
-    tasks_proto::Count reply;
-    reply.set_tasks(tasks);
-    return with(reply);
+  [[nodiscard]] some_worker owner_of(number n) {
+    return std::ranges::find_if(workers_, [n](const worker& w) { return w.owns && w.task == n; });
   }
 
-  all_tasks waiting_;  // in order
-  all_tasks assigned_;
-  all_tasks failed_;             // by number
+  // --- Ends of tries and of tasks
+  void put_first(number n) {
+    deadlines_.erase(n);
+    tasks_[n].at = tasks_proto::WAITING;
+    if (version() >= 1 && tasks_[n].tries > 0) {
+      retries_.insert(n);
+    } else {
+      waiting_.insert(waiting_.begin(), n);
+    }
+  }
+  void give_back(number n) {
+    --tasks_[n].tries;
+    put_first(n);
+  }
+  void fail_try(const worker& w, const std::string& reason) {
+    if (version() == 0) return fail(w.task, reason, 0);
+    ++failures_[w.session];
+    fail(w.task, reason, config_.pause_ms_after(tasks_[w.task].tries));
+  }
+  void fail(number n, const std::string& reason, std::uint64_t pause_ms) {
+    tasks_[n].reason = reason;
+    if (tasks_[n].tries < config_.now().tries_max())
+      return pause_ms == 0 ? put_first(n) : delay(n, pause_ms);
+    deadlines_.erase(n);
+    tasks_[n].at = tasks_proto::FAILED;
+    report(n, reason);
+  }
+  void forget(number n) {
+    keys_.erase(tasks_[n].key);
+    deadlines_.erase(n);
+    retries_.erase(n);
+    std::erase(waiting_, n);
+    tasks_.erase(n);
+  }
+  void report(number n, const std::optional<std::string>& failure) {
+    for (const waiter& w : std::exchange(tasks_[n].waiters, {}))
+      report_to(w, n, failure);
+  }
+  void report_to(const waiter& w, number n, const std::optional<std::string>& failure) {
+    tasks_proto::Ended event;
+    event.set_task(n);
+    event.set_failed(failure.has_value());
+    event.set_reason(failure.value_or(""));
+    event.set_request(w.request);
+    tell(w.session, event);
+  }
+
+  specified_tasks::by_number tasks_;
+  std::vector<number> waiting_;  // in order
+  std::set<number> retries_;
   std::vector<worker> workers_;  // the idle ones in the order in which they became idle
-  std::optional<std::uint64_t> tries_max_;
+  std::map<session_id, std::uint64_t> failures_;  // in a row
+  std::map<std::string, number> keys_;
+  std::map<number, log_time> deadlines_;  // of a delay, a pause, a try or a key
+  specified_tasks::configuration config_;
 };
 
 }  // namespace

@@ -97,6 +97,18 @@ TEST_F(own_calls, a_worker_that_is_created_during_a_long_outage_starts_after_it)
   ok(jobs.run(1));
 }
 
+TEST_F(own_calls, a_worker_that_stops_does_not_overtake_its_last_report) {
+  const promise<void> slow;
+  task_worker stopped = jobs.work([&slow](const assigned_task<int>&) { return slow.get_future(); });
+  const future<void> done = jobs.run(1);
+  stopped.stop();
+  strained->refuse_next();
+  slow.set(absl::OkStatus());
+  strained->make_room();
+  ASSERT_TRUE(done.is_ready());
+  EXPECT_EQ(ok(jobs.counts()).workers, 0U);
+}
+
 TEST_F(own_calls, a_cache_that_is_created_during_a_long_outage_is_filled_after_it) {
   ok(prices.set(1, 3));
   strained->begin_outage();

@@ -2,6 +2,7 @@
 // Tasks as users have them, over a replica in this process.
 #include "resources/tasks/tasks.hpp"
 
+#include <chrono>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -13,6 +14,7 @@ namespace atomix::tasks_handle_test {
 namespace {
 
 using task = assigned_task<int>;
+using std::chrono_literals::operator""ms;
 
 struct tasks_handle : handle_fixture {
   tasks<int> here{mine, "t"};
@@ -95,7 +97,7 @@ TEST_F(tasks_handle, are_done_although_their_submitter_ended) {
 }
 
 TEST_F(tasks_handle, that_fail_are_tried_again_and_then_set_aside) {
-  EXPECT_EQ(here.configure({2}).get()->tries_max, 2U);
+  EXPECT_EQ(here.configure({.tries_max = 2, .pause = 0ms}).get()->tries_max, 2U);
   int tries = 0;
   const task_worker worker = there.work([&tries](const task&) -> absl::Status {
     if (++tries % 2 == 0) return absl::UnavailableError("not now");
@@ -113,6 +115,80 @@ TEST_F(tasks_handle, that_fail_are_tried_again_and_then_set_aside) {
   EXPECT_EQ(tries, 4);
   EXPECT_EQ(*here.discard(list->front().number).get(), 1U);
   EXPECT_EQ(counts().failed, 0U);
+}
+
+TEST_F(tasks_handle, that_fail_pause_twice_as_long_each_time_up_to_a_limit) {
+  ok(here.configure({.tries_max = 5, .pause = 100ms, .pause_max = 500ms}));
+  std::vector<std::uint64_t> times;
+  const task_worker worker = there.work([&](const task&) {
+    times.push_back(replica.now().value());
+    return absl::UnavailableError("not now");
+  });
+  ok(here.submit(1));
+  for (int step = 0; step < 20; ++step)  // a handler reports once `advance` has returned
+    replica.advance(100);
+  EXPECT_EQ(times, (std::vector<std::uint64_t>{0, 100, 300, 700, 1'200}));
+}
+
+TEST_F(tasks_handle, that_failed_wait_for_a_better_worker_but_not_for_ever) {
+  ok(here.configure({.pause = 100ms, .pause_max = 1'000ms}));
+  const promise<void> never;
+  const task_worker busy = here.work([&never](const task&) { return never.get_future(); });
+  const task_worker flaky = there.work(
+      [](const task& t) { return t.tries == 1 ? absl::UnavailableError("") : absl::OkStatus(); });
+  ok(here.submit(1));
+  const future<void> two = here.run(2);
+  replica.advance(1'000);
+  EXPECT_FALSE(two.is_ready());
+  replica.advance(100);
+  ok(two);
+}
+
+TEST_F(tasks_handle, with_a_delay_let_others_pass) {
+  const task_worker worker = work(there);
+  ok(here.submit(1, {.delay = 200ms}));
+  ok(here.submit(2));
+  replica.advance(100);
+  EXPECT_EQ(done, std::vector{2});
+  EXPECT_EQ(ok(here.list()).at(0).stage, task_stage::delayed);
+  replica.advance(100);
+  EXPECT_EQ(done, (std::vector{2, 1}));
+}
+
+TEST_F(tasks_handle, with_the_same_key_are_one_task_until_the_key_is_forgotten) {
+  EXPECT_EQ(ok(here.reconfigure({.key_lifetime = 500ms})).tries_max, 10U);
+  const index_t number = ok(here.submit(1, {.key = "k"}));
+  const std::vector waiting{here.run(2, {.key = "k"}), here.run(3, {.key = "k"})};
+  const task_worker worker = work(there);
+  ok(waiting[0]);
+  ok(waiting[1]);
+  ok(there.run(4, {.key = "k"}));
+  EXPECT_EQ(ok(here.submit(5, {.key = "k"})), number);
+  replica.advance(500);
+  ok(here.run(6, {.key = "k"}));
+  EXPECT_EQ(done, (std::vector{1, 6}));
+}
+
+TEST_F(tasks_handle, that_are_cancelled_tell_their_handler_and_their_submitter) {
+  const task_worker worker = there.work([](const task& t) { return t.revoked; });
+  const future<void> result = here.run(1);
+  const index_t number = ok(here.list()).at(0).number;
+  ok(here.submit(2));
+  EXPECT_TRUE(ok(here.cancel(number)));
+  EXPECT_EQ(result.get(), absl::AbortedError("The task was cancelled."));
+  EXPECT_FALSE(ok(here.cancel(number)));
+  EXPECT_EQ(counts().assigned, 1U) << "the worker has the next one";
+}
+
+TEST_F(tasks_handle, that_exceed_their_time_limit_fail_whatever_they_report) {
+  ok(here.configure({.tries_max = 1, .time_limit = 200ms}));
+  const promise<void> slow;
+  const task_worker worker = there.work([&slow](const task&) { return slow.get_future(); });
+  const future<void> result = here.run(1);
+  replica.advance(300);
+  EXPECT_FALSE(result.is_ready()) << "the worker has time to end the try";
+  slow.set(absl::OkStatus());
+  EXPECT_EQ(result.get(), absl::AbortedError("The try exceeded its time limit."));
 }
 
 TEST_F(tasks_handle, end_before_their_worker_stops) {

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/background_work.hpp"
+
+#include <algorithm>
+
+namespace atomix {
+
+bool finish_within(
+    const std::vector<std::weak_ptr<background_work>>& all, std::chrono::milliseconds grace) {
+  std::vector<std::shared_ptr<background_work>> alive;
+  std::vector<future<void>> ends;
+  for (const auto& each : all) {
+    const auto work = each.lock();
+    if (work == nullptr) continue;
+    alive.push_back(work);
+    ends.push_back(work->finish());
+  }
+  // A longer wait would overflow the clock.
+  constexpr std::chrono::milliseconds longest = std::chrono::years{100};
+  if (when_all(ends, nullptr).get_for(std::min(grace, longest))) return true;
+  for (const auto& work : alive)
+    work->abandon();
+  return false;
+}
+
+future<void> when_all(
+    const std::vector<future<void>>& all, const std::shared_ptr<callback_queue>& callbacks) {
+  const promise<void> joined{callbacks};
+  // Each future drops its share when it is ready.
+  const std::shared_ptr<void> pending{nullptr, [joined](void*) {
+                                        joined.set(absl::OkStatus());
+                                      }};
+  for (const future<void>& each : all) {
+    static_cast<void>(transform<void>(each, [joined, pending](const absl::Status& how) {
+      if (!how.ok()) joined.set(how);
+      return how;
+    }));
+  }
+  return joined.get_future();
+}
+
+}  // namespace atomix

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/tasks/worker_slot.hpp"
+
+#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/registration.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
+#include "resources/tasks/machine.hpp"
+
+#include "raft/base/planted.hpp"
+
+#include <string>
+#include <utility>
+
+namespace atomix::resources::tasks {
+
+worker_slot::worker_slot(
+    std::shared_ptr<invoker> by,
+    resource_name tasks,
+    std::shared_ptr<const task_worker::body> work,
+    const std::shared_ptr<callback_queue>& thread)
+    : by_(std::move(by)), tasks_(std::move(tasks)), work_(std::move(work)), thread_(thread) {}
+
+future<void> worker_slot::begin() {
+  start(by_, tasks_);
+  proto::Work work;
+  work.set_confirms(true);
+  const auto on_any = [weak = std::weak_ptr{self()}](std::uint64_t worker, std::string_view event) {
+    auto task = decode_as<machine::events, proto::Assigned>(event);
+    const auto slot = weak.lock();
+    if (slot && task && task->listener() == worker) slot->on_assigned(*std::move(task));
+  };
+  subscription made =
+      register_for<machine, proto::Dismissed>(by_, tasks_, work, proto::StopWork{}, on_any);
+  const std::lock_guard lock{mutex_};
+  registration_ = std::move(made);
+  return registration_.ready();
+}
+
+future<void> worker_slot::finish() {
+  {
+    const std::lock_guard lock{mutex_};
+    stops_ = true;
+  }
+  advance();
+  return finished_.get_future();
+}
+
+void worker_slot::abandon() {
+  subscription ended;  // its `StopWork` gives the task back
+  {
+    const std::lock_guard lock{mutex_};
+    stops_ = true;
+    ended = std::move(registration_);
+  }
+  // First: a handler that fails because it is revoked must not use a try.
+  ended.cancel();
+  if (const auto now = current())
+    now->revoked.set(absl::CancelledError("The worker has given the task back."));
+}
+
+void worker_slot::on_event(index_t /*at*/, std::string_view event) {
+  const auto e = decode_as<machine::events, proto::Revoked>(event);
+  const shared_attempt now = e ? current() : nullptr;
+  if (!e || !now || e->listener() != now->task.listener() || e->task() != now->task.task()) return;
+  now->revoked.set(
+      e->is_cancelled() ? absl::CancelledError("The task was cancelled.")
+                        : absl::DeadlineExceededError("The try exceeded its time limit."));
+}
+
+void worker_slot::on_state(session_state state) {
+  if (state != session_state::expired && state != session_state::closed) return;
+  {
+    const std::lock_guard lock{mutex_};
+    next_.reset();
+  }
+  if (const auto now = current())
+    now->revoked.set(absl::AbortedError("The worker's session ended."));
+}
+
+// The machine assigns to idle workers only, so an earlier `next_` no longer holds.
+void worker_slot::on_assigned(proto::Assigned task) {
+  {
+    const std::lock_guard lock{mutex_};
+    next_ = std::move(task);
+  }
+  advance();
+}
+
+void worker_slot::advance() {
+  std::unique_lock lock{mutex_};
+  if (current_ != nullptr) return;
+  if (stops_) {
+    subscription ended = std::move(registration_);
+    lock.unlock();
+    ended.cancel();
+    return finished_.set(absl::OkStatus());
+  }
+  if (!next_) return;
+  const auto now =
+      std::make_shared<const attempt>(attempt{*std::move(next_), promise<void>{by_->notices()}});
+  next_.reset();
+  current_ = now;
+  lock.unlock();
+  if (!now->task.needs_start()) return dispatch(now);
+  proto::Started started;
+  started.set_task(now->task.task());
+  started.set_listener(now->task.listener());
+  const auto on_reply = [slot = self(), now](const absl::StatusOr<outcome>& reply) {
+    if (!yes_or_no<proto::Answer>(reply).value_or(false)) return slot->end_attempt();
+    slot->dispatch(now);
+  };
+  command_with_retry(by_, tasks_, encode_op<machine::commands>(started), on_reply);
+}
+
+void worker_slot::dispatch(const shared_attempt& now) {
+  const auto job = [slot = self(), now] {
+    slot->run(now);
+  };
+  {
+    // Under the lock, this is not the last owner of the thread, which would wait for the handler.
+    const std::lock_guard lock{mutex_};
+    if (const auto own = stops_ ? nullptr : thread_.lock()) return own->post(job);
+  }
+  run_on(by_->callbacks(), job);
+}
+
+void worker_slot::run(const shared_attempt& now) {
+  if (stops()) return end_attempt();
+  const future<void> revoked = now->revoked.get_future();
+  if (revoked.is_ready()) return report(now, revoked.get());
+  const proto::Assigned& task = now->task;
+  const auto log = by_->callbacks();
+  std::optional<future<void>> ended;
+  const absl::Status thrown = try_callback(
+      {.kind = "A task handler", .resource = tasks_.name, .log = log.get(), .may_throw = true},
+      [&] {
+        ended = (*work_)({index_t{task.task()}, task.tries(), task.content(), revoked});
+      });
+  if (!ended) return report(now, thrown);
+  // Not `then`: the report must not wait behind callbacks.
+  static_cast<void>(transform<void>(*ended, [slot = self(), now](const absl::Status& how) {
+    slot->report(now, how);
+    return how;
+  }));
+}
+
+void worker_slot::report(const shared_attempt& now, const absl::Status& how) {
+  now->revoked.set(absl::OkStatus());
+  if (absl::IsCancelled(how) && stops()) return end_attempt();
+  proto::Finish end;
+  end.set_task(now->task.task());
+  end.set_listener(now->task.listener());
+  end.set_failed(!how.ok());
+  // The session would refuse a command with a huge text, and the task would stay with this worker.
+  const bool cuts = !planted(bug::huge_reason_sent);
+  end.set_reason(
+      std::string(how.message().substr(0, cuts ? machine::reason_bytes_max : std::string::npos)));
+  command_with_retry(
+      by_,
+      tasks_,
+      encode_op<machine::commands>(end),
+      [slot = self()](const absl::StatusOr<outcome>&) { slot->end_attempt(); });
+}
+
+void worker_slot::end_attempt() {
+  shared_attempt ended;  // goes outside the lock
+  {
+    const std::lock_guard lock{mutex_};
+    ended = std::exchange(current_, nullptr);
+  }
+  advance();
+}
+
+worker_slot::shared_attempt worker_slot::current() const {
+  const std::lock_guard lock{mutex_};
+  return current_;
+}
+
+bool worker_slot::stops() const {
+  const std::lock_guard lock{mutex_};
+  return stops_;
+}
+
+std::shared_ptr<worker_slot> worker_slot::self() {
+  return std::static_pointer_cast<worker_slot>(shared_from_this());
+}
+
+}  // namespace atomix::resources::tasks

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One worker as the machine sees it: it does one try at a time. A `task_worker` has a slot
+/// for each task that it does at once.
+///
+///   Assigned --> Started, answered --> handler --> Finish, answered --> the next one, or StopWork
+///
+/// Each step waits for the answer before it, because a call that waits for room can be overtaken.
+#pragma once
+
+#include "resources/handle/background_work.hpp"
+#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/subscription.hpp"
+#include "resources/tasks/tasks.pb.h"
+#include "resources/tasks/tasks_worker.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string_view>
+
+namespace atomix::resources::tasks {
+
+/// Thread-safe. It owns itself while a try is under way.
+class worker_slot final : public resource_observer, public background_work {
+ public:
+  /// `thread` runs the handler; null: the thread of callbacks. It must live until `finish`.
+  worker_slot(
+      std::shared_ptr<invoker> by,
+      resource_name tasks,
+      std::shared_ptr<const task_worker::body> work,
+      const std::shared_ptr<callback_queue>& thread);
+
+  /// Registers with the cluster. Requires: owned by a shared pointer; called once.
+  [[nodiscard]] future<void> begin();
+  [[nodiscard]] future<void> finish() override;
+  void abandon() override;
+
+ private:
+  struct attempt {
+    proto::Assigned task;
+    promise<void> revoked;
+  };
+  using shared_attempt = std::shared_ptr<const attempt>;
+
+  // On the session's thread, so that a running handler does not delay them.
+  void on_event(index_t at, std::string_view event) override;
+  void on_state(session_state state) override;
+
+  void on_assigned(proto::Assigned task);
+  /// Begins the next try or ends the slot, unless a try is under way.
+  void advance();
+  void dispatch(const shared_attempt& now);
+  void run(const shared_attempt& now);
+  void report(const shared_attempt& now, const absl::Status& how);
+  void end_attempt();
+  [[nodiscard]] shared_attempt current() const;
+  [[nodiscard]] bool stops() const;
+  [[nodiscard]] std::shared_ptr<worker_slot> self();
+
+  const std::shared_ptr<invoker> by_;
+  const resource_name tasks_;
+  const std::shared_ptr<const task_worker::body> work_;
+  const std::weak_ptr<callback_queue> thread_;
+  const promise<void> finished_;
+  mutable std::mutex mutex_;  // guards all below
+  subscription registration_;
+  shared_attempt current_;
+  std::optional<proto::Assigned> next_;  // came while `current_` was under way
+  bool stops_ = false;
+};
+
+}  // namespace atomix::resources::tasks

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Parts of the specification of `tasks`: a task, what queries show of it, and the
+/// configuration.
+#pragma once
+
+#include "resources/tasks/tasks.pb.h"
+
+#include "raft/base/ids.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+namespace atomix::sim::specified_tasks {
+
+namespace proto = resources::tasks::proto;
+
+struct waiter {
+  session_id session;
+  std::uint64_t request = 0;  ///< 0: it has submitted the task
+};
+struct task {
+  std::string content;
+  std::string key;
+  proto::Stage at = proto::WAITING;
+  std::uint64_t tries = 0;
+  std::string reason = {};
+  std::vector<waiter> waiters = {};
+};
+using by_number = std::map<std::uint64_t, task>;
+
+[[nodiscard]] inline proto::Counts counts_of(const by_number& all, std::size_t workers) {
+  std::map<proto::Stage, std::uint64_t> in;
+  for (const auto& [number, t] : all)
+    ++in[t.at];
+  proto::Counts reply;
+  reply.set_waiting(in[proto::WAITING] + in[proto::DELAYED]);
+  reply.set_assigned(in[proto::ASSIGNED]);
+  reply.set_failed(in[proto::FAILED]);
+  reply.set_workers(workers);
+  return reply;
+}
+
+/// `Reply` is `Tasks` or `Failed`.
+template <class Reply>
+[[nodiscard]] Reply page_of(const by_number& all, std::uint64_t after, std::uint64_t limit) {
+  constexpr bool has_all_stages = std::is_same_v<Reply, proto::Tasks>;
+  Reply reply;
+  for (const auto& [number, t] : all) {
+    const bool is_full = limit != 0 && static_cast<std::uint64_t>(reply.tasks_size()) == limit;
+    if (number <= after || is_full || (!has_all_stages && t.at != proto::FAILED)) continue;
+    auto& shown = *reply.add_tasks();
+    shown.set_task(number);
+    shown.set_content(t.content);
+    shown.set_tries(t.tries);
+    shown.set_reason(t.reason);
+    if constexpr (has_all_stages) {
+      shown.set_stage(t.at);
+      shown.set_key(t.key);
+    }
+  }
+  return reply;
+}
+
+class configuration {
+ public:
+  configuration() {
+    now_.set_tries_max(10);
+    now_.set_pause_ms(1'000);
+    now_.set_pause_max_ms(60'000);
+    now_.set_key_lifetime_ms(3'600'000);
+  }
+
+  void change(proto::Reconfigure values) {
+    if (values.only_first() && is_set_) return;
+    values.clear_only_first();
+    values.DiscardUnknownFields();
+    is_set_ = is_set_ || values.ByteSizeLong() != 0;
+    now_.MergeFrom(values);
+    if (now_.tries_max() == 0) now_.set_tries_max(10);
+  }
+  [[nodiscard]] const proto::Reconfigure& now() const { return now_; }
+  [[nodiscard]] std::uint64_t longest_pause_ms() const {
+    return std::max(now_.pause_ms(), now_.pause_max_ms());
+  }
+  [[nodiscard]] std::uint64_t pause_ms_after(std::uint64_t tries) const {
+    std::uint64_t ms = now_.pause_ms();
+    for (std::uint64_t i = 1; i < tries; ++i)
+      ms = ms > longest_pause_ms() / 2 ? longest_pause_ms() : 2 * ms;
+    return ms;
+  }
+
+ private:
+  proto::Reconfigure now_;
+  bool is_set_ = false;
+};
+
+}  // namespace atomix::sim::specified_tasks

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`atomix tasks` with real processes: signals, what a command leaves behind, and exit codes."""
+
+import json
+import os
+import signal
+import unittest
+from pathlib import Path
+
+from cluster import Cluster, Process, until
+
+# Prints the id of a process that outlives its shell, unless it is signalled too.
+LEAVES_A_CHILD = "sleep 100 & echo child $!; wait"
+
+
+def runs(pid: int) -> bool:
+    try:
+        return Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rsplit(") ", 1)[1][0] != "Z"
+    except OSError:
+        return False
+
+
+class Tasks(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(Cluster(members=1))
+
+    def tasks(self, verb: str, *arguments: str, code: int = 0) -> str:
+        done = self.cluster.call("tasks", verb, "jobs", *arguments)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return str(done.stdout.strip())
+
+    def start(self, verb: str, *arguments: str) -> Process:
+        return self.enterContext(self.cluster.process("tasks", verb, "jobs", *arguments))
+
+    def listed(self, *keys: str, flags: tuple[str, ...] = ()) -> list[tuple[object, ...]]:
+        return [tuple(row[key] for key in keys) for row in json.loads(self.tasks("list", "-o", "json", *flags))]
+
+    def busy_worker(self, *flags: str, script: str = LEAVES_A_CHILD) -> tuple[Process, int]:
+        self.tasks("submit", "build")
+        worker = self.start("work", *flags, "--", "sh", "-c", script)
+        return worker, int(worker.line_with("child").split()[1])
+
+    def test_a_task_may_finish_within_the_grace_period(self) -> None:
+        worker, child = self.busy_worker("--grace", "1h")
+        worker.signal(signal.SIGTERM)
+        worker.line_with("to finish")
+        os.kill(child, signal.SIGTERM)
+        self.assertEqual(worker.wait(), 0)
+        self.assertEqual(self.listed("stage"), [])
+
+    def test_after_the_grace_period_it_goes_back_without_using_a_try(self) -> None:
+        worker, child = self.busy_worker("--grace", "10ms")
+        worker.signal(signal.SIGTERM)
+        self.assertEqual(worker.wait(), 0)
+        self.assertFalse(runs(child))
+        self.assertEqual(self.listed("stage", "tries"), [("waiting", 0)])
+
+    def test_a_try_lasts_until_all_that_it_started_has_ended(self) -> None:
+        worker, child = self.busy_worker("--count", "1", script="sleep 100 & echo child $!; exit 7")
+        worker.line_with("but not what it started")
+        self.assertEqual(self.listed("stage"), [("assigned",)])
+        os.kill(child, signal.SIGTERM)
+        worker.line_with("failed (exit code 7), try 1")
+
+    def test_nothing_outlives_a_worker_that_is_killed_or_stopped(self) -> None:
+        for number in (signal.SIGKILL, signal.SIGSTOP):
+            worker, child = self.busy_worker("--session-timeout", "2s")
+            worker.signal(number)
+            until(lambda pid=child: not runs(pid), "the child is killed")
+
+    def test_the_time_limit_ends_a_command_that_ignores_sigterm(self) -> None:
+        self.tasks("configure", "--tries", "1", "--time-limit", "300ms")
+        _, child = self.busy_worker(script="trap '' TERM; " + LEAVES_A_CHILD)
+        until(lambda: self.listed("stage", "reason") == [("failed", "The try exceeded its time limit.")], "it fails")
+        self.assertFalse(runs(child))
+
+    def test_cancel_ends_one_of_several_commands(self) -> None:
+        worker, first = self.busy_worker("--concurrency", "2")
+        number = self.tasks("submit", "another")
+        second = int(worker.line_with("child").split()[1])
+        self.assertEqual(self.tasks("cancel", number), "true")
+        worker.line_with("was cancelled")
+        self.assertEqual((runs(first), runs(second)), (True, False))
+        self.assertEqual(self.tasks("cancel", number, code=1), "false")
+
+    def test_submit_waits_beyond_the_timeout_and_tells_failure_from_no_answer(self) -> None:
+        self.tasks("configure", "--tries", "1")
+        self.start("work", "--count", "1", "--", "sh", "-c", "sleep 1.5; exit 7")
+        self.assertEqual(self.start("submit", "slow", "--wait", "--timeout", "1s").wait(), 1)
+        waits = self.start("submit", "never", "--wait")
+        until(lambda: len(self.listed("stage")) == 2, "it is submitted")
+        self.cluster.kill("n1")
+        self.assertEqual(waits.wait(), 3)
+        self.tasks("cancel", "1", "--timeout", "100ms", code=3)
+
+    def test_times_keys_and_pages(self) -> None:
+        first = self.tasks("submit", "a", "--at", "2100-01-01T00:00:00Z", "--key", "k")
+        self.assertEqual(self.tasks("submit", "again", "--key", "k"), first)
+        self.tasks("submit", "b", "--at", "2000-01-01T00:00:00+02:00")
+        self.tasks("submit", "c", "--delay", "1h")
+        self.assertEqual(self.listed("value", "stage"), [("a", "delayed"), ("b", "waiting"), ("c", "delayed")])
+        self.assertEqual(self.listed("value", flags=("--after", first, "--limit", "1")), [("b",)])
+        self.tasks("submit", "d", "--at", "tomorrow", code=2)
+        self.tasks("reconfigure", "--pause", "soon", code=2)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file `atomix tasks work`: a worker that runs a command for each task.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+#include "tools/resources/resource_verbs.hpp"
+
+namespace atomix::tools {
+
+struct work_arguments : verb_arguments {
+  std::uint64_t concurrency = 1;
+  std::chrono::milliseconds grace{5'000};  ///< for running commands, after a signal
+};
+
+/// Works until a signal or `count` ends it. Requires: this process has no other threads yet.
+[[nodiscard]] int work_on_tasks(const work_arguments& a);
+
+}  // namespace atomix::tools
