@@ -4,6 +4,7 @@
 #include "actors/base/name_check.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/handler_thread.hpp"
+#include "actors/runtime/reactor.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 #include "actors/session/state_notifier.hpp"
@@ -90,6 +91,7 @@ absl::StatusOr<actors::session_options> translate(const client_options& options)
   out.ends_if_rejected = true;
   out.reopen = options.reopen_session;
   out.new_thread = actors::new_handler_thread;
+  out.time_of_day = actors::time_of_day;
   return out;
 }
 

@@ -7,6 +7,7 @@
 #include "actors/client.hpp"
 #include "actors/handler_thread.hpp"
 #include "actors/replica_options.hpp"
+#include "actors/runtime/reactor.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 
@@ -193,6 +194,7 @@ std::shared_ptr<invoker> replica::session() const {
   options.callbacks = p.queues.callbacks;
   options.notices = p.queues.notices;
   options.new_thread = actors::new_handler_thread;
+  options.time_of_day = actors::time_of_day;
   std::shared_ptr<actors::session> session;
   // All first uses come by here, one after the other.
   runtime->call([&](caf::actor_system& system, const actors::world& world) {

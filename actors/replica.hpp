@@ -90,7 +90,7 @@ class replica {
   [[nodiscard]] absl::StatusOr<member_status> status(
       std::chrono::milliseconds patience, const status_scope& scope = {}) const;
   /// Leaves in order: closes its own session, hands leadership over if it leads, and closes its
-  /// connections; then the log. Data stay.
+  /// connections; then the log. Data stay. Tasks that its workers are doing get 10 s to finish.
   void stop();
   /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was
   /// removed from the cluster, or was stopped.

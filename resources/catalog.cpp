@@ -13,7 +13,18 @@ machine_registry registry_of(type_list<Machines...>) {
   return registry;
 }
 
+struct tasks_without_pause : tasks::machine {
+  tasks_without_pause() { retry_at_once_by_default(); }
+};
+
 }  // namespace
+
+machine_registry without_default_pauses(machine_registry machines) {
+  const auto host = machines.make(tasks::machine::type_name);
+  if (dynamic_cast<const typed_machine_host<tasks::machine>*>(host.get()) != nullptr)
+    machines.add<tasks_without_pause>();
+  return machines;
+}
 
 machine_registry builtin_machines() {
   return registry_of(catalog{});

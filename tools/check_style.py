@@ -127,8 +127,6 @@ EXCEPTIONS = {
     ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/tasks/worker_slot.hpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/tasks/worker_slot.cpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/tasks/tasks_base.cpp", "time"): "a time of day that a user names becomes a delay",
-    ("resources/tasks/tasks_base.cpp", "clock"): "a time of day that a user names becomes a delay",
 }
 
 # --- Reading C++ ------------------------------------------------------------------------------------------

@@ -37,6 +37,10 @@ reactor_clock::time_point reactor_clock::now() const noexcept {
   return time_point{std::chrono::seconds{t.tv_sec} + std::chrono::nanoseconds{t.tv_nsec}};
 }
 
+std::chrono::system_clock::time_point time_of_day() {
+  return std::chrono::system_clock::now();
+}
+
 reactor::reactor(caf::actor_system& system, asio::io_context& loop)
     : caf::scheduler::abstract_coordinator(system),
       loop_(loop),

@@ -13,6 +13,7 @@
 #include <asio/io_context.hpp>
 
 #include <atomic>
+#include <chrono>
 #include <deque>
 #include <mutex>
 #include <thread>
@@ -33,6 +34,9 @@ class reactor_clock final : public caf::detail::simple_actor_clock {
     const auto last = std::exchange(schedule_, {});
   }
 };
+
+/// For times that users name. No timeout depends on it.
+[[nodiscard]] std::chrono::system_clock::time_point time_of_day();
 
 class reactor final : public caf::scheduler::abstract_coordinator {
  public:

@@ -190,6 +190,10 @@ class session_proxy final : public session {
     const auto& make = mailbox_->options().new_thread;
     return make ? make() : nullptr;
   }
+  [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
+    const auto read = mailbox_->options().time_of_day;
+    return read == nullptr ? std::nullopt : std::optional{read()};
+  }
   void finish_before_close(const std::weak_ptr<background_work>& work) override {
     const std::lock_guard lock{work_mutex_};
     if (work_.size() == work_.capacity())

@@ -5,6 +5,7 @@
 #include "net/address.hpp"
 #include "resources/handle/callback_queue.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <limits>
@@ -32,7 +33,8 @@ struct session_options {
   /// Where users' callbacks run. Null, here and below: on the session's thread.
   std::shared_ptr<callback_queue> callbacks;
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run
-  std::function<std::shared_ptr<callback_queue>()> new_thread;  ///< see `invoker`; null: none
+  std::function<std::shared_ptr<callback_queue>()> new_thread;       ///< see `invoker`; null: none
+  std::chrono::system_clock::time_point (*time_of_day)() = nullptr;  ///< likewise
 };
 
 inline constexpr std::uint64_t no_deadline = std::numeric_limits<std::uint64_t>::max();

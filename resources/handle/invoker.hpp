@@ -10,9 +10,11 @@
 
 #include <absl/status/statusor.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -88,6 +90,10 @@ class invoker {
   /// A further thread for users' code. The last owner waits for what runs there, and ends the
   /// thread. Null: this session may be used by one thread only.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> new_thread() const { return nullptr; }
+  /// None: the session is simulated, or in a `local_replica`.
+  [[nodiscard]] virtual std::optional<std::chrono::system_clock::time_point> time_of_day() const {
+    return std::nullopt;
+  }
   /// An orderly close lets `work` finish first, if it still exists.
   virtual void finish_before_close(const std::weak_ptr<background_work>& /*work*/) {}
 };

@@ -73,5 +73,8 @@ class machine_registry {
 
 /// All machines of the catalog.
 [[nodiscard]] machine_registry builtin_machines();
+/// For a replica whose time moves only on request: built-in machines wait only where they are told
+/// to.
+[[nodiscard]] machine_registry without_default_pauses(machine_registry machines);
 
 }  // namespace atomix::resources

@@ -76,7 +76,7 @@ void local_invoker::deliver(const resources::session_event& event) {
 }
 
 local_replica::local_replica(resources::machine_registry registry)
-    : planner_(std::move(registry)) {}
+    : planner_(resources::without_default_pauses(std::move(registry))) {}
 
 std::shared_ptr<local_invoker> local_replica::connect(std::uint64_t timeout_ms) {
   std::shared_ptr<local_invoker> session{new local_invoker{*this, services_}};

@@ -92,6 +92,9 @@ class machine {
         since<1>(confirming_, phases_, failures_));
   }
 
+ protected:
+  void retry_at_once_by_default() { times_.pause_ms = 0; }
+
  private:
   using worker_id = std::pair<session_id, std::uint64_t>;  // the session and its number
   struct task {

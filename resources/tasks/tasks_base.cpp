@@ -28,13 +28,14 @@ Operation about(std::optional<index_t> number) {
 
 // Without options it is a `Submit`, which every version of the type has.
 absl::StatusOr<std::string> encode_submission(
-    std::string content, bool reports, const task_options& options) {
+    const invoker& session, std::string content, bool reports, const task_options& options) {
   using std::chrono::milliseconds;
   milliseconds delay = options.delay;
   if (delay.count() < 0) return absl::InvalidArgumentError("A delay must not be negative.");
   if (options.at) {
-    const auto now = std::chrono::system_clock::now();
-    delay = std::max(delay, std::chrono::ceil<milliseconds>(std::max(*options.at, now) - now));
+    const auto now = session.time_of_day();
+    if (!now) return absl::FailedPreconditionError("This session has no time of day: use a delay.");
+    delay = std::max(delay, std::chrono::ceil<milliseconds>(std::max(*options.at, *now) - *now));
   }
   if (delay.count() == 0 && options.key.empty()) {
     tasks_proto::Submit op;
@@ -94,7 +95,8 @@ tasks_base::tasks_base(const std::shared_ptr<invoker>& session, const std::strin
 }
 
 future<index_t> tasks_base::submit_bytes(std::string content, const task_options& options) const {
-  absl::StatusOr<std::string> op = encode_submission(std::move(content), false, options);
+  absl::StatusOr<std::string> op =
+      encode_submission(*session(), std::move(content), false, options);
   if (!op.ok()) return ready_future<index_t>(op.status());
   return command<index_t>(*std::move(op), reading<tasks_proto::Submitted>([](const auto& reply) {
     return index_t{reply.task()};
@@ -102,7 +104,7 @@ future<index_t> tasks_base::submit_bytes(std::string content, const task_options
 }
 
 future<void> tasks_base::run_bytes(std::string content, const task_options& options) const {
-  absl::StatusOr<std::string> op = encode_submission(std::move(content), true, options);
+  absl::StatusOr<std::string> op = encode_submission(*session(), std::move(content), true, options);
   if (!op.ok()) return ready_future<void>(op.status());
   const promise<void> done{callbacks()};
   send_command(*std::move(op), [running = running_, done](const absl::StatusOr<outcome>& reply) {

@@ -41,7 +41,7 @@ MISTAKES = {
     "operation without version": ("using added = op_list<added_in<1, Put>>;" + STATE, "Added operations"),
     "migration without earlier": ("static constexpr unsigned version = 1; void migrate(commit_context&, const base&) {}" + STATE,
                                   "using earlier"),
-    "migration with a status": ("struct earlier : base {" + STATE + "}; static constexpr unsigned version = 1;"
+    "migration with a status": ("struct old : base {" + STATE + "}; using earlier = old; static constexpr unsigned version = 1;"
                                 "absl::Status migrate(commit_context&, const earlier&);" + STATE, "needs 'void migrate"),
     "hook": ("void on_timer(timer_key) {}" + STATE, "A hook is private"),
 }

@@ -97,7 +97,7 @@ TEST_F(tasks_handle, are_done_although_their_submitter_ended) {
 }
 
 TEST_F(tasks_handle, that_fail_are_tried_again_and_then_set_aside) {
-  EXPECT_EQ(here.configure({.tries_max = 2, .pause = 0ms}).get()->tries_max, 2U);
+  EXPECT_EQ(here.configure({2}).get()->tries_max, 2U);
   int tries = 0;
   const task_worker worker = there.work([&tries](const task&) -> absl::Status {
     if (++tries % 2 == 0) return absl::UnavailableError("not now");
@@ -153,6 +153,8 @@ TEST_F(tasks_handle, with_a_delay_let_others_pass) {
   EXPECT_EQ(ok(here.list()).at(0).stage, task_stage::delayed);
   replica.advance(100);
   EXPECT_EQ(done, (std::vector{2, 1}));
+  const std::chrono::system_clock::time_point some_day;
+  EXPECT_TRUE(absl::IsFailedPrecondition(here.submit(3, {.at = some_day}).get().status()));
 }
 
 TEST_F(tasks_handle, with_the_same_key_are_one_task_until_the_key_is_forgotten) {
