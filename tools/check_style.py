@@ -122,9 +122,11 @@ EXCEPTIONS = {
     ("tests/actors/stopwatch.hpp", "clock"): "tests against the real world must end in real time",
     ("resources/handle/future.hpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/handle/loss_notifier.hpp", "threads"): "shared by the thread of the user and that of the session",
+    ("resources/handle/port_registry.hpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("resources/handle/port_registry.cpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/bus/bus.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of the session",
+    ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/tasks/tasks_worker.cpp", "threads"): "shared by the thread of the user and that of callbacks",
 }
 

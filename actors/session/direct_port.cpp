@@ -3,8 +3,6 @@
 
 #include "actors/base/parse.hpp"
 
-#include <absl/strings/str_cat.h>
-
 #include <chrono>
 #include <set>
 #include <utility>
@@ -70,15 +68,14 @@ void on_frames(direct_self self, const inbound& in) {
 }
 
 absl::StatusOr<std::string> start_listening(direct_state& s, const std::string& address) {
-  if (s.listens_at) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("This client takes messages at ", s.listens_at->to_string(), " already."));
-  }
   const auto local = net::parse_address(address);
   if (!local.ok()) return local.status();
+  for (const net::address& each : s.listens_at) {
+    if (each == *local || (local->port == 0 && each.host == local->host)) return each.to_string();
+  }
   const auto bound = s.network->listen(*local, *s.handler);
   if (!bound.ok()) return bound.status();
-  s.listens_at = *bound;
+  s.listens_at.push_back(*bound);
   return bound->to_string();
 }
 

@@ -10,6 +10,8 @@
 
 #include "resources/handle/callback_queue.hpp"
 
+#include <vector>
+
 namespace atomix::actors {
 
 struct open_port {
@@ -45,13 +47,14 @@ struct direct_state {
   net::transport* network = nullptr;
   std::shared_ptr<callback_queue> callbacks;  // where services run
   std::unique_ptr<net::connection_handler> handler;
-  std::optional<net::address> listens_at;
+  std::vector<net::address> listens_at;
   std::optional<direct_services> services;
   std::optional<direct_requests> requests;
   alarm next_timeout;
 
   ~direct_state() {
-    if (listens_at) network->stop_listening(*listens_at);
+    for (const net::address& each : listens_at)
+      network->stop_listening(each);
   }
 };
 

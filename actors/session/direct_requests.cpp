@@ -5,6 +5,7 @@
 
 #include "net/frame.hpp"
 #include "resources/handle/consistency.hpp"
+#include "resources/handle/direct_errors.hpp"
 
 #include "raft/base/check.hpp"
 
@@ -66,7 +67,8 @@ void direct_requests::on_reply(net::connection_id connection, wire::DirectReply&
   if (found == requests_.end() || found->second.connection != connection) return;
   const auto answered = requests_.extract(found);
   const auto& done = answered.mapped().done;
-  if (reply.code() != 0) return done(status_from_wire(reply.code(), reply.error()));
+  if (reply.code() != 0)
+    return done(resources::error_of_peer(status_from_wire(reply.code(), reply.error())));
   done(std::move(*reply.mutable_content()));
 }
 

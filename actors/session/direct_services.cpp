@@ -2,6 +2,7 @@
 #include "actors/session/direct_services.hpp"
 
 #include "net/frame.hpp"
+#include "resources/handle/direct_errors.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
@@ -29,9 +30,7 @@ direct_port::service direct_services::admit(
   const bool is_full = ++count->second > in_progress_max;
   const auto found = services_.find(request.service());
   if (!is_full && found != services_.end()) return found->second;
-  const absl::Status why =
-      is_full ? absl::ResourceExhaustedError("the consumer has too many requests")
-              : absl::NotFoundError("this client does not consume the topic any more");
+  const absl::Status why = is_full ? resources::too_many_requests() : resources::no_such_service();
   answer(connection, request.id(), why);
   return nullptr;
 }

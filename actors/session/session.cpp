@@ -9,6 +9,8 @@
 #include "actors/session/session_lifecycle.hpp"
 #include "actors/session/session_mailbox.hpp"
 
+#include "raft/base/prng.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -121,7 +123,8 @@ session_actor::behavior_type session_behavior(
 /// The users' end of the direct connections.
 class direct_proxy final : public direct_port {
  public:
-  explicit direct_proxy(caf::weak_actor_ptr session) : session_(std::move(session)) {}
+  direct_proxy(caf::weak_actor_ptr session, std::uint64_t seed)
+      : direct_port(seed), session_(std::move(session)) {}
   void open(const std::string& address, answer done) override {
     if (!send_to_session(session_, open_port{address, done})) done(session_has_ended());
   }
@@ -146,8 +149,11 @@ class direct_proxy final : public direct_port {
 /// The users' end. Calls only fill the mailbox; one message wakes the actor, however many calls.
 class session_proxy final : public session {
  public:
-  session_proxy(const session_actor& actor, std::shared_ptr<session_mailbox> mailbox)
-      : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)), mailbox_(std::move(mailbox)) {}
+  session_proxy(
+      const session_actor& actor, std::shared_ptr<session_mailbox> mailbox, std::uint64_t seed)
+      : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)),
+        mailbox_(std::move(mailbox)),
+        port_(std::make_shared<direct_proxy>(actor_, seed)) {}
   ~session_proxy() override { close({}); }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
@@ -173,9 +179,7 @@ class session_proxy final : public session {
     return mailbox_->watch_state(std::move(listener));
   }
   void forget(listener_id listener) override { mailbox_->forget(listener); }
-  [[nodiscard]] std::shared_ptr<direct_port> direct() override {
-    return std::make_shared<direct_proxy>(actor_);
-  }
+  [[nodiscard]] std::shared_ptr<direct_port> direct() override { return port_; }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
     return mailbox_->options().callbacks;
   }
@@ -193,6 +197,7 @@ class session_proxy final : public session {
 
   caf::weak_actor_ptr actor_;
   std::shared_ptr<session_mailbox> mailbox_;
+  std::shared_ptr<direct_port> port_;
 };
 
 }  // namespace
@@ -200,13 +205,14 @@ class session_proxy final : public session {
 std::shared_ptr<session> start_session(
     caf::actor_system& system, const world& world, const session_options& options) {
   const auto mailbox = std::make_shared<session_mailbox>(options);
-  return std::make_shared<session_proxy>(system.spawn(session_behavior, world, mailbox), mailbox);
+  const session_actor actor = system.spawn(session_behavior, world, mailbox);
+  return std::make_shared<session_proxy>(actor, mailbox, prng{world.seed ^ actor.id()}.next());
 }
 
 std::shared_ptr<session> ended_session() {
   const auto mailbox = std::make_shared<session_mailbox>(session_options{});
   mailbox->set_state(session_state::closed, session_id{});
-  return std::make_shared<session_proxy>(session_actor{}, mailbox);
+  return std::make_shared<session_proxy>(session_actor{}, mailbox, 0);
 }
 
 }  // namespace atomix::actors

@@ -100,6 +100,12 @@ enum class bug : std::uint8_t {
   finish_answered_early,
   copied_state_votes,
   copied_snapshot_kept,
+  bus_error_repeats_message,
+  expired_cache_answers,
+  cache_waits_for_callbacks,
+  full_group_refuses_answers,
+  own_session_blocks_join,
+  group_leader_not_told,
 };
 
 #ifdef ATOMIX_SIMULATION

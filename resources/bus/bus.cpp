@@ -3,15 +3,19 @@
 
 #include "resources/bus/machine.hpp"
 #include "resources/handle/callback_guard.hpp"
+#include "resources/handle/direct_errors.hpp"
 #include "resources/handle/direct_port.hpp"
+#include "resources/handle/port_registry.hpp"
 #include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 
+#include "raft/base/limit.hpp"
 #include "raft/base/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <mutex>
@@ -32,12 +36,20 @@ route_list routes_of(const bus_proto::Consumers& reply) {
   return all;
 }
 
-constexpr std::string_view consumer_kind = "A consumer";
-
-// A reply has only a code and a text, so the text tells that the consumer ran.
-bool has_consumer_thrown(const absl::Status& how) {
-  return absl::IsInternal(how)
-         && std::string{how.message()}.starts_with(std::string{consumer_kind} + " threw ");
+// Each error says that the consumer ran, so that no other one gets the message.
+absl::StatusOr<std::string> ask_consumer(
+    const callback_site& site, const bus::consumer& answer, const std::string& message) {
+  absl::StatusOr<std::string> said = std::string{};
+  const absl::Status thrown = resources::try_callback(site, [&] { said = answer(message); });
+  if (!thrown.ok()) said = thrown;
+  const std::size_t bytes = said.ok() ? said->size() : said.status().message().size();
+  const std::uint64_t bytes_max = bytes_limit(resources::answer_bytes_max);
+  if (bytes > bytes_max) {
+    said = absl::ResourceExhaustedError(absl::StrCat(
+        "The consumer's answer of ", bytes, " bytes exceeds the limit of ", bytes_max, "."));
+  }
+  if (!said.ok()) return resources::error_of_service(said.status());
+  return said;
 }
 
 absl::Status no_port() {
@@ -52,55 +64,48 @@ struct bus::exchange {
   resource_name resource;
   std::shared_ptr<direct_port> port;
 
-  std::mutex mutex;  // guards all below
-  std::string address;
-  std::uint64_t consumptions = 0;                            // until now
-  std::map<std::string, std::uint64_t> consumed;             // by topic: the last one counts
-  std::map<std::string, std::deque<std::string>> consumers;  // by topic, as last read
-  bool is_current = false;                                   // they have not changed since
+  struct topic_consumers {
+    std::deque<std::string> addresses;
+    std::uint64_t turn = 0;
+  };
+
+  std::mutex mutex;                                  // guards all below
+  std::string address;                               // empty: this handle was not opened
+  std::map<std::string, topic_consumers> consumers;  // by topic, as last read
+  bool is_current = false;                           // they have not changed since
+  std::optional<std::uint64_t> first_turn;
   std::uint64_t changes = 0;
   subscription news;
 
   [[nodiscard]] std::string service_of(const std::string& topic) const {
     return absl::StrCat(resource.name.size(), " ", resource.name, " ", topic);
   }
-  [[nodiscard]] absl::StatusOr<std::string> ask(
-      const consumer& answer, const std::string& message) const {
-    const auto log = session->callbacks();
-    absl::StatusOr<std::string> said = std::string{};
-    absl::Status thrown = resources::try_callback(
-        {consumer_kind, resource.name, log.get()}, [&] { said = answer(message); });
-    if (!thrown.ok()) return thrown;
-    return said;
+  [[nodiscard]] std::string own_address() {
+    const std::lock_guard lock{mutex};
+    return address;
   }
-  /// The next consumer of a topic is the one whose last turn is longest ago.
+  /// The consumers of a topic, beginning with the one whose turn it is.
   [[nodiscard]] std::deque<std::string> in_turn(const std::string& topic) {
     const std::lock_guard lock{mutex};
     const auto found = consumers.find(topic);
     if (found == consumers.end()) return {};
-    std::deque<std::string> order = found->second;
-    found->second.push_back(found->second.front());
-    found->second.pop_front();
+    std::deque<std::string> order = found->second.addresses;
+    const auto first = static_cast<std::ptrdiff_t>(found->second.turn++ % order.size());
+    std::rotate(order.begin(), order.begin() + first, order.end());
     return order;
   }
+  /// The turns go on. Senders begin with different consumers, as many send only one message.
   void learn(const route_list& all, std::uint64_t as_of) {
     const std::lock_guard lock{mutex};
     is_current = as_of == changes;
-    consumers.clear();
-    for (const bus_route& each : all)
-      consumers[each.topic].push_back(each.address);
-  }
-  bool is_consuming(const std::string& topic, std::uint64_t which) {
-    const std::lock_guard lock{mutex};
-    const auto found = consumed.find(topic);
-    return found != consumed.end() && found->second == which;
-  }
-  void stop_consuming(const std::string& topic, std::uint64_t which) {
-    const std::lock_guard lock{mutex};
-    const auto found = consumed.find(topic);
-    if (found == consumed.end() || found->second != which) return;
-    consumed.erase(found);
-    if (port != nullptr) port->serve(service_of(topic), nullptr);
+    if (!first_turn) first_turn = port->registry().draw_first_turn();
+    const auto before = std::exchange(consumers, {});
+    for (const bus_route& each : all) {
+      const auto known = before.find(each.topic);
+      topic_consumers& of_topic = consumers[each.topic];
+      of_topic.addresses.push_back(each.address);
+      of_topic.turn = known == before.end() ? *first_turn : known->second.turn;
+    }
   }
   void note_change() {
     const std::lock_guard lock{mutex};
@@ -130,10 +135,9 @@ struct delivery : std::enable_shared_from_this<delivery> {
           && (absl::IsUnavailable(answer.status()) || absl::IsNotFound(answer.status()))
           && certainty_of(answer.status()) == certainty::not_done;
       const bool is_repeated =
-          planted(bug::bus_message_sent_twice) && absl::IsAborted(answer.status());
+          (planted(bug::bus_message_sent_twice) && absl::IsAborted(answer.status()))
+          || (planted(bug::bus_error_repeats_message) && absl::IsNotFound(answer.status()));
       if (is_untouched || is_repeated) return self->go_on(answer.status());
-      if (has_consumer_thrown(answer.status()))
-        return self->answered.set(unknown_outcome(answer.status()));
       self->answered.set(answer);
     });
   }
@@ -151,9 +155,14 @@ bus::bus(const std::shared_ptr<invoker>& session, const std::string& name)
 
 future<std::string> bus::open(const std::string& address) const {
   if (exchange_->port == nullptr) return ready_future<std::string>(no_port());
+  if (const std::string own = exchange_->own_address(); !own.empty()) {
+    return ready_future<std::string>(absl::FailedPreconditionError(
+        absl::StrCat("This client takes messages at ", own, " already.")));
+  }
   const promise<std::string> opened{callbacks()};
   exchange_->port->open(address, [opened, here = exchange_](absl::StatusOr<std::string> bound) {
     if (bound.ok()) {
+      here->port->registry().set_address(here->resource.name, *bound);
       const std::lock_guard lock{here->mutex};
       here->address = *bound;
     }
@@ -165,24 +174,20 @@ future<std::string> bus::open(const std::string& address) const {
 bus_consumer bus::consume(const std::string& topic, consumer answer) const {
   bus_proto::Consume op;
   op.set_topic(topic);
-  std::uint64_t number = 0;
-  {
-    const std::lock_guard lock{exchange_->mutex};
-    op.set_address(exchange_->address);
-    number = exchange_->consumed[topic] = ++exchange_->consumptions;
-  }
-  if (exchange_->port != nullptr) {
-    exchange_->port->serve(
-        exchange_->service_of(topic),
-        [answer = std::move(answer), here = std::weak_ptr(exchange_), topic, number](
+  listening service;
+  if (const std::shared_ptr<direct_port> port = exchange_->port) {
+    op.set_address(port->registry().address_of(name()));
+    const std::string service_name = exchange_->service_of(topic);
+    const std::uint64_t number = port->registry().add(
+        *port,
+        service_name,
+        [answer = std::move(answer), of = name(), log = callbacks()](
             const std::string& message, const auto& reply) {
-          // It may have stopped while this was on its way.
-          const auto by = here.lock();
-          const bool consumes = by != nullptr && by->is_consuming(topic, number);
-          reply(
-              consumes ? by->ask(answer, message)
-                       : absl::NotFoundError("The consumer has stopped."));
+          reply(ask_consumer({"A consumer", of, log.get()}, answer, message));
         });
+    service = listening{[port, service_name, number] {
+      port->registry().remove(*port, service_name, number);
+    }};
   }
   return {
       resources::register_for<bus_machine, bus_proto::Dismissed>(
@@ -191,9 +196,7 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
           op,
           bus_proto::StopConsuming{},
           [](std::uint64_t, std::string_view) {}),
-      listening{[here = exchange_, topic, number] {
-        here->stop_consuming(topic, number);
-      }}};
+      std::move(service)};
 }
 
 future<std::string> bus::send(

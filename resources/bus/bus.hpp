@@ -53,18 +53,20 @@ class bus : public handle {
 
   bus(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Takes messages at HOST:PORT, where other clients can reach it, and returns that address; port
-  /// 0 picks a free one. Only consumers need this. Errors: failed_precondition – this client
-  /// takes messages already; and those of listening.
+  /// Takes messages at HOST:PORT, where other clients can reach it, and returns that address. Port
+  /// 0 picks one that this client has opened at that host, or else a free one. Only consumers need
+  /// this. Errors: failed_precondition – this handle is open already; and those of listening.
   [[nodiscard]] future<std::string> open(const std::string& address) const;
-  /// Answers messages about `topic`, on the thread of callbacks. Requires: it was opened.
+  /// Answers messages about `topic`, on the thread of callbacks. If this client has several
+  /// consumers of the topic, the newest gets them. Requires: this client has opened the bus, by any
+  /// handle.
   [[nodiscard]] bus_consumer consume(const std::string& topic, consumer answer) const;
 
   /// Sends a message to one consumer and returns its answer. One that is not reached is passed
   /// over. Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;
-  ///         deadline_exceeded – no answer in time; internal – the consumer threw; and what the
-  ///         consumer answered.
-  /// Certainty: unknown if a consumer may have handled the message.
+  ///         deadline_exceeded – no answer in time; internal – the consumer threw;
+  ///         resource_exhausted – its answer has more than 32 MiB; and what the consumer answered.
+  /// Certainty: unknown if a consumer may have handled the message, also if it answered an error.
   [[nodiscard]] future<std::string> send(
       const std::string& topic,
       std::string message,

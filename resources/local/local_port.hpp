@@ -7,7 +7,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 
 namespace atomix::resources {
 
@@ -15,12 +17,14 @@ namespace atomix::resources {
 struct local_services {
   std::map<std::string, direct_port::service> by_address;  // and name
   std::uint64_t last_port = 0;
+  std::uint64_t clients = 0;
 };
 
 /// Everything happens before the call returns. Owned by one thread, as its replica.
 class local_port final : public direct_port {
  public:
-  explicit local_port(std::shared_ptr<local_services> all) : all_(std::move(all)) {}
+  explicit local_port(std::shared_ptr<local_services> all)
+      : direct_port(all->clients++), all_(std::move(all)) {}
 
   void open(const std::string& address, answer done) override;
   void serve(const std::string& name, service handle) override;
@@ -33,7 +37,8 @@ class local_port final : public direct_port {
 
  private:
   std::shared_ptr<local_services> all_;
-  std::string address_;
+  std::set<std::string> addresses_;
+  std::map<std::string, service> services_;
 };
 
 }  // namespace atomix::resources

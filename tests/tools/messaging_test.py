@@ -76,10 +76,13 @@ class Messaging(unittest.TestCase):
     def test_messages_go_to_consumers_in_turn_without_the_cluster(self):
         for name in ("a", "b"):
             self.start("bus", "serve", "shop", "name", "--", "echo", name, ready="serving")
-        answers = {self.cluster.call("bus", "send", "shop", "name", "x").stdout for _ in range(2)}
-        self.assertEqual(answers, {"a\n"}, "each command is a client of its own, and asks the first consumer first")
+        answers: set[str] = set()
+        for _ in range(40):  # each command is a client of its own, and begins with any consumer
+            if len(answers) < 2:
+                answers.add(self.cluster.call("bus", "send", "shop", "name", "x").stdout)
+        self.assertEqual(answers, {"a\n", "b\n"})
         self.change_leader()
-        self.expect("bus send shop name x", "a")
+        self.assertIn(self.cluster.call("bus", "send", "shop", "name", "x").stdout, answers)
 
     def test_wrong_use_is_explained(self):
         self.expect("queue offer q 1", "ok")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix bus VERB NAME ...`
 #include "resources/bus/bus.hpp"
+#include "resources/handle/direct_errors.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -27,7 +28,10 @@ int print_routes(const bus& b, const arguments& a) {
 
 int send(const bus& b, const arguments& a) {
   const auto answer = await(b.send(a.topic, a.value, a.timeout), a.timeout * 2);
-  if (!answer.ok()) return show(a, answer.status());
+  const absl::Status& how = answer.status();
+  // The consumer's own error is an answer, so it is shown without a note about the outcome.
+  if (resources::is_error_of_service(how)) return show(a, absl::Status{how.code(), how.message()});
+  if (!how.ok()) return show(a, how);
   return show(a, absl::StatusOr<std::optional<std::string>>{*answer});
 }
 

@@ -31,6 +31,9 @@ std::string routes_in(const bus_proto::Consumers& reply) {
 
 absl::StatusOr<std::string> answer_of_consumer(const std::string& topic, const std::string& text) {
   if (text.ends_with('7')) return absl::PermissionDeniedError("not this one");
+  // With these codes a client also reports a consumer that is not reached.
+  if (text.ends_with('2')) return absl::NotFoundError("no such article");
+  if (text.ends_with('5')) return absl::UnavailableError("not now");
   return absl::StrCat(topic, " took ", text);
 }
 
@@ -104,9 +107,12 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
         by().report("bus", as_text(message) + " was handled by two consumers");
       return answer_of_consumer(topic, message);
     };
-    consumer_ = command<bus_proto::Consume>(topic, *address_).made(it().consume(topic, answer));
+    const bus with = draw_handle();
+    consumer_ = command<bus_proto::Consume>(topic, *address_).made(with.consume(topic, answer));
     topic_ = topic;
   }
+
+  [[nodiscard]] bus draw_handle() { return noise().chance(1, 4) ? another() : it(); }
 
   void stop_consuming() {
     consumer_.stop();
@@ -122,7 +128,8 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
     const std::string message = absl::StrCat(parts().client, " ", ++sent_);
     by().call_began();
     is_waiting_ = true;
-    it().send(topic, message, std::chrono::seconds{1})
+    draw_handle()
+        .send(topic, message, std::chrono::seconds{1})
         .then([this, topic, message, number = ++waits_](const absl::StatusOr<std::string>& answer) {
           check_answer(topic, message, answer);
           if (number == waits_) end_wait(answer.status());
@@ -133,9 +140,15 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
       const std::string& topic,
       const std::string& message,
       const absl::StatusOr<std::string>& got) {
-    if (certainty_of(got.status()) == certainty::unknown) return;
+    const absl::Status plain{got.status().code(), got.status().message()};
+    const bool is_refused = certainty_of(got.status()) == certainty::not_done;
+    const bool is_lost =
+        absl::IsAborted(plain) || absl::IsDeadlineExceeded(plain) || absl::IsCancelled(plain);
+    if (is_lost && !is_refused) return;
     const bool was_handled = parts().notes.contains(message);
-    if (was_handled ? got == answer_of_consumer(topic, message) : !got.ok()) return;
+    const absl::StatusOr<std::string> wanted = answer_of_consumer(topic, message);
+    const bool is_answer = !is_refused && (got.ok() ? got == wanted : plain == wanted.status());
+    if (was_handled ? is_answer : is_refused) return;
     by().report(
         "bus",
         absl::StrCat(
