@@ -5,6 +5,7 @@
 #include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/without_callback_queue.hpp"
 #include "resources/map/machine.hpp"
 #include "resources/map/map_copy.hpp"
 
@@ -177,14 +178,16 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
 
 std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() const {
   using resources::map_copy;
-  const auto read = [by = session(), of = resource_name{name(), type()}, callbacks = callbacks()](
+  std::shared_ptr<invoker> by = std::make_shared<resources::without_callback_queue>(session());
+  if (planted(bug::cache_waits_for_callbacks)) by = session();
+  const auto read = [by, of = resource_name{name(), type()}](
                         const bytes& after, std::size_t count) {
     map_proto::Scan op;
     op.set_keys(true);
     op.set_values(true);
     if (after) op.set_after(*after);
     op.set_limit(count);
-    const promise<map_copy::page> page{callbacks};
+    const promise<map_copy::page> page;
     resources::call_with_retry(
         by,
         [of, operation = resources::encode_op<map_machine::queries>(op)](
@@ -196,9 +199,10 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
         });
     return page.get_future();
   };
-  const auto made = std::make_shared<map_copy>(read);
+  const auto made = std::make_shared<map_copy>(read, callbacks());
+  made->watch(session());
   subscription changes = resources::register_for<map_machine, map_proto::Dismissed>(
-      session(),
+      by,
       {name(), type()},
       map_proto::Follow{},
       map_proto::Unlisten{},

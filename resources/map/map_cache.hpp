@@ -16,18 +16,19 @@ namespace atomix {
 
 /// The entries of a map in the memory of this process. It is filled at first, follows each change,
 /// and is filled anew after an outage or a deletion. Reading it costs no request, and shows the
-/// state after the last event. That may be stale, even for this client's own writes. Thread-safe.
-/// Moves, does not copy.
+/// state after the last event. That may be stale, even for this client's own writes. Without a
+/// session it gives errors. Thread-safe. Moves, does not copy.
 template <class K, class V>
 class map_cache {
  public:
   map_cache(std::shared_ptr<resources::map_copy> copy, subscription changes)
       : copy_(std::move(copy)), changes_(std::move(changes)) {}
 
-  /// Once it has all entries. Errors: the map is of another type; or the session has ended, or
-  /// the cluster is out of reach: the next session fills it, ask again.
+  /// Once it has all entries; callbacks may wait for that. Errors: the map is of another type; or
+  /// the session has ended, or the cluster is out of reach: the next session fills it, ask again.
   [[nodiscard]] future<void> ready() const { return copy_->filled(); }
-  /// Errors: unavailable – it does not have all entries yet; and the stored bytes are no `V`.
+  /// Errors: unavailable – it does not have all entries yet, or its session has expired;
+  ///         failed_precondition – the client is closed; and the stored bytes are no `V`.
   [[nodiscard]] absl::StatusOr<std::optional<V>> get(const K& key) const {
     const absl::StatusOr<std::optional<std::string>> stored = copy_->get(codec<K>::encode(key));
     if (!stored.ok()) return stored.status();

@@ -10,11 +10,39 @@ namespace {
 
 constexpr std::size_t entries_at_once = 1'000;
 
-absl::Status not_filled() {
-  return absl::UnavailableError("The copy of the map is not complete yet: ask the map itself.");
+}  // namespace
+
+void map_copy::watch(const std::shared_ptr<invoker>& session) {
+  const auto on_state = [weak = weak_from_this()](session_state state) {
+    const auto self = weak.lock();
+    if (self == nullptr || planted(bug::expired_cache_answers)) return;
+    if (state == session_state::expired) {
+      self->invalidate(
+          absl::UnavailableError("The session has expired, so the copy of the map is out of date. "
+                                 "The next session fills it again."));
+    } else if (state == session_state::closed) {
+      self->invalidate(absl::FailedPreconditionError(
+          "The session is closed, so the copy of the map is out of date."));
+    }
+  };
+  states_ = {session, session->watch_state(on_state)};
 }
 
-}  // namespace
+void map_copy::invalidate(const absl::Status& why) {
+  {
+    const std::lock_guard lock{mutex_};
+    ended_ = why;
+    is_filled_ = false;
+    if (std::exchange(is_reported_, false)) filled_ = promise<void>{callbacks_};
+    ++reading_;
+  }
+  report(why);
+}
+
+absl::Status map_copy::why_not_filled() const {
+  if (!ended_.ok()) return ended_;
+  return absl::UnavailableError("The copy of the map is not complete yet: ask the map itself.");
+}
 
 void map_copy::begin() {
   std::uint64_t reading = 0;
@@ -23,8 +51,9 @@ void map_copy::begin() {
     if (!planted(bug::refilled_cache_keeps_keys)) entries_.clear();
     changed_.clear();
     last_.reset();
+    ended_ = absl::OkStatus();
     is_filled_ = false;
-    if (std::exchange(is_reported_, false)) filled_ = promise<void>{};
+    if (std::exchange(is_reported_, false)) filled_ = promise<void>{callbacks_};
     reading = ++reading_;
   }
   read_on(reading, std::nullopt, entries_at_once);
@@ -84,6 +113,8 @@ void map_copy::change(const std::string& key, const std::optional<std::string>& 
 void map_copy::clear() {
   {
     const std::lock_guard lock{mutex_};
+    // Before `begin` the event is for another listener of the session, and later ones may not come.
+    if (reading_ == 0 || !ended_.ok()) return;
     entries_.clear();
     changed_.clear();
     is_filled_ = true;
@@ -98,14 +129,14 @@ future<void> map_copy::filled() const {
 
 absl::StatusOr<std::optional<std::string>> map_copy::get(const std::string& key) const {
   const std::lock_guard lock{mutex_};
-  if (!is_filled_) return not_filled();
+  if (!is_filled_) return why_not_filled();
   const auto found = entries_.find(key);
   return found == entries_.end() ? std::optional<std::string>{} : found->second;
 }
 
 absl::StatusOr<map_copy::page> map_copy::entries() const {
   const std::lock_guard lock{mutex_};
-  if (!is_filled_) return not_filled();
+  if (!is_filled_) return why_not_filled();
   return page{entries_.begin(), entries_.end()};
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "resources/handle/future.hpp"
+#include "resources/handle/listening.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -22,7 +23,8 @@ namespace atomix::resources {
 /// Reads the map page by page, while changes arrive already. A change is newer than any page that
 /// comes after it, because clients get an event before a query shows its change. So pages never
 /// overwrite it.
-/// `begin`, `change` and `clear` are called where callbacks run; the rest by any thread.
+/// It is filled and changed on the session's thread, so that callbacks can wait for it.
+/// Thread-safe.
 class map_copy : public std::enable_shared_from_this<map_copy> {
  public:
   using page = std::vector<std::pair<std::string, std::string>>;
@@ -30,7 +32,13 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   using page_reader =
       std::function<future<page>(const std::optional<std::string>& after, std::size_t count)>;
 
-  explicit map_copy(page_reader read) : read_(std::move(read)) {}
+  /// Continuations of `filled` run on `callbacks`.
+  map_copy(page_reader read, std::shared_ptr<callback_queue> callbacks)
+      : read_(std::move(read)), callbacks_(std::move(callbacks)) {}
+
+  /// Each end of a session makes the copy invalid until the next `begin`.
+  /// Requires: owned by a shared pointer; called once.
+  void watch(const std::shared_ptr<invoker>& session);
 
   /// Reads the map from the start. What was known is forgotten.
   void begin();
@@ -41,22 +49,29 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
 
   /// Since the last `begin`: once all pages are there.
   [[nodiscard]] future<void> filled() const;
-  /// Errors: unavailable – not all pages are there.
+  /// Errors: unavailable – not all pages are there, or the session has expired;
+  ///         failed_precondition – it is closed.
   [[nodiscard]] absl::StatusOr<std::optional<std::string>> get(const std::string& key) const;
   [[nodiscard]] absl::StatusOr<page> entries() const;
 
  private:
+  void invalidate(const absl::Status& why);
+  /// Requires: the mutex is held.
+  [[nodiscard]] absl::Status why_not_filled() const;
   void read_on(std::uint64_t reading, const std::optional<std::string>& after, std::size_t count);
   void take(std::uint64_t reading, std::size_t count, const absl::StatusOr<page>& next);
 
   const page_reader read_;
+  const std::shared_ptr<callback_queue> callbacks_;
+  listening states_;
   mutable std::mutex mutex_;  // guards all below
   std::map<std::string, std::string> entries_;
   std::set<std::string> changed_;  // since `begin`, until all pages are there
-  std::uint64_t reading_ = 0;      // counts calls of `begin`
+  std::uint64_t reading_ = 0;      // counts calls of `begin` and `invalidate`
+  absl::Status ended_;             // not ok: the session has ended since the last `begin`
   bool is_filled_ = false;
   std::optional<std::string> last_;  // key that was read
-  promise<void> filled_;
+  promise<void> filled_{callbacks_};
   bool is_reported_ = false;  // by `filled_`
 };
 

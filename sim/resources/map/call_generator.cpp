@@ -68,6 +68,12 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     drop_cache();
     calls_of::unbind();
   }
+  void session_over() override {
+    if (!cache_) return;
+    const future<void> ready = cache_->ready();
+    if (cache_->get("a").ok() || cache_->entries().ok() || !ready.is_ready() || ready.get().ok())
+      by().report("handles", "a cache does not report that its session has ended");
+  }
   // Some caches are created during an outage.
   void next_session() override {
     heard_keys_.clear();

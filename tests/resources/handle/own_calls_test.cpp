@@ -124,6 +124,16 @@ TEST_F(own_calls, a_cache_reads_again_if_it_followed_a_deleted_map_late) {
   EXPECT_EQ(cache.get(1).value_or(std::nullopt), 3);
 }
 
+TEST_F(own_calls, a_cache_of_a_busy_client_stops_following_when_it_is_destroyed) {
+  {
+    const auto cache = prices.cache();
+    strained->refuse_next();
+  }
+  strained->make_room();
+  mine->listen("prices", [](index_t, std::string_view) { ADD_FAILURE() << "an event came"; });
+  ok(prices.set(1, 3));
+}
+
 TEST_F(own_calls, a_busy_member_joins_again) {
   const group team{strained, "team"};
   ok(team.join());

@@ -63,6 +63,20 @@ TEST_F(map_cache_of_a_client, is_filled_anew_after_an_outage) {
   EXPECT_EQ(*cache.entries(), (entries{{"b", 2}}));
 }
 
+TEST_F(map_cache_of_a_client, gives_errors_without_a_session) {
+  put("a", 1);
+  const auto cache = here.cache();
+  replica.expire(mine);
+  EXPECT_EQ(cache.get("a").status().code(), absl::StatusCode::kUnavailable);
+  EXPECT_EQ(cache.ready().get().code(), absl::StatusCode::kUnavailable);
+  replica.reopen(mine);
+  ok(cache.ready());
+  EXPECT_EQ(*cache.get("a"), std::optional{1});
+  replica.close(mine);
+  EXPECT_EQ(cache.entries().status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(cache.ready().get().code(), absl::StatusCode::kFailedPrecondition);
+}
+
 TEST_F(map_cache_of_a_client, outlives_the_deletion_of_its_map) {
   put("a", 1);
   const auto cache = here.cache();
