@@ -95,7 +95,8 @@ future<group_member> group::join(group_membership as) const {
         const absl::StatusOr<group_proto::Joined> answer = parse_reply<group_proto::Joined>(reply);
         if (!answer.ok()) return joined.set(answer.status());
         here->joined(op, *answer, handler);
-        joined.set(group_member{answer->member(), op.data(), index_t{answer->joined()}, false});
+        const std::string& data = op.data().empty() ? answer->kept_data() : op.data();
+        joined.set(group_member{answer->member(), data, index_t{answer->joined()}, false});
       });
   return joined.get_future();
 }
@@ -125,7 +126,11 @@ future<bool> group::update(std::string data) const {
 future<bool> group::resign() const {
   group_proto::Resign op;
   op.set_handle(presence_->number());
-  return command<group_machine>(op, resources::yes_or_no<group_proto::Answer>);
+  return command<group_machine>(op, [here = presence_](const auto& reply) {
+    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+    if (answer.ok() && *answer) here->resigned(reply->index);
+    return answer;
+  });
 }
 
 future<bool> group::remove_member(const std::string& id) const {
@@ -170,6 +175,10 @@ subscription group::on_change(std::function<void(const group_change&)> listener)
 
 listening group::on_removed(const std::function<void(std::string id)>& listener) const {
   return presence_->removed->listen(listener);
+}
+
+listening group::on_lost(const std::function<void(index_t term)>& listener) const {
+  return presence_->lost->listen(listener);
 }
 
 future<std::vector<group_reply>> group::send_and_wait(std::string operation) const {

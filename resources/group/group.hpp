@@ -51,8 +51,9 @@ struct group_message {
 
 /// How a handle joins.
 struct group_membership {
-  std::string id;    ///< UTF-8, at most 256 bytes; empty: the cluster gives one
-  std::string data;  ///< ids and data of a group: at most 16 MiB
+  std::string id;  ///< UTF-8, at most 256 bytes; empty: the cluster gives one
+  /// Ids and data of a group: at most 16 MiB. Empty: a member that has stayed keeps its data.
+  std::string data;
   /// How long it stays a member after its session has ended, in log time; `always`: until it is
   /// removed. It comes back by joining under its id, in any session.
   std::chrono::milliseconds stays{0};
@@ -64,7 +65,7 @@ struct group_membership {
 
 struct group_reply {
   std::string member;
-  /// Not ok: it failed, or left before it had answered.
+  /// Not ok: it failed, its answer was too large, or it left before it had answered.
   absl::StatusOr<std::string> content = std::string{};
 };
 
@@ -107,6 +108,11 @@ class group : public handle {
   /// Calls `listener` if this member was removed by another client, with the group, or because
   /// another one took its id during an outage.
   [[nodiscard]] listening on_removed(const std::function<void(std::string id)>& listener) const;
+  /// Calls `listener` if this member leads and is removed, or its session expires: the client
+  /// notices that before the cluster, so there is no other leader yet. Not after `resign` or
+  /// `leave`. If the last term was lost while there was no listener, `listener` is called at once,
+  /// on this thread. It never waits for a running callback.
+  [[nodiscard]] listening on_lost(const std::function<void(index_t term)>& listener) const;
 
   /// Sends to all members, and is ready when each has answered, in the order of their ids. Members
   /// that are away get the message when they are back. Empty: there was no member.

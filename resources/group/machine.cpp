@@ -2,12 +2,12 @@
 #include "resources/group/machine.hpp"
 
 #include "raft/base/limit.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/utf8.hpp"
 
 #include <absl/status/status.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -20,11 +20,6 @@ absl::Status too_much_data() {
   return absl::ResourceExhaustedError(
       "The ids and data of the group's members would have more than "
       + std::to_string(machine::members_bytes_max >> 20U) + " MiB.");
-}
-
-absl::Status too_many_messages() {
-  return absl::ResourceExhaustedError(
-      "The members of the group have not handled the messages before this one: too many wait.");
 }
 
 }  // namespace
@@ -46,11 +41,6 @@ proto::Term machine::term() const {
   return t;
 }
 
-template <class Event>
-void machine::publish_to(commit_context& c, session_id to, const Event& event) const {
-  if (!to.is_none()) c.publish(to, encode_op<events>(event));
-}
-
 // --- Members ---------------------------------------------------------------------------------
 
 void machine::apply(commit_context& c, const proto::Join& op) {
@@ -64,27 +54,45 @@ void machine::apply(commit_context& c, const proto::Join& op) {
   if (own(c, op.handle()) != members_.end())
     return c.fail(absl::FailedPreconditionError("This handle has joined the group already."));
   const auto known = members_.find(id);
-  const bool is_taken = known != members_.end() && !known->second.session.is_none()
-                        && known->second.joined != index_t{op.joined_before()};
-  if (is_taken) {
+  const member* const old = known == members_.end() ? nullptr : &known->second;
+  if (old != nullptr && !may_replace(c, op, *old)) {
     return c.fail(absl::FailedPreconditionError(
         "The group has a member '" + id
         + "' whose session is open. If it has crashed, it leaves when its session times out."));
   }
-  if (members_bytes_ + id.size() + op.data().size() > bytes_limit(members_bytes_max))
+  const bool comes_back = old != nullptr && c.version() >= 1;
+  proto::Joined reply;
+  if (comes_back && op.data().empty() && old->stays()) reply.set_kept_data(old->data);
+  const std::string& data = op.data().empty() ? reply.kept_data() : op.data();
+  const std::size_t freed = comes_back ? id.size() + old->data.size() : 0;
+  if (members_bytes_ - freed + id.size() + data.size() > bytes_limit(members_bytes_max))
     return c.fail(too_much_data());
-  if (known != members_.end()) {
+  // Its leadership has ended with its last session, so another one needs a new term.
+  if (comes_back && id == leader_) leader_.clear();
+  const index_t now = c.index();
+  const index_t before{op.joined_before()};
+  add(c, id, {c.session(), op.handle(), data, now, now, op.stays_ms(), op.stays_forever(), before});
+  reply.set_member(id);
+  reply.set_joined(now.value());
+  if (c.version() >= 1 && id == leader_) reply.set_term(term_.value());
+  c.reply(reply);
+}
+
+bool machine::may_replace(const commit_context& c, const proto::Join& op, const member& known) {
+  const index_t before{op.joined_before()};
+  if (known.session.is_none() || known.joined == before) return true;
+  if (c.version() < 1 || planted(bug::own_session_blocks_join)) return false;
+  // The client did not get the answer to its last join. A late join of an older session loses.
+  return !before.is_none() && known.joined_before == before && known.session < c.session();
+}
+
+void machine::add(commit_context& c, const std::string& id, member added) {
+  if (const auto known = members_.find(id); known != members_.end()) {
     c.cancel(known->second.joined.value());
     members_bytes_ -= id.size() + known->second.data.size();
   }
-  members_bytes_ += id.size() + op.data().size();
-  const index_t now = c.index();
-  member added{c.session(), op.handle(), op.data(), now, now, op.stays_ms(), op.stays_forever()};
+  members_bytes_ += id.size() + added.data.size();
   const auto at = members_.insert_or_assign(id, std::move(added)).first;
-  proto::Joined reply;
-  reply.set_member(id);
-  reply.set_joined(c.index().value());
-  c.reply(reply);
   proto::Entered event;
   *event.mutable_member() = to_proto(*at);
   listeners_.publish(c, event);
@@ -169,109 +177,16 @@ void machine::elect(commit_context& c) {
   leader_ = next;
   if (!leader_.empty()) term_ = std::max(c.index(), term_.next());
   listeners_.publish(c, term());
+  tell_leader(c);
 }
 
-// --- Messages --------------------------------------------------------------------------------
-
-std::set<std::string> machine::receivers(const proto::Send& op) {
-  std::set<std::string> found;
-  if (op.to() == proto::MEMBER) {
-    if (members_.contains(op.member())) found.insert(op.member());
-    return found;
-  }
-  for (const auto& [id, one] : members_)
-    if (op.to() != proto::NEXT || !one.session.is_none()) found.insert(id);
-  if (op.to() != proto::NEXT || found.empty()) return found;
-  const auto after = found.upper_bound(last_receiver_);
-  last_receiver_ = after == found.end() ? *found.begin() : *after;
-  return {last_receiver_};
-}
-
-void machine::apply(commit_context& c, const proto::Send& op) {
-  const std::size_t bytes = op.topic().size() + op.content().size();
-  if (messages_.size() >= count_limit(messages_max)
-      || message_bytes_ + bytes > bytes_limit(message_bytes_max))
-    return c.fail(too_many_messages());
-  const std::set<std::string> to = receivers(op);
-  proto::Sent reply;
-  reply.set_message(c.index().value());
-  reply.set_receivers(to.size());
-  c.reply(reply);
-  if (to.empty()) return;
-  message_bytes_ += bytes;
-  messages_.emplace(c.index(), message{c.session(), op.topic(), op.content(), to, {}, bytes});
-  for (const std::string& id : to) {
-    waiting_[id].insert(c.index());
-    if (open_messages(id).contains(c.index())) deliver(c, c.index(), *members_.find(id));
-  }
-}
-
-std::set<index_t> machine::open_messages(const std::string& id) const {
-  const auto all = waiting_.find(id);
-  if (all == waiting_.end()) return {};
-  const std::size_t count = std::min(all->second.size(), open_messages_max);
-  return {all->second.begin(), std::next(all->second.begin(), static_cast<std::ptrdiff_t>(count))};
-}
-
-void machine::deliver(commit_context& c, index_t number, const members::value_type& to) {
-  if (to.second.session.is_none()) return;
-  const message& sent = messages_.at(number);
-  proto::Message event;
-  event.set_message(number.value());
-  event.set_member(to.first);
-  event.set_topic(sent.topic);
-  event.set_content(sent.content);
-  publish_to(c, to.second.session, event);
-  c.schedule(number.value(), later(c.now(), repeats_after_ms));
-}
-
-void machine::apply(commit_context& c, const proto::Reply& op) {
-  const auto found = messages_.find(index_t{op.message()});
-  const auto one = members_.find(op.member());
-  const bool is_awaited = found != messages_.end() && one != members_.end()
-                          && one->second.session == c.session()
-                          && found->second.waits_for.contains(op.member());
-  if (is_awaited && message_bytes_ + op.content().size() > bytes_limit(message_bytes_max))
-    return c.fail(too_many_messages());
-  c.reply(answer(is_awaited));
-  if (!is_awaited) return;
-  const std::set<index_t> before = open_messages(op.member());
-  handled(c, found, op.member(), {op.failed(), op.content()});
-  for (const index_t each : open_messages(op.member()))
-    if (!before.contains(each)) deliver(c, each, *one);
-}
-
-void machine::handled(
-    commit_context& c, messages::iterator what, const std::string& by, handling how) {
-  message& m = what->second;
-  m.bytes += how.content.size();
-  message_bytes_ += how.content.size();
-  m.waits_for.erase(by);
-  if (const auto all = waiting_.find(by); all != waiting_.end()) {
-    all->second.erase(what->first);
-    if (all->second.empty()) waiting_.erase(all);
-  }
-  m.handled.emplace(by, std::move(how));
-  if (!m.waits_for.empty()) return;
-  proto::Handled event;
-  event.set_message(what->first.value());
-  for (const auto& [id, each] : m.handled) {
-    auto& added = *event.add_members();
-    added.set_member(id);
-    added.set_failed(each.failed);
-    added.set_content(each.content);
-  }
-  message_bytes_ -= m.bytes;
-  c.cancel(what->first.value());
-  publish_to(c, m.sender, event);
-  messages_.erase(what);
-}
-
-void machine::fail_messages(commit_context& c, const std::string& id) {
-  const auto waiting = waiting_.extract(id);
-  if (waiting.empty()) return;
-  for (const index_t each : waiting.mapped())
-    handled(c, messages_.find(each), id, {true, {}});
+void machine::tell_leader(commit_context& c) const {
+  const auto one = members_.find(leader_);
+  if (c.version() < 1 || one == members_.end() || one->second.joined == c.index()) return;
+  proto::Elected event;
+  event.set_member(leader_);
+  event.set_term(term_.value());
+  publish_to(c, one->second.session, event);
 }
 
 // --- Queries ---------------------------------------------------------------------------------
@@ -331,7 +246,7 @@ void machine::settle(commit_context& c) {
     member& m = one->second;
     if (!closed.contains(m.session)) continue;
     m.session = {};
-    if (m.stays_ms == 0 && !m.stays_forever) {
+    if (!m.stays()) {
       remove(c, one);
       continue;
     }

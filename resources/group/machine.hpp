@@ -4,6 +4,8 @@
 ///
 /// Invariants: a member is away if, and only if, it has no session; the leader is there (but for
 /// closings that are yet to be settled); a message waits for members of the group only.
+///
+/// Version 1 adds no operation. group.proto says what it corrects.
 #pragma once
 
 #include "resources/group/group.pb.h"
@@ -23,6 +25,7 @@ namespace atomix::resources::group {
 class machine {
  public:
   static constexpr std::string_view type_name = "group";
+  static constexpr unsigned version = 1;
   using commands = op_list<
       proto::Join,
       proto::Leave,
@@ -43,7 +46,8 @@ class machine {
       proto::Term,
       proto::Removed,
       proto::Message,
-      proto::Handled>;
+      proto::Handled,
+      proto::Elected>;
   /// What a group holds at most; more is refused.
   static constexpr std::size_t member_id_bytes_max = 256;
   static constexpr std::size_t members_bytes_max = 16U << 20U;  ///< ids and data of all
@@ -55,6 +59,9 @@ class machine {
   static constexpr std::size_t open_messages_max = 2;
   static constexpr std::size_t messages_max = 10'000;  ///< that are not handled yet
   static constexpr std::size_t message_bytes_max = 16U << 20U;
+  /// Answers are kept until all members have answered, and then make one event.
+  static constexpr std::size_t answers_bytes_max = 24U << 20U;  ///< to one message
+  static constexpr std::size_t kept_bytes_max = 64U << 20U;     ///< of all messages and answers
 
   void apply(commit_context& c, const proto::Join& op);
   void apply(commit_context& c, const proto::Leave& op);
@@ -72,6 +79,7 @@ class machine {
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
+  void on_upgrade(commit_context& c) const { tell_leader(c); }
   void on_loaded();
   auto state() { return std::tie(members_, leader_, term_, messages_, last_receiver_, listeners_); }
 
@@ -84,8 +92,11 @@ class machine {
     index_t stands;  // for the leadership, since then
     std::uint64_t stays_ms = 0;
     bool stays_forever = false;
+    index_t joined_before;  // as its `Join` said
+    [[nodiscard]] bool stays() const { return stays_ms != 0 || stays_forever; }
     auto state() {
-      return std::tie(session, handle, data, joined, stands, stays_ms, stays_forever);
+      return fields(
+          session, handle, data, joined, stands, stays_ms, stays_forever, since<1>(joined_before));
     }
   };
   struct handling {
@@ -108,16 +119,23 @@ class machine {
   [[nodiscard]] static proto::Member to_proto(const members::value_type& one);
   [[nodiscard]] proto::Term term() const;
   template <class Event>
-  void publish_to(commit_context& c, session_id to, const Event& event) const;
+  void publish_to(commit_context& c, session_id to, const Event& event) const {
+    if (!to.is_none()) c.publish(to, encode_op<events>(event));
+  }
 
   /// The one that joined by that handle of the session, or the end.
   [[nodiscard]] members::iterator own(const commit_context& c, std::uint64_t handle);
+  [[nodiscard]] static bool may_replace(
+      const commit_context& c, const proto::Join& op, const member& known);
+  void add(commit_context& c, const std::string& id, member added);
   void remove(commit_context& c, members::iterator one);
   void elect(commit_context& c);
+  void tell_leader(commit_context& c) const;
   [[nodiscard]] std::set<std::string> receivers(const proto::Send& op);
   /// What the member `id` may answer now, of all that wait for it.
   [[nodiscard]] std::set<index_t> open_messages(const std::string& id) const;
   void deliver(commit_context& c, index_t number, const members::value_type& to);
+  [[nodiscard]] bool has_room_for_answer(const message& to, std::size_t bytes) const;
   void handled(commit_context& c, messages::iterator what, const std::string& by, handling how);
   void fail_messages(commit_context& c, const std::string& id);
 

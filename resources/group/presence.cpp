@@ -6,6 +6,8 @@
 
 #include "raft/base/planted.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include <utility>
 
 namespace atomix {
@@ -22,7 +24,11 @@ void group::presence::joined(
   membership_ = std::move(as);
   membership_.set_member(answer.member());
   membership_.set_joined_before(answer.joined());
+  if (membership_.data().empty()) membership_.set_data(answer.kept_data());
   on_message_ = std::move(handler);
+  stands_since_ = index_t{answer.joined()};
+  lost->lose();  // the term of an earlier membership, if this answer has overtaken its removal
+  if (answer.term() != 0) lost->hold(index_t{answer.term()});
   removed->hold(answer.member());
   update_pin();
 }
@@ -31,7 +37,13 @@ void group::presence::left() {
   is_member_ = joins_again_ = false;
   on_message_ = nullptr;
   removed->give_up();
+  lost->give_up();
   update_pin();
+}
+
+void group::presence::resigned(index_t at) {
+  stands_since_ = at;
+  lost->give_up();
 }
 
 void group::presence::wait_for(index_t message, handled_listener end) {
@@ -52,6 +64,11 @@ void group::presence::on_event(index_t at, std::string_view event) {
     if (!waits.empty()) waits.mapped()(*done);
     return;
   }
+  if (const auto e = decode_as<presence_machine::events, presence_proto::Elected>(event)) {
+    if (is_member_ && e->member() == membership_.member() && at > stands_since_)
+      lost->hold(index_t{e->term()});
+    return;
+  }
   const bool is_mine = is_member_ || joins_again_;
   const auto message = decode_as<presence_machine::events, presence_proto::Message>(event);
   if (message && is_mine && message->member() == membership_.member()) return handle(*message);
@@ -60,6 +77,7 @@ void group::presence::on_event(index_t at, std::string_view event) {
   // Of an earlier membership by the same id: the answer to the next join was here first.
   if (at < index_t{membership_.joined_before()}) return;
   is_member_ = joins_again_ = false;
+  lost->lose();
   removed->lose();
   left();
 }
@@ -68,8 +86,8 @@ void group::presence::handle(const proto_message& m) {
   const auto by = session();
   const index_t message{m.message()};
   const auto [known, fresh] = received_.try_emplace(message);
-  if (by == nullptr || (!fresh && known->second.empty())) return;
-  if (!fresh) return answer(message, known->second);
+  if (by == nullptr || (!fresh && !known->second)) return;
+  if (!fresh) return answer(*known->second);
   const auto queue = by->callbacks();
   run_on(queue, [this, alive = shared_from_this(), queue, handler = on_message_, m] {
     absl::StatusOr<std::string> said = std::string{};
@@ -84,20 +102,29 @@ void group::presence::handle(const proto_message& m) {
     op.set_member(m.member());
     op.set_failed(!said.ok());
     op.set_content(said.ok() ? *said : std::string(said.status().message()));
-    answer(index_t{m.message()}, resources::encode_op<presence_machine::commands>(op));
+    answer(op);
   });
 }
 
-// An answer that the cluster refuses is kept, and sent when the message is delivered again.
-void group::presence::answer(index_t message, const std::string& operation) {
-  const auto done = [this, message, operation](const absl::StatusOr<outcome>& reply) {
-    if (certainty_of(reply.status()) == certainty::not_done) {
-      received_[message] = operation;
-    } else {
+// An answer that is refused is kept, and sent when the message is delivered again. One that is too
+// large for a command would be refused each time: the member fails the message instead.
+void group::presence::answer(const proto_reply& reply) {
+  const auto done = [this, reply](const absl::StatusOr<outcome>& result) {
+    const index_t message{reply.message()};
+    if (certainty_of(result.status()) != certainty::not_done) {
       received_.erase(message);
+      return;
     }
+    proto_reply again = reply;
+    if (absl::IsInvalidArgument(result.status())) {
+      again.set_failed(true);
+      again.set_content(
+          absl::StrCat("The member cannot send its answer: ", result.status().message()));
+    }
+    if (again.content().size() < reply.content().size()) return answer(again);
+    received_[message] = reply;
   };
-  send_with_retry(operation, done, nullptr);
+  send_with_retry(resources::encode_op<presence_machine::commands>(reply), done, nullptr);
 }
 
 void group::presence::on_state(session_state state) {
@@ -112,6 +139,7 @@ void group::presence::on_state(session_state state) {
   if (state == session_state::closed) return left();
   if (state == session_state::expired) {
     joins_again_ = joins_again_ || std::exchange(is_member_, false);
+    if (!planted(bug::group_leader_not_told)) lost->lose();
     return update_pin();
   }
   if (joins_again_) join_again();

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,20 +24,25 @@ struct group::presence final : resources::resource_observer {
   using proto_join = resources::group::proto::Join;
   using proto_joined = resources::group::proto::Joined;
   using proto_message = resources::group::proto::Message;
+  using proto_reply = resources::group::proto::Reply;
   using proto_handled = resources::group::proto::Handled;
   using handled_listener = std::function<void(const absl::StatusOr<proto_handled>&)>;
 
-  presence(std::shared_ptr<callback_queue> notices, const std::string& resource)
+  presence(const std::shared_ptr<callback_queue>& notices, const std::string& resource)
       : removed(std::make_shared<resources::loss_notifier<std::string>>(
-          std::move(notices), resource, "An on_removed listener")) {}
+          notices, resource, "An on_removed listener")),
+        lost(std::make_shared<resources::loss_notifier<index_t>>(notices, resource)) {}
 
   void joined(proto_join as, const proto_joined& answer, decltype(group_membership::on_message));
   void left();
+  void resigned(index_t at);
   void updated(std::string data) { membership_.set_data(std::move(data)); }
   void wait_for(index_t message, handled_listener end);
 
   /// Reports the id of a member that was removed. Thread-safe.
   const std::shared_ptr<resources::loss_notifier<std::string>> removed;
+  /// Reports a term that ended with the session or by a removal. Thread-safe.
+  const std::shared_ptr<resources::loss_notifier<index_t>> lost;
 
  private:
   void on_event(index_t at, std::string_view event) override;
@@ -46,17 +52,18 @@ struct group::presence final : resources::resource_observer {
   void withdraw();
   void update_pin();
   void handle(const proto_message& m);
-  void answer(index_t message, const std::string& operation);
+  void answer(const proto_reply& reply);
 
   bool is_pinned_ = false;
   bool is_member_ = false;
   proto_join membership_;  // how to join again
+  index_t stands_since_;   // its last join or resignation: earlier terms are over
   decltype(group_membership::on_message) on_message_;
   bool joins_again_ = false;  // the session expired: in the next one
   bool is_joining_ = false;   // the command for that is in flight
   std::map<index_t, handled_listener> sent_;
-  // Messages that came, until the cluster has the answer: empty while they are handled.
-  std::map<index_t, std::string> received_;
+  // Messages that came, until the cluster has the answer: absent while they are handled.
+  std::map<index_t, std::optional<proto_reply>> received_;
 };
 
 }  // namespace atomix

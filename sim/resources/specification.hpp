@@ -56,6 +56,10 @@ class specification {
   virtual void end_sessions(const std::set<session_id>& sessions) = 0;
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
+  /// The version of the type that is in force; at first the newest.
+  void begin_at(resources::type_version version) { version_ = version; }
+  /// At an entry that turns a later version on, in place of a command.
+  void upgrade_to(resources::type_version version) { on_upgrade(std::exchange(version_, version)); }
   /// Whether this command only takes back what an earlier one did: no resource is made for it.
   [[nodiscard]] virtual bool is_undo(std::string_view operation) const = 0;
   [[nodiscard]] virtual specified_answer query(std::string_view operation) const = 0;
@@ -80,6 +84,7 @@ class specification {
  protected:
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] log_time now() const { return now_; }
+  [[nodiscard]] resources::type_version version() const { return version_; }
 
   void publish(session_id to, std::string event) { events_.push_back({to, std::move(event)}); }
 
@@ -120,9 +125,11 @@ class specification {
 
  private:
   virtual void expire() {}
+  virtual void on_upgrade(resources::type_version /*before*/) {}
 
   index_t index_;
   log_time now_;
+  resources::type_version version_ = resources::newest_version;
   std::vector<specified_event> events_;
 };
 

@@ -73,7 +73,9 @@ specified_machine::specified_machine(
     : resource_{std::move(name), std::string(machine->type_name())},
       machine_(std::move(machine)),
       specification_(specify(resource_.type)),
-      version_(version) {}
+      version_(version) {
+  if (specification_ != nullptr) specification_->begin_at(version);
+}
 
 resources::batch_results specified_machine::run(
     resources::clock_mark mark, std::vector<task> tasks) {
@@ -107,6 +109,8 @@ specified_machine::done specified_machine::specified(
                      : specification_->command(c->session, operation);
   }
   if (removes(tasks)) specification_->remove();
+  if (!tasks.empty() && tasks.back().kind == task_kind::upgraded)
+    specification_->upgrade_to(version_);
   all.events = specification_->take_events();
   sort_by_session(all.events);
   return all;

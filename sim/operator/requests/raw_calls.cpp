@@ -201,7 +201,7 @@ call_script group_script(index_t second_call) {
   // clang-format off
   return {
       join("a", 7, 0), send(10), failing(send(7)), send(6), send(0), failing(send(0)),
-      failing(reply(1)), reply(0), send(10),
+      reply(1), send(10),
       failing(join("b", 8, 1)), join("b", 7, 1), failing(update(16)), raw<machine>(leave), update(8),
       failing(join("", 0, 2), absl::StatusCode::kInvalidArgument),
       failing(join("c", 0, 0), absl::StatusCode::kFailedPrecondition)};

@@ -107,7 +107,7 @@ const CHECK_WORDS = {
     'A leader keeps its leadership while its session is open.'],
   'handles': ['A public call sent another operation than its arguments ask for, or returned something else than the cluster answered.',
     'Handles pass on arguments, results and events unchanged.'],
-  'group': ['A member of a group got a wrong message or answer, or was reported as removed for no reason.',
+  'group': ['A member of a group got a wrong message or answer, or a wrong report about its removal or its leadership.',
     'Members get their messages until they leave or are removed, and senders get their answers.'],
   'tasks': ['A worker got a wrong task, or a task was reported as done although no worker had done it.',
     'Workers get the tasks that the cluster assigns to them. A task is done when a worker has reported it.'],

@@ -53,7 +53,7 @@ std::vector<group_reply> answers_in(std::uint64_t message, const any_message& ev
 }
 
 // Members of few ids, so that they meet; some of them stay when their session ends. The data of a
-// member begins with the name of its client.
+// member begins with the name of its client, unless it has joined without any.
 class group_calls final : public calls_of<group, resources::group::machine> {
  public:
   using calls_of::calls_of;
@@ -62,8 +62,12 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     calls_of::bind(session);
     member_.reset();
     removals_ = it().on_removed([this](const std::string& id) { on_removed(id); });
+    losses_ = it().on_lost([this](index_t term) { on_lost(term); });
   }
+  void session_over() override { expect_no_term("its session has ended"); }
   void unbind() override {
+    states_.cancel();
+    losses_.cancel();
     removals_.cancel();
     calls_of::unbind();
   }
@@ -77,7 +81,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       case 1:
         return update(text);
       case 2:
-        return command<group_proto::Resign, group_proto::Answer>().from(it().resign());
+        return resign();
       case 3:
         return command<group_proto::Remove, group_proto::Answer>(id).from(it().remove_member(id));
       case 4:
@@ -98,10 +102,17 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   // A member is in the group until it leaves, or is told that it was removed.
   void look() override {
     const auto is_final = [this](const std::vector<group_member>& all) {
-      std::vector<std::pair<std::string, std::string>> own;
-      for (const group_member& m : all)
-        if (!m.is_away && m.data.starts_with(parts().client + ":")) own.emplace_back(m.id, m.data);
-      return member_ ? own.size() == 1 && own.front() == *member_ : own.empty();
+      bool is_there = false;
+      for (const group_member& m : all) {
+        if (m.is_away) continue;
+        if (member_ && m.id == member_->first) {
+          is_there = member_->second.empty() || member_->second == m.data;
+          continue;
+        }
+        const bool may_be_kept = parts().notes.contains("without data: " + m.id);
+        if (m.data.starts_with(parts().client + ":") && !may_be_kept) return false;
+      }
+      return is_there == member_.has_value();
     };
     look_at(it().members(consistency::atomic), "the group and its member disagree", is_final);
   }
@@ -118,7 +129,16 @@ class group_calls final : public calls_of<group, resources::group::machine> {
 
  private:
   [[nodiscard]] listening observe_events() override {
+    const auto on_state = [this](session_state state) {
+      is_expired_ = state == session_state::expired;
+      if (state == session_state::closed) term_ = {};
+    };
+    states_ = {monitor(), monitor()->watch_state(on_state)};
     return monitor()->observe([this](index_t at, const any_message& event) {
+      const auto* elected = message_as<group_proto::Elected>(event);
+      const bool is_news = member_ && at > joined_ && !may_hear_old_term_;
+      if (elected != nullptr && is_news && elected->member() == member_->first)
+        term_ = index_t{elected->term()};
       const auto* gone = message_as<group_proto::Removed>(event);
       removed_ = gone != nullptr && at > joined_ ? gone->member() : "";
       if (const auto* e = message_as<group_proto::Message>(event)) message_ = as_text(*e);
@@ -130,10 +150,15 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     const auto id = as.id.empty() ? std::nullopt : std::optional{as.id};
     const auto stays = is_forever ? std::chrono::milliseconds{} : as.stays;
     auto expected = command<group_proto::Join>(id, as.data, stays, is_forever, 0);
-    expected.gives<group_proto::Joined>([data = as.data](const group_proto::Joined& r) {
-      return text_of_all(r.member(), data, r.joined(), false);
+    expected.gives<group_proto::Joined>([this, data = as.data](const group_proto::Joined& r) {
+      term_ = index_t{r.term()};
+      may_hear_old_term_ = false;
+      return text_of_all(r.member(), data.empty() ? r.kept_data() : data, r.joined(), false);
     });
+    if (as.data.empty()) parts().notes.insert("without data: " + as.id);
+    is_joining_ = true;
     expected.from(it().join(std::move(as)), [this](const absl::StatusOr<group_member>& joined) {
+      is_joining_ = false;
       if (!joined.ok()) return;
       member_ = {joined->id, joined->data};
       joined_ = joined->joined;
@@ -142,8 +167,33 @@ class group_calls final : public calls_of<group, resources::group::machine> {
 
   void leave() {
     command<group_proto::Leave, group_proto::Answer>().from(it().leave(), [this](const auto& left) {
-      if (certainty_of(left.status()) != certainty::not_done) member_.reset();
+      if (certainty_of(left.status()) == certainty::not_done) return;
+      member_.reset();
+      term_ = {};
     });
+  }
+
+  void resign() {
+    command<group_proto::Resign, group_proto::Answer>().from(
+        it().resign(), [this](const absl::StatusOr<bool>& resigned) {
+          // The answer may have overtaken the event of the term that it ends.
+          if (resigned.value_or(false) && std::exchange(term_, {}).is_none())
+            may_hear_old_term_ = true;
+        });
+  }
+
+  // The answer to a join may have overtaken the event of a removal.
+  void on_lost(index_t term) {
+    const index_t known = std::exchange(term_, {});
+    const bool has_cause = is_expired_ || !removed_.empty() || is_joining_;
+    if (!has_cause || (!known.is_none() && known != term))
+      by().report(
+          "group", absl::StrCat("term ", term.value(), " was reported as lost, but is not"));
+  }
+
+  void expect_no_term(const char* why) {
+    if (!std::exchange(term_, {}).is_none())
+      by().report("group", absl::StrCat("a leader was not told that ", why));
   }
 
   void update(const std::string& data) {
@@ -159,6 +209,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
                            || is_lasting_refusal(monitor()->last_own_reply());
     if (!has_cause || !member_ || member_->first != id)
       by().report("group", absl::StrCat("the member ", id, " was reported as removed, but is not"));
+    expect_no_term("it was removed");
     member_.reset();
   }
 
@@ -253,12 +304,19 @@ class group_calls final : public calls_of<group, resources::group::machine> {
         return answer(m, refuses);
       };
     }
+    if (chance.chance(1, 8)) as.data.clear();
     return as;
   }
 
   std::optional<std::pair<std::string, std::string>> member_;  // id and data, as the handle told
   index_t joined_;
+  bool is_joining_ = false;
+  index_t term_;  // that it is known to lead in
+  bool may_hear_old_term_ = false;
+  bool is_expired_ = false;
+  listening states_;
   listening removals_;
+  listening losses_;
   // Of the last events of the session:
   std::string removed_;
   std::string message_;

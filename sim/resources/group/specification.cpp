@@ -75,7 +75,8 @@ class group_specification final : public specification_with_listeners<
     index_t candidate_since;
     std::uint64_t stays_ms = 0;
     bool stays_forever = false;
-    std::optional<log_time> ends;  // if away: when it is removed
+    std::optional<log_time> ends;     // if away: when it is removed
+    std::uint64_t joined_before = 0;  // noted since version 1
   };
   struct sent_message {
     session_id sender;
@@ -90,20 +91,37 @@ class group_specification final : public specification_with_listeners<
     if (id.empty() || id.size() > group_machine::member_id_bytes_max || !is_utf8(id))
       return refused(absl::StatusCode::kInvalidArgument);
     const bool is_there = members_.contains(id) && !members_[id].session.is_none();
-    if (own(from, m) || (is_there && members_[id].joined.value() != m.joined_before()))
+    if (own(from, m) || (is_there && !is_same_client(members_[id], from, m)))
       return refused(absl::StatusCode::kFailedPrecondition);
+    const member old = members_[id];
     members_[id] = {
         from, m.handle(), m.data(), index(), index(), m.stays_ms(), m.stays_forever(), {}};
+    group_proto::Joined reply;
+    if (version() >= 1) {
+      members_[id].joined_before = m.joined_before();
+      if (m.data().empty() && (old.stays_ms != 0 || old.stays_forever)) {
+        members_[id].data = old.data;
+        reply.set_kept_data(old.data);
+      }
+      if (leader_ == id) leader_.clear();
+    }
     group_proto::Entered event;
     *event.mutable_member() = told(id);
     tell_listeners(event);
     elect();
     for (const std::uint64_t number : open_messages(id))
       deliver(number, id);
-    group_proto::Joined reply;
     reply.set_member(id);
     reply.set_joined(index().value());
+    if (version() >= 1 && leader_ == id) reply.set_term(term_.value());
     return with(reply);
+  }
+  /// It names that membership, or repeats in a newer session the join that made it.
+  [[nodiscard]] static bool is_same_client(
+      const member& there, session_id from, const group_proto::Join& m) {
+    if (m.joined_before() == 0) return false;
+    return m.joined_before() == there.joined.value()
+           || (m.joined_before() == there.joined_before && from > there.session);
   }
   specified_answer apply(session_id from, const group_proto::Leave& m) {
     const auto id = own(from, m);
@@ -166,6 +184,18 @@ class group_specification final : public specification_with_listeners<
     leader_ = next;
     if (!next.empty()) term_ = std::max(index(), term_.next());  // each term is new
     tell_listeners(term());
+    if (version() >= 1) tell_elected();
+  }
+  void on_upgrade(resources::type_version before) override {
+    if (before == 0) tell_elected();
+  }
+  /// A member that has just joined has it in the answer.
+  void tell_elected() {
+    if (leader_.empty() || members_[leader_].joined == index()) return;
+    group_proto::Elected event;
+    event.set_member(leader_);
+    event.set_term(term_.value());
+    tell(members_[leader_].session, event);
   }
   void expire() override {
     std::vector<std::pair<log_time, index_t>> over;  // members and messages

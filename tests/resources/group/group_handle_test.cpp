@@ -147,6 +147,40 @@ TEST_F(group_handle, keeps_messages_for_members_that_come_back) {
   EXPECT_EQ(got, "hello");
 }
 
+TEST_F(group_handle, keeps_the_data_of_a_member_that_stays) {
+  group_membership m = as("ada", "host-1");
+  m.stays = group_membership::always;
+  ok(there.join(m));
+  replica.close(yours);
+  EXPECT_EQ(ok(here.join(as("ada"))).data, "host-1");
+  replica.expire(mine);
+  replica.reopen(mine);
+  EXPECT_EQ(members(), "ada=host-1 ") << "it has not stayed this time, and brings the data again";
+}
+
+TEST_F(group_handle, tells_its_leader_when_the_term_is_lost) {
+  std::vector<index_t> lost;
+  const listening ears = here.on_lost([&lost](index_t term) { lost.push_back(term); });
+  ok(here.join(as("ada")));
+  const index_t first = ok(here.leader()).term;
+  ok(there.join(as("bob")));
+  replica.expire(mine);
+  EXPECT_EQ(lost, std::vector{first});
+  replica.reopen(mine);
+  EXPECT_TRUE(ok(there.resign()));
+  const index_t second = ok(here.leader()).term;
+  EXPECT_TRUE(ok(there.remove_member("ada")));
+  EXPECT_EQ(lost, (std::vector{first, second}));
+}
+
+TEST_F(group_handle, reports_no_loss_after_a_resignation) {
+  const listening ears = here.on_lost([](index_t term) { ADD_FAILURE() << term.value(); });
+  ok(here.join(as("ada")));
+  ok(there.join(as("bob")));
+  EXPECT_TRUE(ok(here.resign()));
+  replica.expire(mine);
+}
+
 TEST(group_partitions, move_only_where_members_come_and_go) {
   group_partitions spread{64, 2};
   EXPECT_EQ(spread.assign({"a", "b", "c"}).size(), 64U);

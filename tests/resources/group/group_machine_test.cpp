@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 #include "tests/resources/machine_fixture.hpp"
@@ -60,6 +61,55 @@ TEST_F(group_machine, lets_a_client_take_its_own_membership_over) {
   EXPECT_TRUE(run.command(2, again).ok());
   run.close(1);
   EXPECT_EQ(members(), 1) << "the session that ended has no member any more";
+}
+
+/// Answers whether the client is let in again after the answer to its second join was lost.
+template <class Machine>
+bool takes_third_join(machine_fixture<Machine>& run) {
+  proto::Join op = group_machine::joining("a");
+  op.set_joined_before(run.command(1, op).index.value());
+  EXPECT_TRUE(run.command(2, op).ok());
+  return run.command(3, op).ok();
+}
+
+TEST_F(group_machine, lets_a_client_join_again_whose_last_answer_was_lost) {
+  EXPECT_TRUE(takes_third_join(run));
+  EXPECT_EQ(run.look<proto::Term>(1, proto::GetTerm{}).term(), run.index().value()) << "a new term";
+  EXPECT_FALSE(run.command(4, joining("a")).ok()) << "another client";
+}
+
+/// Sends one message to `count` members, which each answer with `bytes`. Returns how many failed.
+template <class Machine>
+int failed_answers(machine_fixture<Machine>& run, std::uint64_t count, std::size_t bytes) {
+  for (std::uint64_t i = 1; i <= count; ++i)
+    run.command(i, group_machine::joining(std::to_string(i)));
+  proto::Send message;
+  message.set_content(std::string(machine::message_bytes_max, 'x'));
+  proto::Reply answer;
+  answer.set_message(run.command(99, message).index.value());
+  answer.set_content(std::string(bytes, 'x'));
+  for (std::uint64_t i = 1; i <= count; ++i) {
+    answer.set_member(std::to_string(i));
+    if (!run.command(i, answer).ok()) return -1;
+  }
+  const auto events = run.template take<proto::Handled>(99);
+  return static_cast<int>(std::ranges::count_if(events.at(0).members(), &proto::Handling::failed));
+}
+
+TEST_F(group_machine, takes_answers_while_it_is_full_and_fails_those_beyond_one_event) {
+  EXPECT_EQ(failed_answers(run, 8, machine::answers_bytes_max / 6), 2);
+  EXPECT_TRUE(run.command(99, proto::Send{}).ok());
+}
+
+struct machine_of_version_0 : machine {
+  static constexpr unsigned version = 0;
+};
+
+TEST(group_machine_of_version_0, replays_old_entries_as_they_were) {
+  machine_fixture<machine_of_version_0> joins;
+  EXPECT_FALSE(takes_third_join(joins));
+  machine_fixture<machine_of_version_0> answers;
+  EXPECT_EQ(failed_answers(answers, 1, 1), -1) << "a full group refuses an answer";
 }
 
 TEST_F(group_machine, refuses_ids_that_are_no_names) {
