@@ -95,6 +95,12 @@ constexpr zoo_entry zoo_entries[] = {
     {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
     {"M86", bug::copied_state_votes, 2, "copied-state-votes", "a faulty member and a copy of its state outvote the healthy member", "", {}},
     {"M87", bug::copied_snapshot_kept, 2, "copied-snapshot-kept", "a snapshot from a member that is found to differ is used at the next start", "", {}},
+    {"M88", bug::bus_error_repeats_message, 2, "bus-error-repeats-message", "a message goes to the next consumer if the first answers with not_found", "", {}},
+    {"M89", bug::expired_cache_answers, 1, "expired-cache-answers", "a cache goes on answering after its session has ended", "", {}},
+    {"M90", bug::cache_waits_for_callbacks, 2, "cache-waits-for-callbacks", "a cache is not filled while a callback runs", "", {}},
+    {"M91", bug::full_group_refuses_answers, 2, "full-group-refuses-answers", "a full group refuses the answers that would make room", "", {}},
+    {"M92", bug::own_session_blocks_join, 2, "own-session-blocks-join", "a member cannot join again while its own unconfirmed membership lasts", "Dubbo #5135", {}},
+    {"M93", bug::group_leader_not_told, 2, "group-leader-not-told", "the leader of a group is not told that its session has expired", "", {}},
 };
 // clang-format on
 

@@ -50,6 +50,7 @@ class handle_drill {
     use_codecs();
     move_a_hold();
     fill_a_cache();
+    fill_a_cache_while_callbacks_wait();
     drop_a_bus();
     delay_callbacks();
     keep_queues_for_a_wrong_name();
@@ -137,6 +138,14 @@ class handle_drill {
     cluster_.value_of("filling a cache", cache.ready());
     cluster_.expect(
         "a cache has all entries", cache.entries().value_or(map<>::entry_list{}) == written);
+  }
+
+  void fill_a_cache_while_callbacks_wait() const {
+    actors::session_options options;
+    options.callbacks = std::make_shared<waiting_callbacks>();
+    const auto cache = map<>{cluster_.connect(options), "m"}.cache();
+    cluster_.value_of("filling a cache while the callbacks wait", cache.ready());
+    cluster_.expect("that cache has the entry", cache.get("k").value_or(std::nullopt) == "1");
   }
 
   void drop_a_bus() const {
@@ -274,6 +283,7 @@ void run_handle_drill(operator_context& context, prng chance) {
   };
   drill_cluster cluster{context};
   if (cluster.found(1, with_tiny_maps)) handle_drill{cluster, chance}.play();
+  if (!context.world.halted()) run_messaging_drill(context);
 }
 
 }  // namespace atomix::sim

@@ -25,7 +25,8 @@ void run_difference_drill(operator_context& context, prng chance);
 void run_callback_drill(operator_context& context, prng chance);
 /// A share of the runs of `run_request_drill`.
 void run_peer_drill(operator_context& context, prng chance);
-// Parts of `run_upgrade_drill` and of `run_difference_drill`.
+// Parts of `run_handle_drill`, of `run_upgrade_drill` and of `run_difference_drill`.
+void run_messaging_drill(operator_context& context);
 void run_migration_drill(operator_context& context);
 void run_copied_state_drill(operator_context& context);
 
