@@ -74,7 +74,7 @@ specified_machine::specified_machine(
       machine_(std::move(machine)),
       specification_(specify(resource_.type)),
       version_(version) {
-  if (specification_ != nullptr) specification_->use_version(version);
+  if (specification_ != nullptr) specification_->begin_at(version);
 }
 
 resources::batch_results specified_machine::run(
@@ -102,7 +102,6 @@ specified_machine::done specified_machine::specified(
     if (t.kind == task_kind::session_closed) ended.insert(t.session);
   }
   if (!ended.empty()) specification_->end_sessions(ended);
-  specification_->use_version(version_);
   if (const task* const c = command_of(tasks)) {
     const std::string_view operation = c->operation.view();
     all.answer = version_ < first_version_with(resource_.type, operation)
@@ -110,6 +109,8 @@ specified_machine::done specified_machine::specified(
                      : specification_->command(c->session, operation);
   }
   if (removes(tasks)) specification_->remove();
+  if (!tasks.empty() && tasks.back().kind == task_kind::upgraded)
+    specification_->upgrade_to(version_);
   all.events = specification_->take_events();
   sort_by_session(all.events);
   return all;

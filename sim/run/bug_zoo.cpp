@@ -95,12 +95,18 @@ constexpr zoo_entry zoo_entries[] = {
     {"M85", bug::finish_answered_early, 2, "finish-answered-early", "an upgrade is reported as finished before that is committed", "", {}},
     {"M86", bug::copied_state_votes, 2, "copied-state-votes", "a faulty member and a copy of its state outvote the healthy member", "", {}},
     {"M87", bug::copied_snapshot_kept, 2, "copied-snapshot-kept", "a snapshot from a member that is found to differ is used at the next start", "", {}},
+    {"M88", bug::bus_error_repeats_message, 2, "bus-error-repeats-message", "a message goes to the next consumer if the first answers with not_found", "", {}},
+    {"M89", bug::expired_cache_answers, 1, "expired-cache-answers", "a cache goes on answering after its session has ended", "", {}},
+    {"M90", bug::cache_waits_for_callbacks, 2, "cache-waits-for-callbacks", "a cache is not filled while a callback runs", "", {}},
+    {"M91", bug::full_group_refuses_answers, 2, "full-group-refuses-answers", "a full group refuses the answers that would make room", "", {}},
+    {"M92", bug::own_session_blocks_join, 2, "own-session-blocks-join", "a member cannot join again while its own unconfirmed membership lasts", "Dubbo #5135", {}},
+    {"M93", bug::group_leader_not_told, 2, "group-leader-not-told", "the leader of a group is not told that its session has expired", "", {}},
     {"M94", bug::task_retried_at_once, 1, "task-retried-at-once", "a failed task is tried again without a pause", "", {}},
     {"M95", bug::broken_worker_gets_retries, 2, "broken-worker-gets-retries", "a worker that keeps failing gets retries, although another one does not fail", "", {}},
     {"M96", bug::unstarted_try_counts, 2, "unstarted-try-counts", "a task loses a try to a worker that never started it", "", {}},
     {"M97", bug::huge_reason_sent, 2, "huge-reason-sent", "a worker keeps its task for ever if the error text is too large to be sent", "", {}},
-    {"M100", bug::queries_not_sliced, 2, "queries-not-sliced", "all queries that wait are answered before the next heartbeat is sent", "", {}},
-    {"M101", bug::queries_in_order_of_arrival, 2, "queries-in-order-of-arrival", "a query waits for all earlier queries of another client", "", {}},
+    {"M98", bug::queries_not_sliced, 2, "queries-not-sliced", "all queries that wait are answered before the next heartbeat is sent", "", {}},
+    {"M99", bug::queries_in_order_of_arrival, 2, "queries-in-order-of-arrival", "a query waits for all earlier queries of another client", "", {}},
 };
 // clang-format on
 

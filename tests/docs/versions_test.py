@@ -36,7 +36,11 @@ class Versions(unittest.TestCase):
         self.assertEqual(found(r" wire_version = (\d+)", "net/*.hpp"), [WIRE_FORMATS[-1]], REMEDY)
 
     def test_features(self):
-        self.assertCountEqual(found(r' feature_\w+ =\s+"(.*)"', "actors/**/*.hpp"), names_in(FEATURES), REMEDY)
+        features = found(r' feature_\w+ =\s+"(.*)"', "actors/**/*.hpp")
+        for name in names_in(TYPES):
+            for newest in found(r"static constexpr \w+ version = (\d+);", f"resources/{name}/machine.hpp"):
+                features += [f"version {number} of {name}" for number in range(1, int(newest) + 1)]
+        self.assertCountEqual(features, names_in(FEATURES), REMEDY)
 
     def test_resource_types(self):
         self.assertCountEqual(found(r"(\w+)::machine[,>]", "resources/catalog.hpp"), names_in(TYPES), REMEDY)
