@@ -36,6 +36,14 @@ bool waits_for_events(
   return !q.awaited->empty();
 }
 
+bool must_wait(
+    const log_applier& state, index_t read_index, query_order& q, applied_output& reminder) {
+  if (!waits_for_log(state, read_index, q) && !waits_for_events(state.sessions(), q, reminder))
+    return false;
+  sometimes(probe::query_waits);
+  return true;
+}
+
 }  // namespace
 
 void waiting_queries::forget(net::connection_id connection) {
@@ -50,13 +58,11 @@ applied_output waiting_queries::release(const log_applier& state, query_turns& r
   for (query_orders& batch : std::exchange(batches_, {})) {
     query_orders later{batch.at_least, {}};
     for (query_order& q : batch.queries) {
-      if (waits_for_log(state, batch.at_least, q)
-          || waits_for_events(state.sessions(), q, reminder)) {
-        sometimes(probe::query_waits);
-        later.queries.push_back(std::move(q));
-      } else {
+      if (!must_wait(state, batch.at_least, q, reminder)) {
         ready.add(std::move(q));
+        continue;
       }
+      later.queries.push_back(std::move(q));
     }
     if (!later.queries.empty()) batches_.push_back(std::move(later));
   }

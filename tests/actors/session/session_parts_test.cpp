@@ -22,7 +22,8 @@ wire::ServerHello hello_led_by(std::uint64_t leader) {
 struct lone_client : testing::Test {
   recording_network network;
   silent_handler handler;
-  session_mailbox mailbox{{.servers = {{"a", 1}}, .cluster = {}, .callbacks = {}, .notices = {}}};
+  session_mailbox mailbox{
+      {.servers = {{"a", 1}}, .cluster = {}, .callbacks = {}, .notices = {}, .new_thread = {}}};
   std::vector<certainty> outcomes;
 
   session_call command() {
