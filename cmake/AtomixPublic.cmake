@@ -53,6 +53,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/machine/machine_check.hpp
     resources/machine/state_hash.hpp
     resources/machine/versions.hpp
+    resources/map/layered_map.hpp
     resources/state/frozen_map.hpp
     resources/state/large_map.hpp
     resources/state/lookup_cache.hpp

@@ -9,8 +9,8 @@
 
 namespace atomix::actors::health_rules {
 
-/// It names both of two members that differ, unless one has stopped and differs from more members.
-/// One that still runs may be right, although it is in the minority.
+/// It names both of two members that differ, unless one does not answer and differs from more
+/// members. One that still answers may be right, although it is in the minority.
 [[nodiscard]] std::vector<health_finding> faults_of_machines(const std::vector<server>& servers);
 
 }  // namespace atomix::actors::health_rules

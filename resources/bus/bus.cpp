@@ -176,7 +176,8 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
   op.set_topic(topic);
   listening service;
   if (const std::shared_ptr<direct_port> port = exchange_->port) {
-    op.set_address(port->registry().address_of(name()));
+    const std::string own = exchange_->own_address();
+    op.set_address(own.empty() ? port->registry().address_of(name()) : own);
     const std::string service_name = exchange_->service_of(topic);
     const std::uint64_t number = port->registry().add(
         *port,

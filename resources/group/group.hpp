@@ -112,6 +112,7 @@ class group : public handle {
   /// notices that before the cluster, so there is no other leader yet. Not after `resign` or
   /// `leave`. If the last term was lost while there was no listener, `listener` is called at once,
   /// on this thread. It never waits for a running callback.
+  /// Requires `version 1 of group`: until an upgraded cluster has it, `listener` is not called.
   [[nodiscard]] listening on_lost(const std::function<void(index_t term)>& listener) const;
 
   /// Sends to all members, and is ready when each has answered, in the order of their ids. Members

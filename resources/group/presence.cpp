@@ -110,6 +110,8 @@ void group::presence::handle(const proto_message& m) {
 // large for a command would be refused each time: the member fails the message instead.
 void group::presence::answer(const proto_reply& reply) {
   const auto done = [this, reply](const absl::StatusOr<outcome>& result) {
+    // A closed session refuses at once, on the caller's thread.
+    if (absl::IsFailedPrecondition(result.status())) return;
     const index_t message{reply.message()};
     if (certainty_of(result.status()) != certainty::not_done) {
       received_.erase(message);

@@ -11,19 +11,19 @@
 namespace atomix {
 namespace {
 
-constexpr absl::string_view unknown_mark = "atomix/unknown-outcome";
 constexpr absl::string_view room_mark = "atomix/too-many-at-once";
 
 }  // namespace
 
 certainty certainty_of(const absl::Status& status) {
   if (status.ok()) return certainty::done;
-  return status.GetPayload(unknown_mark).has_value() ? certainty::unknown : certainty::not_done;
+  return status.GetPayload(unknown_outcome_payload).has_value() ? certainty::unknown
+                                                                : certainty::not_done;
 }
 
 absl::Status unknown_outcome(absl::Status status) {
   ATOMIX_CHECK(!status.ok(), "only a failure can have an unknown outcome");
-  status.SetPayload(unknown_mark, absl::Cord());
+  status.SetPayload(unknown_outcome_payload, absl::Cord());
   return status;
 }
 

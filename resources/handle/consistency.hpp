@@ -27,6 +27,9 @@ enum class certainty : std::uint8_t {
 /// `unknown_outcome` is `unknown`; everything else was refused before it took effect.
 [[nodiscard]] certainty certainty_of(const absl::Status& status);
 
+/// The key of the payload that `unknown_outcome` sets.
+inline constexpr const char* unknown_outcome_payload = "atomix/unknown-outcome";
+
 /// Marks `status` (not ok) as a failure of a call that may have taken effect.
 [[nodiscard]] absl::Status unknown_outcome(absl::Status status);
 

@@ -11,7 +11,7 @@
 namespace atomix::resources {
 namespace {
 
-constexpr absl::string_view service_mark = "atomix/error-of-service";
+constexpr absl::string_view service_mark = "error of service";
 
 bool is_refusal_of_request(const absl::Status& status) {
   const absl::Status plain{status.code(), status.message()};
@@ -36,8 +36,10 @@ absl::Status error_of_service(const absl::Status& returned) {
   absl::Status error{returned.code(), absl::StrCat(prefix, returned.message())};
   const bool is_thrown =
       absl::IsInternal(error) && absl::StartsWith(error.message(), "A consumer threw ");
-  if (!is_thrown) error.SetPayload(service_mark, absl::Cord());
-  return unknown_outcome(error);
+  error = unknown_outcome(error);
+  // In the same payload: Abseil prints several in an order that differs between runs.
+  if (!is_thrown) error.SetPayload(unknown_outcome_payload, absl::Cord(service_mark));
+  return error;
 }
 
 absl::Status error_of_peer(const absl::Status& received) {
@@ -45,7 +47,7 @@ absl::Status error_of_peer(const absl::Status& received) {
 }
 
 bool is_error_of_service(const absl::Status& status) {
-  return status.GetPayload(service_mark).has_value();
+  return status.GetPayload(unknown_outcome_payload) == absl::Cord(service_mark);
 }
 
 }  // namespace atomix::resources

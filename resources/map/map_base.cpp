@@ -180,7 +180,7 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
   using resources::map_copy;
   std::shared_ptr<invoker> by = std::make_shared<resources::without_callback_queue>(session());
   if (planted(bug::cache_waits_for_callbacks)) by = session();
-  const auto read = [by, of = resource_name{name(), type()}](
+  const auto read = [by, owner = session(), of = resource_name{name(), type()}](
                         const bytes& after, std::size_t count) {
     map_proto::Scan op;
     op.set_keys(true);

@@ -16,8 +16,9 @@ namespace atomix {
 
 /// The entries of a map in the memory of this process. It is filled at first, follows each change,
 /// and is filled anew after an outage or a deletion. Reading it costs no request, and shows the
-/// state after the last event. That may be stale, even for this client's own writes. Without a
-/// session it gives errors. Thread-safe. Moves, does not copy.
+/// state after the last event. That may be stale, even for this client's own writes, or ahead of
+/// the event that a listener is given. Without a session it gives errors. Thread-safe. Moves, does
+/// not copy.
 template <class K, class V>
 class map_cache {
  public:

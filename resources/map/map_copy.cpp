@@ -19,7 +19,7 @@ void map_copy::watch(const std::shared_ptr<invoker>& session) {
     if (state == session_state::expired) {
       self->invalidate(
           absl::UnavailableError("The session has expired, so the copy of the map is out of date. "
-                                 "The next session fills it again."));
+                                 "It is filled again if the client opens another session."));
     } else if (state == session_state::closed) {
       self->invalidate(absl::FailedPreconditionError(
           "The session is closed, so the copy of the map is out of date."));
@@ -46,9 +46,10 @@ absl::Status map_copy::why_not_filled() const {
 
 void map_copy::begin() {
   std::uint64_t reading = 0;
+  std::shared_ptr<const void> old;
   {
     const std::lock_guard lock{mutex_};
-    if (!planted(bug::refilled_cache_keeps_keys)) entries_.clear();
+    if (!planted(bug::refilled_cache_keeps_keys)) old = entries_.take_all();
     changed_.clear();
     last_.reset();
     ended_ = absl::OkStatus();
@@ -56,6 +57,7 @@ void map_copy::begin() {
     if (std::exchange(is_reported_, false)) filled_ = promise<void>{callbacks_};
     reading = ++reading_;
   }
+  run_on(callbacks_, [last = std::move(old)] {});
   read_on(reading, std::nullopt, entries_at_once);
 }
 
@@ -75,7 +77,7 @@ void map_copy::take(std::uint64_t reading, std::size_t count, const absl::Status
     if (reading != reading_ || is_filled_) return;
     if (next.ok()) {
       for (const auto& [key, value] : *next)
-        if (!changed_.contains(key)) entries_[key] = value;
+        if (!changed_.contains(key)) entries_.set(key, value);
       if (!next->empty()) last_ = next->back().first;
       is_filled_ = next->size() < count;
       if (is_filled_) changed_.clear();
@@ -102,23 +104,21 @@ void map_copy::report(const absl::Status& how) {
 void map_copy::change(const std::string& key, const std::optional<std::string>& value) {
   const std::lock_guard lock{mutex_};
   if (!is_filled_) changed_.insert(key);
-  if (value) {
-    entries_[key] = *value;
-  } else {
-    entries_.erase(key);
-  }
+  entries_.set(key, value);
 }
 
 // All later entries arrive as changes: nothing is left to read.
 void map_copy::clear() {
+  std::shared_ptr<const void> old;
   {
     const std::lock_guard lock{mutex_};
     // Before `begin` the event is for another listener of the session, and later ones may not come.
     if (reading_ == 0 || !ended_.ok()) return;
-    entries_.clear();
+    old = entries_.take_all();
     changed_.clear();
     is_filled_ = true;
   }
+  run_on(callbacks_, [last = std::move(old)] {});
   report(absl::OkStatus());
 }
 
@@ -130,14 +130,19 @@ future<void> map_copy::filled() const {
 absl::StatusOr<std::optional<std::string>> map_copy::get(const std::string& key) const {
   const std::lock_guard lock{mutex_};
   if (!is_filled_) return why_not_filled();
-  const auto found = entries_.find(key);
-  return found == entries_.end() ? std::optional<std::string>{} : found->second;
+  return entries_.get(key);
 }
 
 absl::StatusOr<map_copy::page> map_copy::entries() const {
-  const std::lock_guard lock{mutex_};
+  std::unique_lock lock{mutex_};
   if (!is_filled_) return why_not_filled();
-  return page{entries_.begin(), entries_.end()};
+  const layered_map frozen = entries_.begin_reading();
+  lock.unlock();
+  page all = frozen.all();
+  lock.lock();
+  entries_.end_reading();
+  lock.unlock();
+  return all;
 }
 
 }  // namespace atomix::resources

@@ -5,11 +5,11 @@
 
 #include "resources/handle/future.hpp"
 #include "resources/handle/listening.hpp"
+#include "resources/map/layered_map.hpp"
 
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -23,7 +23,8 @@ namespace atomix::resources {
 /// Reads the map page by page, while changes arrive already. A change is newer than any page that
 /// comes after it, because clients get an event before a query shows its change. So pages never
 /// overwrite it.
-/// It is filled and changed on the session's thread, so that callbacks can wait for it.
+/// It is filled and changed on the session's thread, so that callbacks can wait for it. That thread
+/// neither waits while all entries are read, nor frees them.
 /// Thread-safe.
 class map_copy : public std::enable_shared_from_this<map_copy> {
  public:
@@ -64,8 +65,8 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   const page_reader read_;
   const std::shared_ptr<callback_queue> callbacks_;
   listening states_;
-  mutable std::mutex mutex_;  // guards all below
-  std::map<std::string, std::string> entries_;
+  mutable std::mutex mutex_;       // guards all below
+  mutable layered_map entries_;    // counts its readers
   std::set<std::string> changed_;  // since `begin`, until all pages are there
   std::uint64_t reading_ = 0;      // counts calls of `begin` and `invalidate`
   absl::Status ended_;             // not ok: the session has ended since the last `begin`

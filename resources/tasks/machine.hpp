@@ -93,7 +93,7 @@ class machine {
   }
 
  protected:
-  void retry_at_once_by_default() { times_.pause_ms = 0; }
+  void retry_at_once_by_default() { times_.pause_ms = times_.pause_max_ms = 0; }
 
  private:
   using worker_id = std::pair<session_id, std::uint64_t>;  // the session and its number

@@ -36,9 +36,10 @@ bool machine::assign_retries(commit_context& c) {
   std::uint64_t fewest = std::numeric_limits<std::uint64_t>::max();
   for (auto i = workers_.begin(); i != workers_.end() && fewest != 0; ++i)
     fewest = std::min(fewest, failures_of(i->first.first));
+  const bool may_wait = longest_pause_ms() != 0 && !planted(bug::broken_worker_gets_retries);
   const std::size_t before = retries_.size();
   for (auto worker = idle_.begin(); worker != idle_.end() && !retries_.empty();) {
-    if (failures_of(worker->first) > fewest && !planted(bug::broken_worker_gets_retries)) {
+    if (may_wait && failures_of(worker->first) > fewest) {
       ++worker;
       continue;
     }

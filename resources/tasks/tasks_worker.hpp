@@ -11,13 +11,15 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <tuple>
 
 namespace atomix {
 
 namespace resources {
 /// For an `assigned_task` that a test makes itself.
 [[nodiscard]] inline future<void> never_revoked() {
-  static const promise<void> never;
+  // Not destroyed: that would run its continuations when the program ends.
+  static const auto& never = *new promise<void>;
   return never.get_future();
 }
 }  // namespace resources
@@ -29,10 +31,21 @@ struct assigned_task {
   std::uint64_t tries = 1;  ///< with this one
   T content;
   /// Becomes ready when the handler should stop, because its result no longer counts. A long
-  /// handler polls `is_ready`, or uses `then`. It is ok once the try has ended without that.
-  /// Errors: deadline_exceeded – the time limit; cancelled – the task was cancelled or given back;
+  /// handler polls `is_ready`, or uses `then`. Otherwise it becomes ready, with ok, after the
+  /// handler has returned: a continuation must not refer to the handler's local variables. Errors:
+  /// deadline_exceeded – the time limit; cancelled – the task was cancelled or given back;
   ///         aborted – the session has ended, and another worker may get the task at once.
   future<void> revoked = resources::never_revoked();
+
+  /// For `auto [number, tries, content] = task`.
+  template <std::size_t I>
+  [[nodiscard]] auto& get() {
+    return std::get<I>(std::tie(number, tries, content));
+  }
+  template <std::size_t I>
+  [[nodiscard]] const auto& get() const {
+    return std::get<I>(std::tie(number, tries, content));
+  }
 };
 
 struct worker_options {
@@ -79,3 +92,9 @@ class task_worker {
 };
 
 }  // namespace atomix
+
+template <class T>
+struct std::tuple_size<atomix::assigned_task<T>> : std::integral_constant<std::size_t, 3> {};
+template <std::size_t I, class T>
+struct std::tuple_element<I, atomix::assigned_task<T>>
+    : std::tuple_element<I, std::tuple<atomix::index_t, std::uint64_t, T>> {};

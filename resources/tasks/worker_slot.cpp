@@ -23,6 +23,10 @@ worker_slot::worker_slot(
 
 future<void> worker_slot::begin() {
   start(by_, tasks_);
+  return enlist();
+}
+
+future<void> worker_slot::enlist() {
   proto::Work work;
   work.set_confirms(true);
   const auto on_any = [weak = std::weak_ptr{self()}](std::uint64_t worker, std::string_view event) {
@@ -33,8 +37,18 @@ future<void> worker_slot::begin() {
   subscription made =
       register_for<machine, proto::Dismissed>(by_, tasks_, work, proto::StopWork{}, on_any);
   const std::lock_guard lock{mutex_};
-  registration_ = std::move(made);
+  std::swap(registration_, made);
   return registration_.ready();
+}
+
+// The machine has forgotten the try. If this slot registered again now, it would get a task that it
+// cannot start before the handler returns.
+void worker_slot::withdraw_if_busy() {
+  subscription ended;  // goes outside the lock
+  const std::lock_guard lock{mutex_};
+  if (current_ == nullptr) return;
+  ended = std::move(registration_);
+  is_withdrawn_ = true;
 }
 
 future<void> worker_slot::finish() {
@@ -60,6 +74,7 @@ void worker_slot::abandon() {
 }
 
 void worker_slot::on_event(index_t /*at*/, std::string_view event) {
+  if (decode_as<machine::events, proto::Dismissed>(event)) return withdraw_if_busy();
   const auto e = decode_as<machine::events, proto::Revoked>(event);
   const shared_attempt now = e ? current() : nullptr;
   if (!e || !now || e->listener() != now->task.listener() || e->task() != now->task.task()) return;
@@ -74,6 +89,7 @@ void worker_slot::on_state(session_state state) {
     const std::lock_guard lock{mutex_};
     next_.reset();
   }
+  if (state == session_state::expired) withdraw_if_busy();
   if (const auto now = current())
     now->revoked.set(absl::AbortedError("The worker's session ended."));
 }
@@ -164,11 +180,17 @@ void worker_slot::report(const shared_attempt& now, const absl::Status& how) {
 }
 
 void worker_slot::end_attempt() {
-  shared_attempt ended;  // goes outside the lock
-  {
-    const std::lock_guard lock{mutex_};
-    ended = std::exchange(current_, nullptr);
+  std::unique_lock lock{mutex_};
+  while (std::exchange(is_withdrawn_, false) && !stops_) {
+    lock.unlock();
+    static_cast<void>(enlist());
+    lock.lock();
   }
+  const shared_attempt ended = std::exchange(current_, nullptr);
+  auto unused = stops_ ? std::move(work_) : nullptr;
+  lock.unlock();
+  // The destructors of the handler's captures may wait, so they must not run on this thread.
+  if (unused) run_on(by_->callbacks(), [last = std::move(unused)] {});
   advance();
 }
 

@@ -47,6 +47,8 @@ class worker_slot final : public resource_observer, public background_work {
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
 
+  [[nodiscard]] future<void> enlist();
+  void withdraw_if_busy();
   void on_assigned(proto::Assigned task);
   /// Begins the next try or ends the slot, unless a try is under way.
   void advance();
@@ -60,13 +62,14 @@ class worker_slot final : public resource_observer, public background_work {
 
   const std::shared_ptr<invoker> by_;
   const resource_name tasks_;
-  const std::shared_ptr<const task_worker::body> work_;
+  std::shared_ptr<const task_worker::body> work_;  // until the last try has ended
   const std::weak_ptr<callback_queue> thread_;
   const promise<void> finished_;
   mutable std::mutex mutex_;  // guards all below
   subscription registration_;
   shared_attempt current_;
   std::optional<proto::Assigned> next_;  // came while `current_` was under way
+  bool is_withdrawn_ = false;            // it registers again when `current_` ends
   bool stops_ = false;
 };
 

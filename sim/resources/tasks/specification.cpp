@@ -260,7 +260,8 @@ class tasks_specification final
     for (const worker& w : workers_)
       failures.insert(failures_[w.session]);
     for (worker& w : workers_) {
-      if (w.task != 0 || retries_.empty() || failures_[w.session] != *failures.begin()) continue;
+      if (w.task != 0 || retries_.empty()) continue;
+      if (config_.longest_pause_ms() != 0 && failures_[w.session] != *failures.begin()) continue;
       give(w, *retries_.begin());
       deadlines_.erase(any_worker);
     }

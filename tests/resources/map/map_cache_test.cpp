@@ -53,6 +53,26 @@ TEST_F(map_cache_of_a_client, follows_each_change) {
   EXPECT_EQ(*cache.entries(), (entries{{"d", 4}}));
 }
 
+TEST(layered_map, changes_while_earlier_states_are_read) {
+  using strings = std::vector<std::pair<std::string, std::string>>;
+  resources::layered_map m;
+  m.set("a", "1");
+  m.set("c", "1");
+  m.set("e", "1");
+  const resources::layered_map first = m.begin_reading();
+  m.set("a", std::nullopt);
+  m.set("b", "2");
+  m.set("c", "2");
+  const strings later{{"b", "2"}, {"c", "2"}, {"e", "1"}};
+  const resources::layered_map second = m.begin_reading();
+  EXPECT_EQ(first.all(), (strings{{"a", "1"}, {"c", "1"}, {"e", "1"}}));
+  m.end_reading();
+  EXPECT_EQ(m.get("a"), std::nullopt);
+  EXPECT_EQ(second.all(), later);
+  m.end_reading();
+  EXPECT_EQ(m.all(), later);
+}
+
 TEST_F(map_cache_of_a_client, is_filled_anew_after_an_outage) {
   put("a", 1);
   const auto cache = here.cache();

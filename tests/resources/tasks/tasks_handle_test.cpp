@@ -213,6 +213,41 @@ TEST_F(tasks_handle, are_done_by_the_same_workers_after_a_deletion) {
   EXPECT_EQ(done, std::vector{1});
 }
 
+TEST_F(tasks_handle, do_not_go_to_a_worker_whose_handler_outlives_its_session) {
+  const promise<void> slow;
+  const task_worker stuck = there.work([&slow](const task&) { return slow.get_future(); });
+  const future<void> one = here.run(1);
+  replica.expire(yours);
+  replica.reopen(yours);
+  EXPECT_EQ(counts().workers, 0U);
+  EXPECT_EQ(counts().waiting, 1U);
+  slow.set(absl::OkStatus());
+  ok(one);
+  EXPECT_EQ(counts().workers, 1U);
+}
+
+TEST_F(tasks_handle, do_not_go_to_a_worker_whose_handler_outlives_their_list) {
+  const promise<void> slow;
+  const task_worker stuck = there.work([&slow](const task&) { return slow.get_future(); });
+  ok(here.submit(1));
+  ok(here.remove());
+  const future<void> two = here.run(2);
+  EXPECT_EQ(counts().waiting, 1U);
+  slow.set(absl::OkStatus());
+  ok(two);
+}
+
+TEST_F(tasks_handle, that_failed_go_to_any_worker_if_there_are_no_pauses) {
+  const promise<void> never;
+  const task_worker busy = here.work([&never](const task&) { return never.get_future(); });
+  const task_worker flaky = there.work([](const task& t) {
+    const auto& [number, tries, content] = t;
+    return tries == 1 ? absl::UnavailableError("") : absl::OkStatus();
+  });
+  ok(here.submit(1));
+  EXPECT_TRUE(here.run(2).is_ready());
+}
+
 TEST_F(tasks_handle, are_over_with_their_list) {
   const future<void> waits = here.run(1);
   EXPECT_TRUE(there.remove().get().ok());
