@@ -192,7 +192,7 @@ absl::Status segmented_log::make_room(std::uint64_t size) {
   // A batch larger than a segment gets one for itself, which grows.
   const std::uint64_t end = position_ + size + (position_ == 0 ? segment_header_bytes : 0);
   if (end > options_.segment_bytes) sometimes(probe::batch_larger_than_segment);
-  if (end > bytes_limit(std::numeric_limits<std::uint32_t>::max())) {
+  if (segment_header_bytes + size > bytes_limit(std::numeric_limits<std::uint32_t>::max())) {
     return absl::InvalidArgumentError("One write to the log must stay below 4 GiB.");
   }
   if (end <= current_->filled) return absl::OkStatus();

@@ -238,6 +238,7 @@ void run_machine_drill(operator_context& context, prng chance) {
   drill.throw_exceptions();
   if (context.world.halted()) return;  // a recovery would wait for a replay that does not end
   chance.chance(1, 2) ? drill.exhaust_memory() : drill.do_without_snapshots();
+  if (!context.world.halted()) run_embedding_drill(context);
 }
 
 }  // namespace atomix::sim

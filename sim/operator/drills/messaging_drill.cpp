@@ -7,6 +7,7 @@
 #include "resources/bus/bus.hpp"
 #include "resources/group/group.hpp"
 #include "resources/group/machine.hpp"
+#include "resources/handle/direct_errors.hpp"
 
 #include "raft/base/limit.hpp"
 
@@ -52,7 +53,10 @@ class messaging_drill {
 
   void use_several_buses() const {
     open({a_, "shop"});
-    open({a_, "bank"});
+    const bus bank{a_, "bank"};
+    open(bank);
+    const absl::Status twice = cluster_.finish(bank.open("")).status();
+    cluster_.expect_error("a second open", twice, absl::StatusCode::kFailedPrecondition, "already");
     const bus_consumer first = answer_with({a_, "shop"}, "first");
     const bus_consumer other = answer_with({a_, "bank"}, "other");
     bus_consumer second = answer_with({a_, "shop"}, "second");
@@ -87,6 +91,7 @@ class messaging_drill {
     cluster_.expect_error(
         "a refusal that is passed on", error, absl::StatusCode::kNotFound, "answered");
     cluster_.expect("one consumer handles a message", *handled == 1);
+    cluster_.expect("the error is the consumer's", resources::is_error_of_service(error));
     const tiny_limits limits;
     *said = std::string(33, 'x');
     cluster_.expect_error(

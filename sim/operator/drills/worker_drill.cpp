@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Workers that are broken, hang or never start a task, beside a healthy one: no task fails for
-// that.
+// Workers that are broken, hang, stop or never start a task, beside a healthy one: no task fails
+// for that. And the options of a task.
 #include "sim/operator/drills/drill_cluster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 
+#include "resources/handle/without_callback_queue.hpp"
 #include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
+
+#include "raft/base/limit.hpp"
 
 #include <chrono>
 #include <memory>
@@ -58,6 +61,75 @@ class worker_drill {
     never.set(absl::OkStatus());
   }
 
+  /// Without a grace period, which would block the thread.
+  void give_tasks_back() const {
+    const tasks<> list = configured("back", {.tries_max = 1});
+    const future<void> done = list.run("task");
+    const promise<void> never;
+    task_worker first = start_hanging(list, never);
+    cluster_.expect("a worker that stops gives its task back", !first.stop_within({}));
+    const auto closing = cluster_.connect();
+    const task_worker second = start_hanging({closing, "back"}, never);
+    closing->finish_work({});
+    const task_worker last =
+        list.work([](const auto&) { return absl::OkStatus(); }, {.concurrency = 2});
+    cluster_.value_of("a task that was given back twice", done);
+    never.set(absl::OkStatus());
+  }
+
+  void stop_when_overdue() const {
+    const tasks<> list = configured("overdue", {.tries_max = 1, .time_limit = short_time});
+    const future<void> done = list.run("task");
+    const promise<void> never;
+    task_worker worker = start_hanging(list, never);
+    cluster_.context().wait(1 * second);
+    worker.stop_within({});
+    cluster_.expect_error(
+        "an overdue task", cluster_.finish(done), absl::StatusCode::kAborted, "time limit");
+    never.set(absl::OkStatus());
+  }
+
+  void outlive_the_list() const {
+    const tasks<> list{session_, "deleted"};
+    cluster_.value_of("submit", list.submit("task"));
+    const promise<void> never;
+    const task_worker busy = start_hanging(list, never);
+    cluster_.value_of("delete", list.remove());
+    const task_worker idle = list.work([](const auto&) { return absl::OkStatus(); });
+    cluster_.value_of("a task beside a worker that is busy", list.run("task"));
+    never.set(absl::OkStatus());
+  }
+
+  void submit_with_options() const {
+    using enum absl::StatusCode;
+    using clock = std::chrono::system_clock;
+    const tasks<> list{session_, "options"};
+    const auto submit = [this](const tasks<>& to, const task_options& options) {
+      return cluster_.finish(to.submit("task", options)).status();
+    };
+    const index_t number = cluster_.value_of("submit", list.submit("task"));
+    cluster_.expect(
+        "a task that waits is cancelled", cluster_.value_of("cancel", list.cancel(number)));
+    const task_options timed{.at = clock::time_point{} + std::chrono::hours{1}};
+    const tasks<> wrapped{std::make_shared<resources::without_callback_queue>(session_), "options"};
+    cluster_.expect_error("a time", submit(wrapped, timed), kFailedPrecondition, "time of day");
+    actors::session_options with_clock;
+    with_clock.time_of_day = [] {
+      return clock::time_point{};
+    };
+    cluster_.expect_ok("a time", submit({cluster_.connect(with_clock), "options"}, timed));
+    const auto listed = cluster_.value_of("list", list.list());
+    cluster_.expect("it is delayed", listed.size() == 1 && listed[0].stage == task_stage::delayed);
+    const tasks<> closed{std::make_shared<resources::without_callback_queue>(nullptr), "options"};
+    cluster_.expect_error("no session", submit(closed, {}), kFailedPrecondition, "closed");
+    const std::string long_key(257, 'k');
+    cluster_.expect_error("a key", submit(list, {.key = long_key}), kInvalidArgument, "256 bytes");
+    for (const char* key : {"a", "b", "c"})
+      cluster_.expect_ok("a key", submit(list, {.key = key}));
+    const tiny_limits limits;
+    cluster_.expect_error("a key", submit(list, {.key = "d"}), kResourceExhausted, "keys");
+  }
+
   /// As after a restart of the cluster: the session is in the log, and its client has given it up.
   void assign_to_a_worker_that_is_gone() const {
     const tasks<> list = configured("gone", {.tries_max = 1});
@@ -81,6 +153,17 @@ class worker_drill {
     return list;
   }
 
+  /// Returns when its handler has a task, which ends with `end`.
+  [[nodiscard]] task_worker start_hanging(const tasks<>& list, const promise<void>& end) const {
+    const promise<void> started;
+    task_worker worker = list.work([started, end](const auto&) {
+      started.set(absl::OkStatus());
+      return end.get_future();
+    });
+    cluster_.value_of("the start of a task", started.get_future());
+    return worker;
+  }
+
   drill_cluster& cluster_;
   const std::shared_ptr<actors::session> session_ = cluster_.connect();
   const std::shared_ptr<actors::session> other_ = cluster_.connect();
@@ -93,6 +176,10 @@ void run_worker_drill(drill_cluster& cluster) {
   drill.work_beside_a_broken_worker();
   drill.fail_with_a_huge_text();
   drill.exceed_the_time_limit();
+  drill.give_tasks_back();
+  drill.stop_when_overdue();
+  drill.outlive_the_list();
+  drill.submit_with_options();
   drill.assign_to_a_worker_that_is_gone();
 }
 

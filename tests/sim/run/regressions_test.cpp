@@ -284,5 +284,11 @@ TEST(regression, a_replacement_learns_first_during_an_unfinished_upgrade) {
 })json"));
 }
 
+// The log applied its limit for one write to the offset in the segment. With the tiny limits of a
+// drill, a small write stopped the server.
+TEST(regression, a_tiny_limit_of_the_log_is_for_one_write) {
+  clean_run_of_seed(1070);
+}
+
 }  // namespace
 }  // namespace atomix::sim
