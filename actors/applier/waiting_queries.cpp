@@ -36,12 +36,20 @@ bool waits_for_events(
   return !q.awaited->empty();
 }
 
-bool must_wait(
-    const log_applier& state, index_t read_index, query_order& q, applied_output& reminder) {
-  if (!waits_for_log(state, read_index, q) && !waits_for_events(state.sessions(), q, reminder))
-    return false;
-  sometimes(probe::query_waits);
-  return true;
+// Returns those that go on waiting.
+query_orders release_from(
+    query_orders batch, const log_applier& state, query_turns& ready, applied_output& reminder) {
+  query_orders later{batch.at_least, {}};
+  for (query_order& q : batch.queries) {
+    if (waits_for_log(state, batch.at_least, q)
+        || waits_for_events(state.sessions(), q, reminder)) {
+      sometimes(probe::query_waits);
+      later.queries.push_back(std::move(q));
+    } else {
+      ready.add(std::move(q));
+    }
+  }
+  return later;
 }
 
 }  // namespace
@@ -56,14 +64,7 @@ applied_output waiting_queries::release(const log_applier& state, query_turns& r
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are released between runs");
   applied_output reminder;
   for (query_orders& batch : std::exchange(batches_, {})) {
-    query_orders later{batch.at_least, {}};
-    for (query_order& q : batch.queries) {
-      if (!must_wait(state, batch.at_least, q, reminder)) {
-        ready.add(std::move(q));
-        continue;
-      }
-      later.queries.push_back(std::move(q));
-    }
+    query_orders later = release_from(std::move(batch), state, ready, reminder);
     if (!later.queries.empty()) batches_.push_back(std::move(later));
   }
   return reminder;

@@ -102,19 +102,23 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   // A member is in the group until it leaves, or is told that it was removed.
   void look() override {
     const auto is_final = [this](const std::vector<group_member>& all) {
-      bool is_there = false;
-      for (const group_member& m : all) {
-        if (m.is_away) continue;
-        if (member_ && m.id == member_->first) {
-          is_there = member_->second.empty() || member_->second == m.data;
-          continue;
-        }
-        const bool may_be_kept = parts().notes.contains("without data: " + m.id);
-        if (m.data.starts_with(parts().client + ":") && !may_be_kept) return false;
-      }
-      return is_there == member_.has_value();
+      return agrees_with(all);
     };
     look_at(it().members(consistency::atomic), "the group and its member disagree", is_final);
+  }
+
+  [[nodiscard]] bool agrees_with(const std::vector<group_member>& all) {
+    bool is_there = false;
+    for (const group_member& m : all) {
+      if (m.is_away) continue;
+      if (member_ && m.id == member_->first) {
+        is_there = member_->second.empty() || member_->second == m.data;
+        continue;
+      }
+      const bool may_be_kept = parts().notes.contains("without data: " + m.id);
+      if (m.data.starts_with(parts().client + ":") && !may_be_kept) return false;
+    }
+    return is_there == member_.has_value();
   }
 
   [[nodiscard]] subscription listen(
@@ -186,9 +190,10 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   void on_lost(index_t term) {
     const index_t known = std::exchange(term_, {});
     const bool has_cause = is_expired_ || !removed_.empty() || is_joining_;
-    if (!has_cause || (!known.is_none() && known != term))
+    if (!has_cause || (!known.is_none() && known != term)) {
       by().report(
           "group", absl::StrCat("term ", term.value(), " was reported as lost, but is not"));
+    }
   }
 
   void expect_no_term(const char* why) {
