@@ -49,17 +49,19 @@ std::string membership::programs() const {
 
 /// What the member says now, or else what the log has recorded.
 std::set<std::string> membership::offers_of(const raft::configuration& c, node_id member) const {
-  std::set<std::string> offers;
+  const std::set<std::string>* all = nullptr;
   if (member == own_.self) {
-    offers = own_.features;
+    all = &own_.features;
   } else if (const auto there = greeted_.find(member); there != greeted_.end()) {
-    offers = there->second.features;
+    all = &there->second.features;
   } else if (const auto recorded = c.members.find(member); recorded != c.members.end()) {
-    offers = recorded->second.offers;
+    all = &recorded->second.offers;
   }
   // Every further feature needs a log that can name it.
-  if (format_1::is_in_use(c) && !offers.contains(feature_format_2)) return {};
-  std::erase_if(offers, [&c](const std::string& feature) { return is_on(c, feature); });
+  if (all == nullptr || (format_1::is_in_use(c) && !all->contains(feature_format_2))) return {};
+  std::set<std::string> offers;
+  for (const std::string& feature : *all)
+    if (!is_on(c, feature)) offers.insert(offers.end(), feature);
   return logged_features(std::move(offers));
 }
 
