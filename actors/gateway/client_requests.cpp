@@ -11,6 +11,7 @@
 #include "net/request_reader.hpp"
 #include "resources/session.pb.h"
 
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -211,6 +212,7 @@ void forward_query(gateway_self self, query_order order, bool is_atomic) {
       if (self->state.reads.is_in_flight(order)) forward_query(self, order, is_atomic);
     });
   }
+  if (planted(bug::seen_index_ignored) && s.leads()) order.seen = {};
   // The gate goes by the newest configuration, which may not be applied yet.
   if (s.leads()) order.seen = std::max(order.seen, s.roster.mine.configured);
   if (is_atomic) {

@@ -4,7 +4,10 @@
 #include "actors/gateway/client_limits.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace atomix::actors {
@@ -38,6 +41,10 @@ bool read_queue::complete(net::connection_id connection, std::uint64_t id) {
 
 std::optional<std::uint64_t> read_queue::start_read() {
   if (next_.empty()) return std::nullopt;
+  if (planted(bug::query_joins_earlier_read) && !reads_.empty()) {
+    std::ranges::move(std::exchange(next_, {}), std::back_inserter(reads_.rbegin()->second));
+    return std::nullopt;
+  }
   reads_[++last_read_] = std::exchange(next_, {});
   return last_read_;
 }

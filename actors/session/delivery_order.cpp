@@ -4,6 +4,7 @@
 #include "actors/session/complete_call.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <iterator>
@@ -51,7 +52,9 @@ bool delivery_order::deliver_next(pending_calls& calls, const session_mailbox& l
 // with a connection, whereas queries are sent again at once.
 bool delivery_order::deliver_answer() {
   if (answers_.empty()) return false;
-  if (!events_.empty() && events_.begin()->second.index <= answers_.front().index) {
+  const index_t seen = answers_.front().index;
+  const index_t shown = planted(bug::answer_overtakes_event) ? seen : seen.next();
+  if (!events_.empty() && events_.begin()->second.index < shown) {
     sometimes(probe::answer_waits_for_event);
     return false;
   }
@@ -83,7 +86,7 @@ void delivery_order::complete_held_answers() {
 }
 
 bool delivery_order::has_events(std::uint64_t last) const {
-  if (last <= delivered_) return true;
+  if (last <= delivered_ + (planted(bug::lost_last_event_unnoticed) ? 1U : 0U)) return true;
   const auto held = std::distance(events_.begin(), events_.upper_bound(last));
   return static_cast<std::uint64_t>(held) == last - delivered_;
 }

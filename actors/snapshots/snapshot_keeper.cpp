@@ -200,7 +200,7 @@ void on_write_failed(snapshots_self self, const absl::Status& why) {
 void on_written(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
   if (done.is_complete.ok() && !*done.is_complete) return write_next(self, done.what);
-  s.taking = stage::idle;
+  if (done.is_complete.ok() || !planted(bug::failed_snapshot_is_last)) s.taking = stage::idle;
   if (!done.is_complete.ok()) return on_write_failed(self, done.is_complete.status());
   sometimes(probe::snapshot_taken);
   self->state.world.log(

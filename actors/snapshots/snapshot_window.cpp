@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_window.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -77,7 +79,7 @@ void snapshot_window::note_probe_answered(std::uint64_t offset) {
   if (probe > probes_) return;  // of an earlier transfer
   std::erase_if(asked_, [&](const auto& each) {
     const bool is_lost = each.second.probes_before < probe;
-    if (is_lost) lost_.insert(each.first);
+    if (is_lost && !planted(bug::lost_part_forgotten)) lost_.insert(each.first);
     return is_lost;
   });
 }

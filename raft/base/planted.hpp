@@ -112,6 +112,17 @@ enum class bug : std::uint8_t {
   group_leader_not_told,
   queries_not_sliced,
   queries_in_order_of_arrival,
+  failed_snapshot_is_last,
+  lost_part_forgotten,
+  seen_index_ignored,
+  query_joins_earlier_read,
+  lost_last_event_unnoticed,
+  answer_overtakes_event,
+  rejoin_with_old_data,
+  late_page_undoes_removal,
+  busy_worker_stays_away,
+  sender_keeps_old_routes,
+  snapshot_keeps_members,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -188,7 +188,9 @@ void core::state::on(const snapshot_kept& in) {
   if (last.term > hard.term) become_follower(last.term, node_id{});
   log = log_view{{{}, {}, in.start, {}}};
   commit = emitted = applied = last.index;
-  if (!in.start.configured.is_none()) configurations = {{in.start.configured, in.start.members}};
+  const bool keeps_members = planted(bug::snapshot_keeps_members) && !active().voters.empty();
+  if (!in.start.configured.is_none() && !keeps_members)
+    configurations = {{in.start.configured, in.start.members}};
   out.save.begins_behind = last.index;
 }
 

@@ -103,7 +103,7 @@ void map_copy::report(const absl::Status& how) {
 
 void map_copy::change(const std::string& key, const std::optional<std::string>& value) {
   const std::lock_guard lock{mutex_};
-  if (!is_filled_) changed_.insert(key);
+  if (!is_filled_ && (value || !planted(bug::late_page_undoes_removal))) changed_.insert(key);
   entries_.set(key, value);
 }
 

@@ -48,7 +48,7 @@ void worker_slot::withdraw_if_busy() {
   const std::lock_guard lock{mutex_};
   if (current_ == nullptr) return;
   ended = std::move(registration_);
-  is_withdrawn_ = true;
+  is_withdrawn_ = !planted(bug::busy_worker_stays_away);
 }
 
 future<void> worker_slot::finish() {

@@ -107,6 +107,17 @@ constexpr zoo_entry zoo_entries[] = {
     {"M97", bug::huge_reason_sent, 2, "huge-reason-sent", "a worker keeps its task for ever if the error text is too large to be sent", "", {}},
     {"M98", bug::queries_not_sliced, 2, "queries-not-sliced", "all queries that wait are answered before the next heartbeat is sent", "", {}},
     {"M99", bug::queries_in_order_of_arrival, 2, "queries-in-order-of-arrival", "a query waits for all earlier queries of another client", "", {}},
+    {"M100", bug::failed_snapshot_is_last, 3, "failed-snapshot-is-last", "after a failed write of a snapshot no other one is taken", "", {}},
+    {"M101", bug::lost_part_forgotten, 3, "lost-part-forgotten", "a lost part of a snapshot is not requested again", "", {}},
+    {"M102", bug::seen_index_ignored, 3, "seen-index-ignored", "a new leader answers a sequential query from a state older than its session has seen", "", {}},
+    {"M103", bug::query_joins_earlier_read, 2, "query-joins-earlier-read", "an atomic query is confirmed by heartbeats that left before it arrived", "", {}},
+    {"M104", bug::lost_last_event_unnoticed, 2, "lost-last-event-unnoticed", "a client does not notice that its last event was lost", "", {}},
+    {"M105", bug::answer_overtakes_event, 2, "answer-overtakes-event", "a query shows a change whose event still waits for a reply", "", {}},
+    {"M106", bug::rejoin_with_old_data, 2, "rejoin-with-old-data", "a member joins again with the data from before its update", "", {}},
+    {"M107", bug::late_page_undoes_removal, 2, "late-page-undoes-removal", "a cache keeps a key that was removed while it was filled", "", {}},
+    {"M108", bug::busy_worker_stays_away, 2, "busy-worker-stays-away", "a worker that is busy when its session expires never registers again", "", {}},
+    {"M109", bug::sender_keeps_old_routes, 2, "sender-keeps-old-routes", "a sender keeps the consumers that it knew before its session expired", "", {}},
+    {"M110", bug::snapshot_keeps_members, 3, "snapshot-keeps-members", "a follower keeps its old members when it installs a snapshot", "", {}},
 };
 // clang-format on
 

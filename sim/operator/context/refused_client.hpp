@@ -5,6 +5,7 @@
 
 #include "actors/session/session.hpp"
 #include "sim/operator/context/operator_context.hpp"
+#include "sim/operator/context/response_filter.hpp"
 
 #include <memory>
 
@@ -17,7 +18,7 @@ class refused_client {
         port_(context.network.attach(context.host(), process_.id())) {
     context.network.expect_refusals(process_.id());
     actors::world where;
-    where.network = port_.get();
+    where.network = &filter_;
     where.seed = context.world.chance_of_life(process_.id(), "client").next();
     session_ = actors::start_session(process_.system(), where, options);
   }
@@ -31,10 +32,12 @@ class refused_client {
   [[nodiscard]] const actors::session& session() const { return *session_; }
   /// For handles.
   [[nodiscard]] const std::shared_ptr<actors::session>& shared_session() const { return session_; }
+  [[nodiscard]] response_filter& filter() { return filter_; }
 
  private:
   process process_;
   std::unique_ptr<endpoint> port_;
+  response_filter filter_{*port_};
   std::shared_ptr<actors::session> session_;
 };
 

@@ -125,6 +125,8 @@ void run_callback_drill(operator_context& context, prng /*chance*/) {
   drill.throw_in_task_handler();
   drill.break_an_invariant();
   run_worker_drill(cluster);
+  run_expiry_drill(cluster);
+  if (!context.world.halted()) run_delivery_drill(context);
 }
 
 }  // namespace atomix::sim

@@ -89,15 +89,19 @@ extra_server& drill_cluster::member(std::size_t i) const {
   return *servers_[(leader_ + i) % addresses_.size()];
 }
 
-std::shared_ptr<actors::session> drill_cluster::connect(actors::session_options options) {
+refused_client& drill_cluster::start_client(actors::session_options options) {
   options.servers = addresses_;
-  options.timeout_ms = 60'000;
   clients_.push_back(std::make_unique<refused_client>(context_, options));
   const auto& session = clients_.back()->shared_session();
   expect_text("the first state", std::string{to_string(session->state())}, "connecting");
   expect_soon(
       "a client gets an answer", [&] { return session->state() != session_state::connecting; });
-  return session;
+  return *clients_.back();
+}
+
+std::shared_ptr<actors::session> drill_cluster::connect(actors::session_options options) {
+  options.timeout_ms = 60'000;
+  return start_client(std::move(options)).shared_session();
 }
 
 std::unique_ptr<actors::member_connection> drill_cluster::dial() const {

@@ -45,7 +45,9 @@ class drill_cluster {
   [[nodiscard]] const std::vector<net::address>& addresses() const { return addresses_; }
 
   // Clients. These let the world run.
-  /// Returns when the session is open or refused.
+  /// Returns when its session is open or refused.
+  [[nodiscard]] refused_client& start_client(actors::session_options options);
+  /// The same, for a session that outlasts the drill.
   [[nodiscard]] std::shared_ptr<actors::session> connect(actors::session_options options = {});
   /// To the leader.
   [[nodiscard]] std::unique_ptr<actors::member_connection> dial() const;

@@ -33,7 +33,9 @@ void run_embedding_drill(operator_context& context);
 void run_greedy_drill(operator_context& context, prng chance);
 void run_migration_drill(operator_context& context);
 void run_copied_state_drill(operator_context& context);
-/// Part of `run_callback_drill`.
+// Parts of `run_callback_drill`.
 void run_worker_drill(drill_cluster& cluster);
+void run_expiry_drill(drill_cluster& cluster);
+void run_delivery_drill(operator_context& context);
 
 }  // namespace atomix::sim
