@@ -80,6 +80,7 @@ listener_id session_mailbox::listen(const std::string& resource, event_listener 
   const std::lock_guard lock{mutex_};
   last_listener_ = last_listener_.next();
   listeners_[resource][last_listener_] = std::move(listener);
+  resource_of_listener_[last_listener_] = resource;
   return last_listener_;
 }
 
@@ -101,12 +102,11 @@ void session_mailbox::forget(listener_id listener) {
   decltype(listeners_)::mapped_type::node_type removed;
   const std::lock_guard lock{mutex_};
   removed_watcher = watchers_.extract(listener);
-  for (auto i = listeners_.begin(); i != listeners_.end(); ++i) {
-    removed = i->second.extract(listener);
-    if (removed.empty()) continue;
-    if (i->second.empty()) listeners_.erase(i);
-    return;
-  }
+  const auto resource = resource_of_listener_.extract(listener);
+  if (resource.empty()) return;
+  const auto of_resource = listeners_.find(resource.mapped());
+  removed = of_resource->second.extract(listener);
+  if (of_resource->second.empty()) listeners_.erase(of_resource);
 }
 
 session_id session_mailbox::id() const {
@@ -214,6 +214,7 @@ void session_mailbox::set_state(session_state next, session_id id) {
     watchers.push_back(each);
   if (is_over_locked()) {
     watchers_.clear();
+    resource_of_listener_.clear();
     dropped.swap(listeners_);
   }
   lock.unlock();

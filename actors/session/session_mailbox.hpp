@@ -92,6 +92,7 @@ class session_mailbox {
   std::vector<std::function<void()>> closers_;
   listener_id last_listener_;
   std::map<std::string, std::map<listener_id, event_listener>> listeners_;
+  std::map<listener_id, std::string> resource_of_listener_;
   std::map<listener_id, std::shared_ptr<watcher>> watchers_;
   session_state state_ = session_state::connecting;
   std::uint64_t state_version_ = 1;

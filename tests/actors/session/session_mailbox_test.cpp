@@ -36,5 +36,24 @@ TEST(session_mailbox_alone, a_watcher_gets_the_present_state_and_each_change_unt
   EXPECT_EQ(seen, (std::vector{connected, suspended, closed}));
 }
 
+TEST(session_mailbox_alone, forgets_only_the_named_listener_also_twice_and_after_the_end) {
+  session_mailbox mailbox{{}};
+  std::string heard;
+  const auto listen = [&](const char* resource, char name) {
+    return mailbox.listen(resource, [&heard, name](index_t, std::string_view) { heard += name; });
+  };
+  const listener_id first = listen("a", '1');
+  const listener_id second = listen("a", '2');
+  const listener_id third = listen("b", '3');
+  for (const listener_id each : {first, first, third})
+    mailbox.forget(each);
+  listen("b", '4');
+  for (const char* resource : {"a", "b"})
+    mailbox.publish(resource, {}, "");
+  mailbox.set_state(session_state::closed, {});
+  mailbox.forget(second);
+  EXPECT_EQ(heard, "24");
+}
+
 }  // namespace
 }  // namespace atomix::actors
