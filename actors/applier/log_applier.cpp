@@ -140,7 +140,10 @@ void log_applier::plan_command(command_view c, clock_mark at) {
     table_.add(plan.resource, std::string(c.resource), std::move(plan.created));
     created_.push_back(plan.resource);
   }
-  if (plan.resource != 0) table_.add_task(plan.resource, std::move(plan.work));
+  if (plan.resource != 0) {
+    table_.add_task(plan.resource, std::move(plan.work));
+    commands_.push_back({at.index, plan.resource, c.session});
+  }
   if (!plan.reply) return;
   std::ranges::move(plan.failures, std::back_inserter(failures_));
   output_.replies.push_back({c.session, cached(*plan.reply)});
@@ -226,6 +229,7 @@ finished_run log_applier::finish_run(const replica_role& role) {
   publish_events(role);
   if (!results_.empty()) changed_ = reached_.id.index;
   results_.clear();
+  commands_.clear();
   finished_run done{std::exchange(output_, {}), table_.end_run(), std::exchange(failures_, {})};
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
@@ -260,10 +264,18 @@ void log_applier::complete_replies(const replica_role& role) {
 void log_applier::publish_events(const replica_role& role) {
   for (auto& [number, e] : in_log_order(results_, &resources::batch_results::events, role.self)) {
     const std::string& name = table_.slots().at(number).name;
-    if (!tables_->sessions.publish(e.to, e.index, name, std::move(e.event)) || !role.leads)
+    const session_id author = author_of(number, e.index);
+    if (!tables_->sessions.publish(e.to, e.index, name, std::move(e.event), author) || !role.leads)
       continue;
     if (const auto* event = sessions().last_event(e.to)) output_.events.push_back({e.to, *event});
   }
+}
+
+// Timers of other resources may fire at the entry of a command.
+session_id log_applier::author_of(resource_number resource, index_t event) const {
+  const auto c = std::ranges::lower_bound(commands_, event, {}, &planned_command::index);
+  const bool is_cause = c != commands_.end() && c->index == event && c->resource == resource;
+  return is_cause ? c->session : session_id{};
 }
 
 std::shared_ptr<decoded_snapshot> log_applier::release() {

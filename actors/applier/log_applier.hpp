@@ -99,6 +99,11 @@ class log_applier {
 
  private:
   using clock_mark = resources::clock_mark;
+  struct planned_command {
+    index_t index;
+    resource_number resource = 0;
+    session_id session;
+  };
 
   void plan_entry(const shared_bytes& data, clock_mark at);
   void plan_command(command_view c, clock_mark at);
@@ -110,6 +115,7 @@ class log_applier {
   void upgrade(const std::string& type, resources::type_version to, index_t index);
   void complete_replies(const replica_role& role);
   void publish_events(const replica_role& role);
+  [[nodiscard]] session_id author_of(resource_number resource, index_t event) const;
 
   resources::command_planner planner_;
   std::shared_ptr<replica_tables> tables_ = std::make_shared<replica_tables>();
@@ -125,6 +131,7 @@ class log_applier {
   // Of the current run.
   std::vector<clock_mark> clock_;
   std::vector<resource_number> created_;
+  std::vector<planned_command> commands_;
   std::vector<resource_results> results_;
   applied_output output_;
   std::vector<resources::machine_failure> failures_;

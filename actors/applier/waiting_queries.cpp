@@ -19,13 +19,15 @@ bool waits_for_log(const log_applier& state, index_t read_index, const query_ord
          && state.sessions().last_sequence(q.session) < q.after_sequence;
 }
 
-// Until other sessions acknowledge the events that they had when the query was first ready.
+// Until other sessions acknowledge the caller's events that they had when the query was first
+// ready.
 bool waits_for_events(
     const resources::session_table& sessions, query_order& q, applied_output& reminder) {
   if (!q.type.empty() || q.operation != until_events_are_handled) return false;
   if (planted(bug::events_not_awaited)) return false;
   if (!q.awaited) {
-    q.awaited = sessions.unacknowledged();
+    const index_t own_after = planted(bug::strangers_awaited) ? index_t{} : q.own_after;
+    q.awaited = sessions.unacknowledged(q.session, own_after);
     q.awaited->erase(q.session);
     for (const auto& [session, event] : *q.awaited)
       reminder.awaited.push_back(session);

@@ -179,6 +179,7 @@ absl::Status read_query(const wire::Query& r, query_order& out) {
   out.name = std::move(*what->mutable_resource());
   out.type = std::move(*what->mutable_type());
   out.operation = std::move(*what->mutable_operation());
+  out.own_after = index_t{what->own_after()};
   if (r.consistency() == wire::SEQUENTIAL) out.seen = index_t{r.seen_index()};
   if (r.consistency() == wire::SEQUENTIAL || r.consistency() == wire::ATOMIC)
     out.after_sequence = r.after_sequence();

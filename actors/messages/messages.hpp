@@ -245,7 +245,9 @@ struct query_order {
   std::string name;
   std::string type;
   std::string operation;
-  /// For `until_events_are_handled`: the last event of each session that is waited for.
+  /// For `until_events_are_handled`: see `log::Query`; and the last event of each session that is
+  /// waited for.
+  index_t own_after;
   std::optional<std::map<session_id, std::uint64_t>> awaited;
   /// For the list of resources: which of them the client may see. Null: all.
   std::function<bool(const std::string& name)> is_visible = nullptr;

@@ -12,9 +12,14 @@ namespace atomix::actors {
 
 class live_session {
  public:
-  /// `link` and `mailbox` outlive the session.
-  live_session(session_id id, session_lease lease, leader_link& link, session_mailbox& mailbox)
-      : id_(id), lease_(lease), link_(link), mailbox_(mailbox), calls_(id) {}
+  /// `link` and `mailbox` outlive the session. For `own_after` see `pending_calls`.
+  live_session(
+      session_id id,
+      session_lease lease,
+      leader_link& link,
+      session_mailbox& mailbox,
+      index_t own_after = {})
+      : id_(id), lease_(lease), link_(link), mailbox_(mailbox), calls_(id, own_after) {}
 
   /// Sends the call, now or when the session is attached. Refuses it if it exceeds a limit.
   void add(session_call&& call, std::uint64_t now);

@@ -56,6 +56,7 @@ void pending_calls::add_command(
 void pending_calls::add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out) {
   if (queries_.empty()) query_since_ms_ = now;
   log::Query what;
+  if (call.operation == until_events_are_handled) what.set_own_after(own_after_.value());
   what.set_resource(std::move(call.resource.name));
   what.set_type(std::move(call.resource.type));
   what.set_operation(std::move(call.operation));

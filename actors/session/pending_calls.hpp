@@ -23,7 +23,9 @@ struct answered_query {
 class pending_calls {
  public:
   /// The id of a session is the index of its first entry, so the session has seen that index.
-  explicit pending_calls(session_id session) : session_(session), seen_(session.value()) {}
+  /// Commands of the client's earlier sessions have no index behind `own_after`; none: unknown.
+  explicit pending_calls(session_id session, index_t own_after = {})
+      : session_(session), own_after_(own_after), seen_(session.value()) {}
 
   /// Both also send the call, unless `out` is null.
   void add_command(
@@ -77,6 +79,7 @@ class pending_calls {
   void release_bytes(std::size_t bytes);
 
   session_id session_;
+  index_t own_after_;
   index_t seen_;  // the newest state of the cluster that an answer or event has shown
   std::uint64_t last_sequence_ = 0;
   std::uint64_t last_query_ = 0;

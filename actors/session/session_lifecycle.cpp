@@ -159,8 +159,9 @@ void session_lifecycle::on_session_opened(const wire::SessionOpened& opened, std
   const session_lease lease{token_sent_ms_, opened.timeout_ms()};
   if (now >= lease.expiry_ms()) return request_session(now);
   sometimes(probe::session_confirmed);
-  is_reopening_ = false;
-  live_ = std::make_unique<live_session>(session_id{opened.session()}, lease, link_, mailbox_);
+  const index_t own_after{std::exchange(is_reopening_, false) ? opened.session() : 1};
+  live_ = std::make_unique<live_session>(
+      session_id{opened.session()}, lease, link_, mailbox_, own_after);
   link_.on_session_confirmed();
   live_->reattach(now);
   mailbox_.set_state(session_state::connected, live_->id());

@@ -123,6 +123,7 @@ enum class bug : std::uint8_t {
   busy_worker_stays_away,
   sender_keeps_old_routes,
   snapshot_keeps_members,
+  strangers_awaited,
 };
 
 #ifdef ATOMIX_SIMULATION

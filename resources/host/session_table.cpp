@@ -195,7 +195,12 @@ const session_event* session_table::last_event(session_id id) const {
   return last.number == s->events_published ? &last : nullptr;
 }
 
-bool session_table::publish(session_id to, index_t index, std::string resource, std::string event) {
+bool session_table::publish(
+    session_id to,
+    index_t index,
+    std::string resource,
+    std::string event,
+    std::optional<session_id> author) {
   session* s = find(to);
   if (s == nullptr) return false;
   // Counted even if it is not sent: how many came before `let_expire` depends on how this replica
@@ -223,7 +228,8 @@ bool session_table::publish(session_id to, index_t index, std::string resource, 
        index,
        replies_forgotten(*s) + replies_before,
        std::move(resource),
-       std::move(event)});
+       std::move(event),
+       author});
   note_overflow(to, *s);
   if (s->events.size() > limits_.events_max / 2 || s->events_bytes > limits_.events_bytes_max / 2)
     half_full_.insert(to);
@@ -297,11 +303,15 @@ std::vector<session_event> session_table::events_after(session_id id, std::uint6
   return {s->events.begin() + static_cast<std::ptrdiff_t>(skipped), s->events.end()};
 }
 
-std::map<session_id, std::uint64_t> session_table::unacknowledged() const {
+std::map<session_id, std::uint64_t> session_table::unacknowledged(
+    session_id author, index_t own_after) const {
+  const auto counts = [author, own_after](const session_event& e) {
+    return own_after.is_none() || e.index <= own_after || e.author.value_or(author) == author;
+  };
   std::map<session_id, std::uint64_t> found;
   for (const auto& [id, s] : sessions_) {
-    if (!s.events.empty() && !s.expiring)
-      found.emplace_hint(found.end(), id, s.events.back().number);
+    const auto last = std::find_if(s.events.rbegin(), s.events.rend(), counts);
+    if (last != s.events.rend() && !s.expiring) found.emplace_hint(found.end(), id, last->number);
   }
   return found;
 }

@@ -44,6 +44,8 @@ struct session_event {
   std::uint64_t after_sequence = 0;  ///< replies up to this one come first
   std::string resource;
   std::string event;
+  /// Whose command caused it; none for timers and ends of sessions. Snapshots do not have this.
+  std::optional<session_id> author = {};
   // What is acknowledged meanwhile changes `after_sequence`, and no client sees that.
   auto state() {
     return std::tuple_cat(
@@ -122,7 +124,12 @@ class session_table {
   /// after a gap.
   /// Requires: called in order of index, and at one index in order of resource (timers of several
   /// resources may fire at one entry): the numbers of events must be the same on every replica.
-  bool publish(session_id to, index_t index, std::string resource, std::string event);
+  bool publish(
+      session_id to,
+      index_t index,
+      std::string resource,
+      std::string event,
+      std::optional<session_id> author = {});
   /// The event published last to session `id`; null if it is acknowledged already, or there is
   /// none.
   [[nodiscard]] const session_event* last_event(session_id id) const;
@@ -149,8 +156,10 @@ class session_table {
   [[nodiscard]] std::uint64_t last_sequence(session_id id) const;
   /// Events after `number` that are not acknowledged, in order.
   [[nodiscard]] std::vector<session_event> events_after(session_id id, std::uint64_t number) const;
-  /// Sessions with events that are not acknowledged, and the number of the last one of each.
-  [[nodiscard]] std::map<session_id, std::uint64_t> unacknowledged() const;
+  /// Sessions with events that are not acknowledged, and the number of the last one of each. Behind
+  /// index `own_after`, unless that is none, only events count that `author` may have caused.
+  [[nodiscard]] std::map<session_id, std::uint64_t> unacknowledged(
+      session_id author = {}, index_t own_after = {}) const;
   /// Or the session has ended.
   [[nodiscard]] bool is_acknowledged(session_id id, std::uint64_t event) const;
   /// No session expires or gets overdue before this; `advance` makes it more exact, and

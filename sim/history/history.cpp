@@ -88,8 +88,8 @@ void history::add_event(std::size_t session, recorded_event heard) {
   s.events.push_back(std::move(heard));
 }
 
-void history::add_barrier(std::size_t session, index_t covers, index_t index) {
-  if (!closed_) barriers_.push_back({session, covers, index, order_, now_()});
+void history::add_barrier(std::size_t session, client_writes covers, index_t index) {
+  if (!closed_) barriers_.push_back({session, std::move(covers), index, order_, now_()});
 }
 
 }  // namespace atomix::sim

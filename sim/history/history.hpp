@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -57,10 +58,13 @@ struct recorded_event {
   bool wanted = true;  ///< false: nobody listens, and the cluster knew that at this index
 };
 
+/// The resource of each command that succeeded, by its index.
+using client_writes = std::map<index_t, std::string>;
+
 /// A call of `events_handled` that succeeded.
 struct recorded_barrier {
   std::size_t session = 0;  ///< position in `history::sessions`
-  index_t covers;           ///< events up to here: the session had seen this index before the call
+  client_writes covers;     ///< answered before the call, also in earlier sessions
   index_t index;            ///< of the answer
   std::uint64_t order = 0;  ///< of the last call, return or event before the answer
   sim_time at = 0;
@@ -100,7 +104,7 @@ class history {
   std::size_t add_call(recorded_call call);
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);
   void add_event(std::size_t session, recorded_event heard);
-  void add_barrier(std::size_t session, index_t covers, index_t index);
+  void add_barrier(std::size_t session, client_writes covers, index_t index);
   /// A client calls `events_handled` of a resource of this type.
   void add_barrier_type(const std::string& type) { barrier_types_.insert(type); }
   /// Nothing is written down any more: what ends because the run does is no news.

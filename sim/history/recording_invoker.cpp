@@ -46,7 +46,11 @@ void recording_invoker::command(
   to->asked_for = tells_who_asked(resource.type);
   ++to->under_way;
   session_->command(
-      resource, std::move(operation), [to, told = std::move(told)](absl::StatusOr<outcome> answer) {
+      resource,
+      std::move(operation),
+      [to, writes = writes_, name = resource.name, told = std::move(told)](
+          absl::StatusOr<outcome> answer) {
+        if (answer.ok()) writes->emplace(answer->index, name);
         --to->under_way;
         to->refused = to->refused || !answer.ok();
         if (answer.ok()) to->told = std::max(to->told, answer->index);
@@ -95,8 +99,7 @@ completion recording_invoker::record(
 }
 
 completion recording_invoker::record_barrier(completion done) {
-  const index_t covers = book_.sessions()[*number_].seen;
-  return [&to = book_, number = *number_, covers, done = std::move(done)](
+  return [&to = book_, number = *number_, covers = *writes_, done = std::move(done)](
              absl::StatusOr<outcome> answer) {
     if (answer.ok()) to.add_barrier(number, covers, answer->index);
     done(std::move(answer));

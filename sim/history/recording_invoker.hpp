@@ -59,6 +59,7 @@ class recording_invoker final : public invoker {
   history& book_;
   std::shared_ptr<actors::session> session_;
   std::shared_ptr<std::size_t> number_;  // of the present session, in the book
+  std::shared_ptr<client_writes> writes_ = std::make_shared<client_writes>();
   // Of all resources whose events are written down. The session may outlive this.
   std::map<std::string, std::shared_ptr<listener_set>> audiences_;
   std::map<listener_id, std::shared_ptr<listener_set>> handles_;  // that listen

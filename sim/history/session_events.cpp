@@ -140,17 +140,22 @@ class events_of_session {
     for (const recorded_barrier& barrier : book_.barriers()) {
       const recorded_session& asking = book_.sessions()[barrier.session];
       if (&asking == &heard_ || went_by(due_, barrier.index)) continue;
-      const auto came = static_cast<std::size_t>(
+      const auto came =
           std::ranges::upper_bound(heard_.events, barrier.order, {}, &recorded_event::order)
-          - heard_.events.begin());
-      if (came == due_.events.size() || due_.events[came].index > barrier.covers) continue;
+          - heard_.events.begin();
+      const auto is_covered = [&writes = barrier.covers](const reference_event& e) {
+        const auto write = writes.find(e.index);
+        return write != writes.end() && write->second == e.resource;
+      };
+      const auto late = std::find_if(due_.events.begin() + came, due_.events.end(), is_covered);
+      if (late == due_.events.end()) continue;
       return object(absl::StrFormat(
           "%s was told at %s that all events were handled, but that of %s at index %d had not "
           "arrived",
           book_.client_of(asking),
           show_time(barrier.at),
-          due_.events[came].resource,
-          due_.events[came].index.value()));
+          late->resource,
+          late->index.value()));
     }
   }
 

@@ -118,6 +118,7 @@ constexpr zoo_entry zoo_entries[] = {
     {"M108", bug::busy_worker_stays_away, 2, "busy-worker-stays-away", "a worker that is busy when its session expires never registers again", "", {}},
     {"M109", bug::sender_keeps_old_routes, 2, "sender-keeps-old-routes", "a sender keeps the consumers that it knew before its session expired", "", {}},
     {"M110", bug::snapshot_keeps_members, 3, "snapshot-keeps-members", "a follower keeps its old members when it installs a snapshot", "", {}},
+    {"M111", bug::strangers_awaited, 2, "strangers-awaited", "publish_and_wait waits for a client that is slow with the events of another one", "", {}},
 };
 // clang-format on
 

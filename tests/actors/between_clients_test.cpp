@@ -28,6 +28,19 @@ TEST_F(clients, wait_until_others_have_handled_their_events) {
   EXPECT_TRUE(await(all).ok());
 }
 
+TEST_F(clients, do_not_wait_for_a_listener_that_is_busy_with_the_events_of_another_client) {
+  const auto reader = shared->connect();
+  const promise<void> handled;
+  const auto listening = reader.get<counter>("busy").on_change(
+      [handled](const counter_change&) { EXPECT_TRUE(await(handled.get_future()).ok()); });
+  ASSERT_TRUE(await(listening.ready()).ok());
+  const auto stranger = shared->connect();
+  ASSERT_TRUE(await(stranger.get<counter>("busy").increment_and_get()).ok());
+  const auto writer = shared->connect();
+  EXPECT_TRUE(await(writer.get<topic<>>("unheard").publish_and_wait("hello")).ok());
+  handled.set(absl::OkStatus());
+}
+
 TEST_F(clients, do_not_wait_for_a_listener_whose_session_has_ended) {
   const auto writer = shared->connect();
   const auto news = writer.get<topic<>>("news");

@@ -67,6 +67,23 @@ class delivery_drill {
     cluster_.expect("late entries undo no change of a cache", cached.ok() && *cached == wanted);
   }
 
+  void delay_the_events_of_another_client() const {
+    const subscription slow = map<>{session_, "slow"}.on_change([](const auto&) {});
+    cluster_.value_of("listen", slow.ready());
+    const map<> writer{cluster_.connect(), "slow"};
+    filter_.hold(wire::Response::kEvent);
+    cluster_.value_of("set", writer.set("key", "value"));
+    const map<> stranger{other_, "unheard"};
+    cluster_.value_of("set", stranger.set("key", "value"));
+    const future<void> own = writer.events_handled();
+    const future<void> none = stranger.events_handled();
+    let_messages_arrive();
+    cluster_.expect("a client waits for its own events", !own.is_ready());
+    cluster_.expect("a client does not wait for the events of others", none.is_ready());
+    filter_.release();
+    cluster_.value_of("events_handled", own);
+  }
+
   /// Only heartbeats that leave after a query has arrived show that its leader is not deposed.
   void query_during_a_confirmation() const {
     constexpr sim_duration one_way = 20 * millisecond;
@@ -104,6 +121,7 @@ void run_delivery_drill(operator_context& context) {
   drill.lose_a_grant(wire::Response::kReply);
   drill.delay_a_reply();
   drill.delay_the_entries_of_a_cache();
+  drill.delay_the_events_of_another_client();
   drill.query_during_a_confirmation();
 }
 

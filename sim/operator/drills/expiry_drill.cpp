@@ -6,6 +6,7 @@
 
 #include "resources/bus/bus.hpp"
 #include "resources/group/group.hpp"
+#include "resources/map/map.hpp"
 #include "resources/tasks/tasks.hpp"
 
 #include <functional>
@@ -52,6 +53,21 @@ class expiry_drill {
     cluster_.expect_text("the consumer after an expiry", answer, "new");
   }
 
+  void expire_a_writer() const {
+    refused_client& reader = cluster_.start_client({});
+    const subscription slow = map<>{reader.shared_session(), "map"}.on_change([](const auto&) {});
+    cluster_.value_of("listen", slow.ready());
+    reader.filter().hold(wire::Response::kEvent);
+    const map<> writer{session_, "map"};
+    cluster_.value_of("set", writer.set("key", "value"));
+    expire([] {});
+    const future<void> handled = writer.events_handled();
+    cluster_.context().wait(100 * millisecond);
+    cluster_.expect("a client waits for the events of its earlier session", !handled.is_ready());
+    reader.filter().release();
+    cluster_.value_of("events_handled", handled);
+  }
+
  private:
   static constexpr std::uint64_t timeout_ms = 1'000;
 
@@ -96,6 +112,7 @@ void run_expiry_drill(drill_cluster& cluster) {
   drill.expire_a_member();
   drill.expire_a_busy_worker();
   drill.expire_a_sender();
+  drill.expire_a_writer();
 }
 
 }  // namespace atomix::sim

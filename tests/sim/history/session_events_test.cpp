@@ -81,9 +81,9 @@ TEST_F(judged_history, events_that_are_reported_as_handled_before_they_came_are_
   const index_t at = commit_add(5, 2);
   answer_add(add, at, 0, 5);
   const std::size_t other = book.add_session(0);
-  book.add_barrier(other, at.previous(), at);
+  book.add_barrier(other, {{at.previous(), "n"}, {at, "another"}}, at);
   EXPECT_TRUE(history_violations().empty());
-  book.add_barrier(other, at, at);
+  book.add_barrier(other, {{at, "n"}}, at);
   book.add_event(0, {at, "n", changed(0, 5)});
   EXPECT_EQ(history_violations(), std::vector<std::string>{"events"});
 }
