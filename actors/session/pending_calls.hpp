@@ -23,7 +23,7 @@ struct answered_query {
 class pending_calls {
  public:
   /// The id of a session is the index of its first entry, so the session has seen that index.
-  /// Commands of the client's earlier sessions have no index behind `own_after`; none: unknown.
+  /// No answered command of the client's earlier sessions is later than `own_after`; none: unknown.
   explicit pending_calls(session_id session, index_t own_after = {})
       : session_(session), own_after_(own_after), seen_(session.value()) {}
 

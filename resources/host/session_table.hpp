@@ -44,7 +44,8 @@ struct session_event {
   std::uint64_t after_sequence = 0;  ///< replies up to this one come first
   std::string resource;
   std::string event;
-  /// Whose command caused it; none for timers and ends of sessions. Snapshots do not have this.
+  /// The session whose command for this resource is at `index`, or 0 if there is no such command.
+  /// Absent after a snapshot was loaded: then it may be any session.
   std::optional<session_id> author = {};
   // What is acknowledged meanwhile changes `after_sequence`, and no client sees that.
   auto state() {
@@ -156,7 +157,7 @@ class session_table {
   [[nodiscard]] std::uint64_t last_sequence(session_id id) const;
   /// Events after `number` that are not acknowledged, in order.
   [[nodiscard]] std::vector<session_event> events_after(session_id id, std::uint64_t number) const;
-  /// Sessions with events that are not acknowledged, and the number of the last one of each. Behind
+  /// Sessions with events that are not acknowledged, and the number of the last one of each. After
   /// index `own_after`, unless that is none, only events count that `author` may have caused.
   [[nodiscard]] std::map<session_id, std::uint64_t> unacknowledged(
       session_id author = {}, index_t own_after = {}) const;

@@ -118,6 +118,8 @@ class callback_drill final : public callback_listener {
 void run_callback_drill(operator_context& context, prng /*chance*/) {
   drill_cluster cluster{context};
   if (!cluster.found(1)) return;
+  run_expiry_drill(cluster);
+  if (!context.world.halted()) run_delivery_drill(context);
   callback_drill drill{cluster};
   drill.throw_in_continuation();
   drill.throw_in_codec();
@@ -125,8 +127,6 @@ void run_callback_drill(operator_context& context, prng /*chance*/) {
   drill.throw_in_task_handler();
   drill.break_an_invariant();
   run_worker_drill(cluster);
-  run_expiry_drill(cluster);
-  if (!context.world.halted()) run_delivery_drill(context);
 }
 
 }  // namespace atomix::sim

@@ -54,7 +54,7 @@ class expiry_drill {
   }
 
   void expire_a_writer() const {
-    refused_client& reader = cluster_.start_client({});
+    refused_client& reader = cluster_.start_client(with_timeout(60 * timeout_ms));
     const subscription slow = map<>{reader.shared_session(), "map"}.on_change([](const auto&) {});
     cluster_.value_of("listen", slow.ready());
     reader.filter().hold(wire::Response::kEvent);
@@ -71,9 +71,9 @@ class expiry_drill {
  private:
   static constexpr std::uint64_t timeout_ms = 1'000;
 
-  [[nodiscard]] static actors::session_options with_short_timeout() {
+  [[nodiscard]] static actors::session_options with_timeout(std::uint64_t ms) {
     actors::session_options options;
-    options.timeout_ms = timeout_ms;
+    options.timeout_ms = ms;
     return options;
   }
 
@@ -100,7 +100,7 @@ class expiry_drill {
   }
 
   drill_cluster& cluster_;
-  refused_client& client_ = cluster_.start_client(with_short_timeout());
+  refused_client& client_ = cluster_.start_client(with_timeout(timeout_ms));
   const std::shared_ptr<actors::session> session_ = client_.shared_session();
   const std::shared_ptr<actors::session> other_ = cluster_.connect();
 };
