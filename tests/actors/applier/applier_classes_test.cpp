@@ -108,7 +108,8 @@ TEST_F(applied_log, queries_wait_for_the_read_index_and_for_the_commands_of_thei
   waiting_queries queries;
   const auto ask = [&](std::uint64_t id, std::uint64_t read_index, std::uint64_t after_sequence) {
     const net::connection_id from{id};
-    queries.add({index_t{read_index}, {{from, id, session, after_sequence, {}, {}, {}, {}, {}}}});
+    queries.add(
+        {index_t{read_index}, {{from, id, session, after_sequence, {}, {}, {}, {}, {}, {}}}});
   };
   const auto answered = [&] {
     numbers ids;
@@ -134,7 +135,7 @@ TEST(ready_queries, connections_take_turns) {
   query_turns turns;
   const auto ask = [&turns](std::uint64_t connection, const numbers& ids) {
     for (const std::uint64_t id : ids)
-      turns.add({net::connection_id{connection}, id, {}, 0, {}, {}, {}, {}, {}});
+      turns.add({net::connection_id{connection}, id, {}, 0, {}, {}, {}, {}, {}, {}});
   };
   ask(2, {20, 21, 22});
   ask(3, {30, 31});

@@ -43,7 +43,7 @@ TEST(session_mailbox_alone, forgets_only_the_named_listener_also_twice_and_after
     return mailbox.listen(resource, [&heard, name](index_t, std::string_view) { heard += name; });
   };
   const listener_id first = listen("a", '1');
-  const listener_id second = listen("a", '2');
+  const listener_id kept = listen("a", '2');
   const listener_id third = listen("b", '3');
   for (const listener_id each : {first, first, third})
     mailbox.forget(each);
@@ -51,7 +51,7 @@ TEST(session_mailbox_alone, forgets_only_the_named_listener_also_twice_and_after
   for (const char* resource : {"a", "b"})
     mailbox.publish(resource, {}, "");
   mailbox.set_state(session_state::closed, {});
-  mailbox.forget(second);
+  mailbox.forget(kept);
   EXPECT_EQ(heard, "24");
 }
 
