@@ -196,17 +196,26 @@ void client::close() {
 namespace {
 
 future<std::vector<resource_name>> query_catalog(
-    actors::session& session, const std::string& name) {
+    actors::session& session, const std::string& name, const log::CatalogPart& part = {}) {
   const promise<std::vector<resource_name>> p{session.callbacks()};
-  session.query({name, ""}, "", consistency::atomic, [p](absl::StatusOr<outcome> r) {
-    if (!r.ok()) return p.set(r.status());
-    const auto catalog = actors::parse<log::Catalog>(r->result);
-    if (!catalog) return p.set(absl::InternalError("the server's list of resources is malformed"));
-    std::vector<resource_name> names;
-    for (const auto& entry : catalog->resources())
-      names.push_back({entry.name(), entry.type()});
-    p.set(std::move(names));
-  });
+  session.query(
+      {name, ""},
+      part.SerializeAsString(),
+      consistency::atomic,
+      [p, part](absl::StatusOr<outcome> r) {
+        if (!r.ok()) return p.set(r.status());
+        const auto catalog = actors::parse<log::Catalog>(r->result);
+        if (!catalog)
+          return p.set(absl::InternalError("the server's list of resources is malformed"));
+        std::vector<resource_name> names;
+        // Older servers list all.
+        for (const auto& entry : catalog->resources()) {
+          if (entry.name() <= part.after() || !entry.name().starts_with(part.prefix())) continue;
+          if (part.limit() == 0 || names.size() < part.limit())
+            names.push_back({entry.name(), entry.type()});
+        }
+        p.set(std::move(names));
+      });
   return p.get_future();
 }
 
@@ -214,6 +223,15 @@ future<std::vector<resource_name>> query_catalog(
 
 future<std::vector<resource_name>> client::resources() const {
   return query_catalog(*parts_->session, "");
+}
+
+future<std::vector<resource_name>> client::resources_after(
+    const std::string& after, std::size_t count, const std::string& prefix) const {
+  log::CatalogPart part;
+  part.set_prefix(prefix);
+  part.set_after(after);
+  part.set_limit(count);
+  return query_catalog(*parts_->session, "", part);
 }
 
 future<bool> client::exists(const std::string& name) const {

@@ -112,6 +112,21 @@ class client {
   [[nodiscard]] static absl::StatusOr<std::vector<std::string>> finish_upgrade(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
+  /// Asks the server to take a snapshot now, and to remove its older snapshot and the files of the
+  /// log before the new one. Returns the log index of the snapshot.
+  /// Errors: failed_precondition – why it cannot. May be repeated.
+  [[nodiscard]] static absl::StatusOr<std::uint64_t> take_snapshot(
+      const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
+
+  /// Asks the server, which must lead, to limit the cluster's state to `bytes`, as a snapshot
+  /// measures it; 0: no limit. Errors: invalid_argument – it is below 64 KiB; others as
+  /// `finish_upgrade`. May be repeated.
+  [[nodiscard]] static absl::Status set_quota(
+      const std::string& server,
+      std::uint64_t bytes,
+      std::chrono::milliseconds timeout,
+      const tls_options& tls = {});
+
   client(client&&) noexcept;
   client& operator=(client&&) noexcept;
   client(const client&) = delete;
@@ -140,6 +155,10 @@ class client {
   /// Names of all resources, and whether one exists.
   [[nodiscard]] future<std::vector<resource_name>> resources() const;
   [[nodiscard]] future<bool> exists(const std::string& name) const;
+  /// At most `count` of those whose names begin with `prefix`, behind the name `after`, in order;
+  /// 0: all. For lists that are too large for one answer; each call is a moment of its own.
+  [[nodiscard]] future<std::vector<resource_name>> resources_after(
+      const std::string& after, std::size_t count, const std::string& prefix = {}) const;
 
   [[nodiscard]] session_state state() const;
   /// Calls `listener` with the state now, at once, and at each change; never behind a callback that

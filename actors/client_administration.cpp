@@ -28,6 +28,7 @@ absl::StatusOr<wire::Response> ask_for(
   const promise<wire::Response> answer;
   std::shared_ptr<void> question;
   runtime.call([&](caf::actor_system&, const actors::world& world) {
+    if (what.has_snapshot()) what.mutable_snapshot()->set_client(world.seed | 1U);
     question = actors::ask_member(
         *world.network, *address, std::move(what), [answer](const auto& r) { answer.set(r); });
   });
@@ -97,6 +98,35 @@ absl::StatusOr<std::vector<std::string>> client::finish_upgrade(
   const auto& outcome = answer->upgrade_finished();
   if (outcome.code() != 0) return actors::status_from_wire(outcome.code(), outcome.error());
   return std::vector<std::string>{outcome.features().begin(), outcome.features().end()};
+}
+
+absl::StatusOr<std::uint64_t> client::take_snapshot(
+    const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
+  const auto status = status_of(server, timeout, tls);
+  if (!status.ok()) return status.status();
+  wire::Request what;
+  wire::SnapshotRequest& order = *what.mutable_snapshot();
+  order.set_at_least(status->commit);
+  order.set_bytes_max(1);
+  order.set_without_data(true);
+  order.set_cuts_log(true);
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok()) return answer.status();
+  if (answer->snapshot().error().empty()) return answer->snapshot().index();
+  return absl::FailedPreconditionError(answer->snapshot().error());
+}
+
+absl::Status client::set_quota(
+    const std::string& server,
+    std::uint64_t bytes,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_set_quota()->set_bytes(bytes);
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok()) return answer.status();
+  if (answer->quota_set().code() == 0) return absl::OkStatus();
+  return actors::status_from_wire(answer->quota_set().code(), answer->quota_set().error());
 }
 
 }  // namespace atomix

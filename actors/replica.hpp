@@ -57,6 +57,10 @@ struct replica_options {
   /// Compare the state with the other members, and stop if it differs from that of a majority.
   /// False: only for a machine whose replicas are known to differ, until that is corrected.
   bool compare_states = true;
+  /// Run all calls of state machines on a thread of their own. Set it on all members if one call of
+  /// a machine may take longer than a heartbeat: otherwise it causes elections. It costs
+  /// throughput.
+  bool machine_thread = false;
 };
 
 /// A running member. Thread-safe. Moves, does not copy.

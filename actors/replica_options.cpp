@@ -98,6 +98,7 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
   setup.registry = resources::access::with_rules(std::move(setup.registry));
   if (options.tls.is_on()) setup.tls = options.tls.mode.value_or(tls_mode::require);
   if (!options.compare_states) setup.withheld.insert(feature_compares);
+  setup.machine_thread = options.machine_thread;
   setup.slow_request = options.slow_request;
   const auto tick = static_cast<std::int64_t>(setup.timing.tick_ms);
   setup.timing.election_ticks = static_cast<unsigned>(options.election_timeout.count() / tick);

@@ -19,6 +19,7 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
     resources/access/access.hpp
+    resources/handle/call_control.hpp
     resources/handle/callback_guard.hpp
     resources/handle/callback_queue.hpp
     resources/handle/codec.hpp
@@ -52,6 +53,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/machine/machine.hpp
     resources/machine/machine_check.hpp
     resources/machine/state_hash.hpp
+    resources/machine/temporary.hpp
     resources/machine/versions.hpp
     resources/map/layered_map.hpp
     resources/state/frozen_map.hpp

@@ -54,6 +54,7 @@ bool is_known(std::uint8_t type) {
     case frame_type::snapshot_request:
     case frame_type::snapshot_part:
     case frame_type::state_hashes:
+    case frame_type::room:
     case frame_type::client_hello:
     case frame_type::server_hello:
     case frame_type::requests:
@@ -141,10 +142,10 @@ std::size_t begin_frame(std::string& out) {
   return start;
 }
 
-void end_frame(std::string& out, std::size_t start, frame_type type) {
+void end_frame(std::string& out, std::size_t start, frame_type type, std::string_view tail) {
   ATOMIX_CHECK(
       start + frame_header_bytes <= out.size(), "A frame ends behind the place where it began.");
-  const std::size_t size = out.size() - start - frame_header_bytes;
+  const std::size_t size = out.size() - start - frame_header_bytes + tail.size();
   ATOMIX_CHECK(size <= frame_bytes_max, "A frame's payload is at most 64 MiB.");
   char* const header = out.data() + start;
   store_u32(header, static_cast<std::uint32_t>(size));
@@ -153,8 +154,9 @@ void end_frame(std::string& out, std::size_t start, frame_type type) {
   const std::uint16_t check = check_of({header, check_offset});
   header[check_offset] = static_cast<char>(check & 0xffU);
   header[check_offset + 1] = static_cast<char>(check >> 8U);
-  const std::uint32_t crc = crc32c({header, crc_offset});
-  store_u32(header + crc_offset, crc32c({header + frame_header_bytes, size}, crc));
+  std::uint32_t crc = crc32c({header, crc_offset});
+  crc = crc32c({header + frame_header_bytes, size - tail.size()}, crc);
+  store_u32(header + crc_offset, tail.empty() ? crc : crc32c(tail, crc));
 }
 
 // How many bytes hold complete frames, up to the first header that cannot be right.

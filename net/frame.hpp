@@ -29,6 +29,7 @@ enum class frame_type : std::uint8_t {
   snapshot_request = 3,  ///< SnapshotRequest, from one node to another
   snapshot_part = 4,     ///< SnapshotPart
   state_hashes = 5,      ///< StateHashes
+  room = 6,              ///< Room
   client_hello = 16,     ///< ClientHello: first frame of a client
   server_hello = 17,     ///< ServerHello: answer to a hello of either kind
   requests = 18,         ///< RequestBatch, client to server
@@ -52,9 +53,9 @@ void append_frame(std::string& out, frame_type type, std::string_view payload);
 
 /// For callers that encode straight into the buffer: leaves room for a header, returns its place.
 [[nodiscard]] std::size_t begin_frame(std::string& out);
-/// Fills in the header; everything behind it in `out` is the payload.
+/// Fills in the header; everything behind it in `out`, and then `tail`, is the payload.
 /// Requires: `start` comes from `begin_frame` on `out`; the payload is at most `frame_bytes_max`.
-void end_frame(std::string& out, std::size_t start, frame_type type);
+void end_frame(std::string& out, std::size_t start, frame_type type, std::string_view tail = {});
 
 /// A TLS record of a handshake or an alert, versions 3.1 to 3.4. Read as a frame of ours it would
 /// be longer than 64 KiB, which the first frame of a connection, a hello, never is.

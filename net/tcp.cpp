@@ -37,6 +37,13 @@ class tcp_transport final : public transport {
   void send(connection_id connection, std::string frames) override {
     if (const auto found = all_->find(connection)) found->send(std::move(frames));
   }
+  void send_shared(connection_id connection, std::string frames, shared_bytes tail) override {
+    if (const auto found = all_->find(connection)) found->send(std::move(frames), std::move(tail));
+  }
+  [[nodiscard]] std::size_t unsent_bytes(connection_id connection) const override {
+    const auto found = all_->find(connection);
+    return found ? found->waiting_bytes() : 0;
+  }
   void close(connection_id connection) override {
     if (const auto found = all_->find(connection)) found->close();
   }

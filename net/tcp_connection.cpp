@@ -125,13 +125,14 @@ std::size_t tcp_connection::waiting_bytes() const {
   return writing_.size() - written_ + pending_.size();
 }
 
-void tcp_connection::send(std::string frames) {
+void tcp_connection::send(std::string frames, shared_bytes tail) {
   if (gone_ || handler_ == nullptr || !doom_.ok() || frames.empty()) return;
+  const std::size_t added = frames.size() + tail.size();
   const std::size_t limit = all_->options.send_limit_bytes;
-  if (waiting_bytes() > 0 && waiting_bytes() + frames.size() > limit) {
+  if (waiting_bytes() > 0 && waiting_bytes() + added > limit) {
     // Perhaps the reader is not slow and much was sent in one turn of the loop.
     if (!dialling_) write();
-    if (waiting_bytes() > 0 && waiting_bytes() + frames.size() > limit) {
+    if (waiting_bytes() > 0 && waiting_bytes() + added > limit) {
       return doom(absl::ResourceExhaustedError(absl::StrCat(
           remote_,
           " reads too slowly: more than ",
@@ -139,11 +140,8 @@ void tcp_connection::send(std::string frames) {
           " bytes wait for it; the connection is closed.")));
     }
   }
-  if (pending_.empty() && frames.size() > pending_.capacity()) {
-    pending_ = std::move(frames);
-  } else {
-    pending_ += frames;
-  }
+  pending_.add(std::move(frames));
+  pending_.add(std::move(tail));
   if (dirty_ || blocked_ || dialling_) return;
   dirty_ = true;
   all_->flush_soon(weak_from_this());
@@ -209,7 +207,7 @@ void tcp_connection::end_after_read(const absl::Status& why) {
   if (!stream_->has_output()) return finish(why);
   // Lingers, so that the other side learns why it is refused.
   connection_handler* const handler = std::exchange(handler_, nullptr);
-  pending_.clear();
+  pending_ = {};
   finish_after(all_->options.linger);
   write();
   wait_readable();
@@ -272,7 +270,7 @@ bool tcp_connection::next_buffer() {
   if (written_ < writing_.size()) return true;
   clear(writing_);
   written_ = 0;
-  stream_->encode(pending_, writing_);
+  stream_->encode(pending_.front(), writing_);
   return !writing_.empty();
 }
 
@@ -285,7 +283,7 @@ void tcp_connection::write() {
     if (error) return doom(stream_error(error, remote_));
     if (!is_handshaking_) expect_acknowledgement();
   }
-  if (!blocked_ && handler_ == nullptr && pending_.empty()) all_sent();
+  if (!blocked_ && handler_ == nullptr && pending_.size() == 0) all_sent();
 }
 
 // Keep-alive only probes idle connections. With data on its way the kernel would go on sending for
@@ -326,7 +324,7 @@ void tcp_connection::doom(absl::Status why) {
   if (!doom_.ok()) return;
   doom_ = std::move(why);
   clear(writing_);
-  clear(pending_);
+  pending_ = {};
   written_ = 0;
   asio::post(all_->loop, [weak = weak_from_this()] {
     const auto self = weak.lock();

@@ -5,6 +5,7 @@
 
 #include "net/byte_stream.hpp"
 #include "net/frame.hpp"
+#include "net/send_queue.hpp"
 #include "net/tcp.hpp"
 #include "net/tcp_dial.hpp"
 #include "net/unfinished_frames.hpp"
@@ -82,7 +83,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   void dial(const address& remote);
   /// Takes over a connected socket and reports `opened`. Called by the event loop.
   void open(asio::ip::tcp::socket socket);
-  void send(std::string frames);
+  void send(std::string frames, shared_bytes tail = {});
   void close();
   /// Ends at once and in silence.
   void abandon();
@@ -125,7 +126,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   bool has_frames_ = false;
   std::string writing_;      // being written: up to `written_` the kernel has it
   std::size_t written_ = 0;  // at most writing_.size()
-  std::string pending_;      // comes after `writing_`
+  send_queue pending_;       // comes after `writing_`
   absl::Status doom_;        // not ok: will be reported soon, nothing is sent any more
   bool dirty_ = false;       // a flush is on its way
   bool blocked_ = false;     // waits until the socket is writable

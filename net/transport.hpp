@@ -67,6 +67,13 @@ class transport {
   /// Queues encoded frames; they leave in one write at the end of the event loop's turn. If more
   /// than the limit waits for a slow reader the connection is closed. Unknown connections: ignored.
   virtual void send(connection_id connection, std::string frames) = 0;
+  /// The same for frames that end with `tail`. Many connections may send that without a copy.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): transports keep it.
+  virtual void send_shared(connection_id connection, std::string frames, shared_bytes tail) {
+    send(connection, std::move(frames.append(tail.view())));
+  }
+  /// How much of what was sent still waits for the reader; 0 if that is not known.
+  [[nodiscard]] virtual std::size_t unsent_bytes(connection_id /*connection*/) const { return 0; }
   /// Closes after what was sent has left (or a second has passed); the handler hears no more of it.
   virtual void close(connection_id connection) = 0;
   /// No listener accepts a connection until `resume_accepting`: the operating system keeps those

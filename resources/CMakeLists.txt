@@ -12,4 +12,4 @@ list(REMOVE_ITEM of_machines machine/thrown_text.cpp) # callbacks throw too
 list(REMOVE_ITEM of_handles ${of_machines})
 atomix_library(atomix_handles SOURCES ${of_handles} DEPENDS atomix_base atomix_resources_protos absl::strings absl::status
                                                             absl::statusor)
-atomix_library(atomix_resources SOURCES ${of_machines} DEPENDS atomix_handles)
+atomix_library(atomix_resources SOURCES ${of_machines} DEPENDS atomix_handles absl::btree absl::cord)

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/applier.hpp"
 
+#include "actors/applier/applier_queries.hpp"
 #include "actors/applier/applier_view.hpp"
-#include "actors/applier/query_result.hpp"
 #include "actors/applier/resource.hpp"
 #include "actors/base/alarm.hpp"
-#include "actors/base/escaped_text.hpp"
 #include "actors/base/exceptions.hpp"
 #include "actors/base/free_memory.hpp"
 #include "actors/base/on_disk.hpp"
@@ -19,21 +18,34 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <chrono>
+#include <optional>
+#include <utility>
 
 namespace atomix::actors {
 namespace {
 
 void proceed(applier_self self);
 
-void spawn_resource(applier_self self, resource_number number) {
+const resource_actor& actor_of(applier_self self, resource_number number) {
   auto& s = self->state;
-  const bool hash_states = s.world.observer != nullptr;
-  const resource_table::slot& slot = s.log.table().slots().at(number);
-  const resource_parts parts{number, applier_actor{self}, hash_states, slot.name};
   resource_actor& actor = s.resource_actors[number];
-  actor = self->spawn(resource, parts, slot.host);
+  if (actor) return actor;
+  const resource_parts parts{
+      number, applier_actor{self}, s.world.observer, s.log.name_of(number), s.world.disk};
+  actor = self->spawn(resource, parts, s.log.table().slots().at(number).host);
   report_exceptions(actor, s.world.on_exception);
+  return actor;
+}
+
+bool run_uses_thread(const applier_state& s) {
+  return s.world.disk != nullptr && (s.has_machine_thread || s.log.run_may_be_slow());
+}
+
+// Those that are still in use get a new actor with their next task.
+void retire_resource_actors(applier_state& s) {
+  if (s.resource_actors.size() <= s.resource_actors_max) return;
+  for (const auto& [number, actor] : std::exchange(s.resource_actors, {}))
+    s.log.make_dormant(number);
 }
 
 // Sends the access rules to peers and gateway, if the rules or the term have changed.
@@ -86,19 +98,8 @@ void show_state(const applier_state& s) {
   std::vector<applied_resource> all;
   all.reserve(s.log.table().slots().size());
   for (const auto& [number, slot] : s.log.table().slots())
-    all.push_back({number, slot.hash_share, slot.name, slot.host.get()});
+    all.push_back({number, slot.hash_share, s.log.name_of(number), slot.host.get()});
   s.world.observer->applied_to(s.role.self, s.log.summary(), all);
-}
-
-void report_failures(applier_self self, const std::vector<resources::machine_failure>& failures) {
-  auto& s = self->state;
-  for (const auto& [index, text] : failures) {
-    ++s.machine_exceptions;
-    if (s.world.observer != nullptr) s.world.observer->machine_threw(s.role.self, index, text);
-    s.world.log(
-        severity::warning,
-        absl::StrCat("at entry ", index.value(), ", ", escaped(text, 2 * sentence_bytes_max), "."));
-  }
 }
 
 void finish_run(applier_self self) {
@@ -108,7 +109,8 @@ void finish_run(applier_self self) {
   finished_run done = s.log.finish_run(s.role);
   for (const resource_number number : done.deleted)
     s.resource_actors.erase(number);
-  report_failures(self, done.failures);
+  retire_resource_actors(s);
+  report_failures(s, done.failures);
   if (done.slice) self->send(s.actors.node, *std::move(done.slice));
   show_state(s);
   publish_access(self);  // a rule is in force before its command is answered
@@ -126,53 +128,34 @@ void dispatch(applier_self self) {
   perform(self, s.capture.before_run(s.log));
   if (!s.phase.is_applying()) return;
   s.log.dispatch([self](resource_number number, resources::batch work) {
-    self->send(self->state.resource_actors.at(number), resource_work{std::move(work)});
+    self->send(
+        actor_of(self, number), resource_work{std::move(work), run_uses_thread(self->state)});
   });
   if (s.log.has_all_results()) finish_run(self);
 }
 
+// After a slice, a timer resumes them: the event loop serves its sockets before that.
+bool pauses_runs(applier_self self) {
+  auto& s = self->state;
+  const auto now = self->clock().now();
+  if (!s.running_since) s.running_since = now;
+  if (!s.is_pausing && now - *s.running_since >= work_slice) {
+    s.is_pausing = true;
+    self->scheduled_send(applier_actor{self}, now, runs_due{});
+  }
+  return s.is_pausing;
+}
+
 void start_run(applier_self self) {
   auto& s = self->state;
-  if (!s.phase.is_idle() || !s.log.has_backlog()) return;
+  if (!s.phase.is_idle()) return;
+  if (!s.log.has_backlog()) return s.running_since.reset();
+  if (pauses_runs(self)) return;
   s.phase.begin_run();
   std::optional<log_time> own_clock;
   if (planted(bug::expiry_by_own_clock)) own_clock = log_time{now_ms(self)};
-  for (const resource_number created : s.log.plan_run(own_clock))
-    spawn_resource(self, created);
+  s.log.plan_run(own_clock);
   dispatch(self);
-}
-
-bool is_slice_used_up(alarm::time_point::duration spent) {
-  constexpr std::chrono::milliseconds query_slice{1};
-  return spent >= query_slice && !planted(bug::queries_not_sliced);
-}
-
-query_answer answer_next(applier_self self) {
-  auto& s = self->state;
-  const query_order q = s.turns.take();
-  query_answer done{q.connection, q.id, s.log.applied(), result_of_query(s.log, q)};
-  if (s.world.observer != nullptr) s.world.observer->answered_query();
-  if (done.result.has_thrown) report_failures(self, {{done.index, done.result.error}});
-  return done;
-}
-
-// After a slice, a timer resumes them: the event loop serves its sockets before that.
-void answer_queries(applier_self self) {
-  auto& s = self->state;
-  if (!s.phase.is_idle()) return;
-  if (applied_output reminder = s.queries.release(s.log, s.turns); !reminder.awaited.empty())
-    self->send(s.actors.gateway, std::move(reminder));
-  if (s.turns.empty() || is_slice_used_up(s.query_time)) return;
-  query_answers out;
-  const auto began = self->clock().now() - s.query_time;
-  while (!s.turns.empty() && !is_slice_used_up(s.query_time)) {
-    out.answers.push_back(answer_next(self));
-    s.query_time = self->clock().now() - began;
-  }
-  self->send(s.actors.gateway, std::move(out));
-  if (!is_slice_used_up(s.query_time)) return;
-  if (!s.turns.empty()) sometimes(probe::queries_give_way);
-  self->scheduled_send(applier_actor{self}, began + s.query_time, queries_due{});
 }
 
 void resume(applier_self self, const resume_session& r) {
@@ -207,8 +190,6 @@ void replace_state(applier_self self, std::shared_ptr<raft::snapshot_reader> fro
 void continue_from(applier_self self, decoded_snapshot& snapshot) {
   auto& s = self->state;
   s.log.load(snapshot, s.world.observer != nullptr);
-  for (const auto& [number, slot] : s.log.table().slots())
-    spawn_resource(self, number);
   if (s.world.observer != nullptr) s.world.observer->loaded_snapshot(s.role.self, s.log.applied());
   show_state(s);
   publish_access(self);
@@ -216,10 +197,28 @@ void continue_from(applier_self self, decoded_snapshot& snapshot) {
       s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), {}, s.log.changed()});
 }
 
+applier_view view_of_applier(const applier_state& s, const view_request& wanted) {
+  applier_view view = view_of(s.log, wanted);
+  view.machine_exceptions = s.machine_exceptions;
+  return view;
+}
+
+caf::typed_response_promise<applier_view> on_view_request(
+    applier_self self, const view_request& wanted) {
+  auto& s = self->state;
+  auto answer = self->make_response_promise<applier_view>();
+  if (wanted.with_holders && run_uses_thread(s) && !s.phase.is_idle())
+    return s.views.emplace_back(wanted, answer).second;
+  answer.deliver(view_of_applier(s, wanted));
+  return answer;
+}
+
 // Does all that waits for the applier to be idle.
 void proceed(applier_self self) {
   auto& s = self->state;
   if (!s.phase.is_idle()) return;
+  for (auto& [wanted, answer] : std::exchange(s.views, {}))
+    answer.deliver(view_of_applier(s, wanted));
   if (auto snapshot = s.phase.begin_loading()) return replace_state(self, std::move(snapshot));
   for (const resume_session& r : std::exchange(s.resumes, {}))
     resume(self, r);
@@ -233,6 +232,11 @@ void on_loaded(applier_self self, const load_done& in) {
   if (!in.state.ok()) return self->send(s.actors.node, log_failed{in.state.status()});
   s.phase.end_loading();
   continue_from(self, **in.state);
+  proceed(self);
+}
+
+void on_query_done(applier_self self, query_done& done) {
+  finish_query(self, std::move(done.answer));
   proceed(self);
 }
 
@@ -252,6 +256,9 @@ applier_actor::behavior_type applier(
   self->state.log = log_applier{parts.registry, parts.limits, parts.last_at_start};
   self->state.capture = snapshot_capture{parts.slice_bytes};
   self->state.has_tls = parts.has_tls;
+  self->state.has_machine_thread = parts.machine_thread;
+  // 1,024, unless the simulator makes slices tiny.
+  self->state.resource_actors_max = parts.slice_bytes / 32;
   self->state.begins_with = parts.begins_with;
   return {
       [=](committed_entries& in) {
@@ -276,6 +283,12 @@ applier_actor::behavior_type applier(
         self->state.query_time = {};
         answer_queries(self);
       },
+      [=](const runs_due&) {
+        self->state.is_pausing = false;
+        self->state.running_since.reset();
+        start_run(self);
+      },
+      [=](query_done& done) { on_query_done(self, done); },
       [=](const asker_gone& a) {
         self->state.queries.forget(a.connection);
         self->state.turns.forget(a.connection);
@@ -285,6 +298,7 @@ applier_actor::behavior_type applier(
         self->state.role.leads = now.leader == self->state.role.self;
         self->state.queries.clear();  // all clients ask again
         self->state.turns.clear();
+        self->state.wants_answer = false;
       },
       [=](const number_renewed& now) { self->state.role.self = now.self; },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
@@ -303,11 +317,7 @@ applier_actor::behavior_type applier(
         proceed(self);
       },
       [=](const load_done& in) { on_loaded(self, in); },
-      [=](const view_request& wanted) {
-        applier_view view = view_of(self->state.log, wanted);
-        view.machine_exceptions = self->state.machine_exceptions;
-        return view;
-      },
+      [=](const view_request& wanted) { return on_view_request(self, wanted); },
   };
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The actor that applies committed entries, one run at a time. Entries that commit meanwhile
-/// form the next run, so batches grow with the load. Queries and snapshots are served between runs,
-/// in slices.
+/// form the next run, so batches grow with the load. A run takes about a millisecond at most.
+/// Queries and snapshots are served between runs, in slices.
 ///
 ///   idle --entries--> plan --tasks--> resources --results of all--> finish --> gateway, node
 ///     ^                                                               |
@@ -16,6 +16,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -32,8 +33,15 @@ struct applier_state {
   snapshot_capture capture;
   waiting_queries queries;
   query_turns turns;
-  caf::actor_clock::duration_type query_time{};  // of the present slice
-  std::map<resource_number, resource_actor> resource_actors;
+  caf::actor_clock::duration_type query_time{};               // of the present slice
+  std::optional<caf::actor_clock::time_point> running_since;  // one run after the other
+  bool is_pausing = false;                                    // until `runs_due`
+  std::map<resource_number, resource_actor> resource_actors;  // of those that were used lately
+  std::size_t resource_actors_max = 0;
+  bool has_machine_thread = false;
+  bool wants_answer = false;  // of the query on that thread
+  std::vector<std::pair<view_request, caf::typed_response_promise<applier_view>>>
+      views;                            // wait for it
   std::vector<resume_session> resumes;  // wait until the phase `has_sessions`
   snapshot_plan next_snapshot;
   std::shared_ptr<decoded_snapshot> begins_with;  // until the other actors are known
@@ -51,6 +59,7 @@ struct applier_parts {
   bool has_tls = false;
   raft::entry_id last_at_start = {};  ///< of the log
   std::size_t slice_bytes = slice_bytes_max;
+  bool machine_thread = false;
 };
 
 using applier_self = applier_actor::stateful_pointer<applier_state>;

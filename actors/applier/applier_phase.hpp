@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the applier is doing. In `encoding` and `loading` the disk worker uses the state.
+/// \file What the applier is doing. In `encoding`, `answering` and `loading` another thread uses
+/// the state.
 ///
 ///   loading <--> idle <--> applying <--> encoding_in_run
 ///                 ^
-///                 '--> encoding
+///                 '--> encoding, answering
 #pragma once
 
 #include "raft/base/check.hpp"
@@ -30,6 +31,8 @@ class applier_phase {
     if (now_ == step::encoding) return change(step::encoding, step::idle);
     change(step::encoding_in_run, step::applying);
   }
+  void begin_answering() { change(step::idle, step::answering); }
+  void end_answering() { change(step::answering, step::idle); }
   /// The snapshot is to replace the state as soon as the applier is idle.
   void install(std::shared_ptr<raft::snapshot_reader> next) { to_install_ = std::move(next); }
   /// The snapshot to load now. Null if none waits: then the phase stays.
@@ -45,7 +48,7 @@ class applier_phase {
   [[nodiscard]] bool has_sessions() const { return !to_install_ && (is_idle() || is_applying()); }
 
  private:
-  enum class step : std::uint8_t { idle, applying, encoding, encoding_in_run, loading };
+  enum class step : std::uint8_t { idle, applying, encoding, encoding_in_run, answering, loading };
 
   void change(step from, step to) {
     ATOMIX_CHECK(now_ == from, "the applier does one thing at a time");

@@ -45,7 +45,8 @@ std::vector<resource_holder> holders_in(const log_applier& state) {
     if (!held) continue;
     ++count;
     const std::string label = holder_label(state, *held);
-    all.push_back({std::string(type), shortened(slot.name), label, held->token, held->count});
+    all.push_back(
+        {std::string(type), shortened(state.name_of(number)), label, held->token, held->count});
     for (const auto& m : held->members) {
       if (all.back().members.size() == resource_holder::reported_max) break;
       all.back().members.push_back(shortened(m.name) + (m.is_away ? " (away)" : ""));
@@ -58,10 +59,12 @@ std::vector<resource_holder> holders_in(const log_applier& state) {
 
 applier_view view_of(const log_applier& state, const view_request& wanted) {
   applier_view view{state.applied(), state.sessions().size(), state.directory().size()};
+  view.bytes_applied = state.bytes_applied();
+  view.changed = state.changed();
   if (wanted.with_holders) view.holders = holders_in(state);
   if (wanted.with_queues) view.queues = state.sessions().queues();
   if (const auto& left = state.table().unmigrated(); !left.empty())
-    view.unmigrated = {left.size(), state.table().slots().at(*left.begin()).name};
+    view.unmigrated = {left.size(), state.name_of(*left.begin())};
   return view;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/base/parse.hpp"
 #include "actors/rules/format_1.hpp"
 
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
@@ -63,7 +64,7 @@ void log_applier::add(std::vector<raft::entry> committed) {
   std::move(committed.begin(), committed.end(), std::back_inserter(backlog_));
 }
 
-std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_clock) {
+void log_applier::plan_run(std::optional<log_time> own_clock) {
   ATOMIX_CHECK(has_backlog() && applied_ == reached_.id.index, "one run follows the other");
   // A long replay is cut into runs, so that each reuses the memory of the last.
   constexpr std::size_t run_max = 16'384;
@@ -71,9 +72,9 @@ std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_c
   if (count > 1) sometimes(probe::entries_applied_together);
   const log_time last_time = backlog_[count - 1].time;
   const bool by_last_time = planted(bug::replay_judged_by_now) && applied_.is_none();
-  clock_.reserve(count);
-  for (std::size_t i = 0; i < count && !to_hash_; ++i, backlog_.pop_front()) {
+  for (std::size_t i = 0; i < count; ++i, backlog_.pop_front()) {
     const raft::entry& entry = backlog_.front();
+    if (needs_next_run(entry)) break;
     // Sessions go by log time, so they end at the same entry on every replica.
     const clock_mark at{entry.id.index, own_clock.value_or(entry.time)};
     clock_.push_back({entry.id.index, entry.time});
@@ -87,7 +88,17 @@ std::vector<resource_number> log_applier::plan_run(std::optional<log_time> own_c
     if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
   }
   table_.wake(reached_.time);
-  return std::exchange(created_, {});
+}
+
+// A temporary resource is removed at the end of a run. The log alone must decide whether the next
+// command finds it.
+bool log_applier::needs_next_run(const raft::entry& entry) const {
+  if (to_hash_ || (budget_.is_used_up() && !planted(bug::commands_not_paced))) return true;
+  if (!table_.may_remove_any() || entry.kind != raft::entry_kind::command) return false;
+  if (planted(bug::used_temporary_removed)) return false;
+  const auto e = parse<log::Entry>(entry.data.view());
+  const auto number = e ? directory().find(e->command().resource()) : std::nullopt;
+  return number && table_.may_remove(*number);
 }
 
 void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
@@ -122,6 +133,7 @@ void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
 
 void log_applier::plan_command(command_view c, clock_mark at) {
   auto& [sessions, directory] = *tables_;
+  budget_.add(kind_of_call(c.type, c.operation.view()), reached_.time.value());
   if (!sessions.keep_alive(c.session, c.replies_seen, c.events_seen, at.time)) {
     sometimes(probe::command_after_session_end);
     return output_.gone.push_back({c.session, false});
@@ -136,9 +148,10 @@ void log_applier::plan_command(command_view c, clock_mark at) {
       {c.resource, c.type},
       {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
       at.time);
-  if (plan.created != nullptr) {
-    table_.add(plan.resource, std::string(c.resource), std::move(plan.created));
-    created_.push_back(plan.resource);
+  if (plan.created != nullptr) table_.add(plan.resource, std::move(plan.created));
+  if (plan.work.kind == resources::task_kind::deleted) {
+    if (!tells_of_deletions_) plan.users.clear();
+    deletions_[plan.resource] = {std::string{c.resource}, std::move(plan.users)};
   }
   if (plan.resource != 0) {
     table_.add_task(plan.resource, std::move(plan.work));
@@ -199,6 +212,7 @@ void log_applier::use_configuration(const raft::configuration& c, index_t index)
   }
   planner_.enable_only(std::move(enabled));
   if (format_1::is_in_use(c)) return;
+  tells_of_deletions_ = c.features.contains(feature_deletion_notices);
   snapshots_are_on_ = c.features.contains(feature_snapshots);
   tables_->sessions.use(resources::session_limits::from(c.limits));
 }
@@ -220,6 +234,12 @@ void log_applier::add_results(resource_results results) {
   ATOMIX_CHECK(!has_all_results(), "only busy resources have results");
   table_.update(results.resource, results.results.next_deadline, results.state_hash);
   std::ranges::move(results.results.failures, std::back_inserter(failures_));
+  budget_.measured(results.costs);
+  if (const auto gone = deletions_.find(results.resource); gone != deletions_.end()) {
+    const index_t at = table_.busy().at(results.resource).deleted_at;
+    for (const session_id user : gone->second.told)
+      results.results.events.push_back({at, user, std::string{resources::deletion_mark}});
+  }
   results_.push_back(std::move(results));
 }
 
@@ -231,11 +251,15 @@ finished_run log_applier::finish_run(const replica_role& role) {
   results_.clear();
   commands_.clear();
   finished_run done{std::exchange(output_, {}), table_.end_run(), std::exchange(failures_, {})};
+  for (const resource_number number : done.deleted)
+    if (!deletions_.contains(number)) tables_->directory.remove(number);
+  deletions_.clear();
+  done.output.costs = budget_.end_run(reached_.time.value());
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
   applied_ = reached_.id.index;
   if (auto from = std::exchange(to_hash_, {})) {
-    done.slice = hash_slice(table_, applied_, *std::move(from));
+    done.slice = hash_slice(table_, directory(), applied_, *std::move(from));
     done.slice->loaded = loaded_;
   }
   // The backlog may contain the acknowledgements.
@@ -263,12 +287,22 @@ void log_applier::complete_replies(const replica_role& role) {
 
 void log_applier::publish_events(const replica_role& role) {
   for (auto& [number, e] : in_log_order(results_, &resources::batch_results::events, role.self)) {
-    const std::string& name = table_.slots().at(number).name;
-    const session_id author = author_of(number, e.index);
-    if (!tables_->sessions.publish(e.to, e.index, name, std::move(e.event), author) || !role.leads)
-      continue;
+    std::string name = name_of(number);
+    // Machines publish shared bytes, unless a user has written their host.
+    if (e.event == resources::deletion_mark) {
+      name = resources::deletion_notices_of(name);
+    } else if (!e.event.empty()) {
+      e.shared = shared_bytes{std::move(e.event)};
+    }
+    const bool is_kept = tables_->sessions.publish(
+        e.to, e.index, std::move(name), std::move(e.shared), author_of(number, e.index));
+    if (!is_kept || !role.leads) continue;
     if (const auto* event = sessions().last_event(e.to)) output_.events.push_back({e.to, *event});
   }
+}
+
+const std::string& log_applier::name_of(resource_number number) const {
+  return directory().has(number) ? directory().at(number).name : deletions_.at(number).name;
 }
 
 // Timers of other resources may fire at the entry of a command.
@@ -297,7 +331,7 @@ void log_applier::load(decoded_snapshot& from, bool with_hashes) {
   use_configuration(from.start.members, {});
   if (!from.machines.empty()) changed_ = applied_;
   for (const auto& [number, host] : from.machines) {
-    table_.add(number, directory().at(number).name, host);
+    table_.add(number, host);
     table_.update(number, host->next_deadline(), with_hashes ? host->state_hash() : 0);
   }
 }

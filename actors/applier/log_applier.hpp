@@ -6,18 +6,21 @@
 ///   add --> plan_run --> dispatch --> add_results (of each busy resource) --> finish_run
 #pragma once
 
-#include "actors/applier/command_view.hpp"
 #include "actors/applier/resource_table.hpp"
+#include "actors/applier/run_budget.hpp"
 #include "actors/base/world.hpp"
 #include "actors/messages/messages.hpp"
+#include "actors/rules/command_view.hpp"
 #include "actors/rules/core_observer.hpp"
 
 #include "resources/host/command_planner.hpp"
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -58,14 +61,17 @@ class log_applier {
   void drop_backlog() { backlog_.clear(); }
   [[nodiscard]] bool has_backlog() const { return !backlog_.empty(); }
 
-  /// Returns the resources that the run creates. Only a planted bug passes `own_clock`.
+  /// Plans as much of the backlog as takes a slice of time. Only a planted bug passes `own_clock`.
   /// Requires: there is a backlog, and no run.
-  std::vector<resource_number> plan_run(std::optional<log_time> own_clock = {});
+  void plan_run(std::optional<log_time> own_clock = {});
+  [[nodiscard]] bool run_may_be_slow() const { return budget_.may_be_slow(); }
   void dispatch(const resource_table::batch_sink& send);
   void add_results(resource_results results);
   [[nodiscard]] bool has_all_results() const { return results_.size() == table_.busy().size(); }
   /// Requires: it has all results.
   finished_run finish_run(const replica_role& role);
+
+  void make_dormant(resource_number number) { table_.make_dormant(number); }
 
   /// Gives up the resources, so that another thread can free them. Requires: no run.
   [[nodiscard]] std::shared_ptr<decoded_snapshot> release();
@@ -94,6 +100,8 @@ class log_applier {
   [[nodiscard]] const resources::directory& directory() const { return tables_->directory; }
   /// For the disk worker, which may still encode them when the applier has ended.
   [[nodiscard]] std::shared_ptr<const replica_tables> share_tables() const { return tables_; }
+  /// Also of one that the current run deletes.
+  [[nodiscard]] const std::string& name_of(resource_number number) const;
   [[nodiscard]] const resource_table& table() const { return table_; }
   [[nodiscard]] const resources::command_planner& planner() const { return planner_; }
 
@@ -105,6 +113,12 @@ class log_applier {
     session_id session;
   };
 
+  struct deletion {
+    std::string name;
+    std::vector<session_id> told;
+  };
+
+  [[nodiscard]] bool needs_next_run(const raft::entry& entry) const;
   void plan_entry(const shared_bytes& data, clock_mark at);
   void plan_command(command_view c, clock_mark at);
   void plan_keep_alive(const log::KeepAlive& k, log_time now);
@@ -127,10 +141,12 @@ class log_applier {
   index_t loaded_;  // the last snapshot
   std::uint64_t bytes_applied_ = 0;
   bool snapshots_are_on_ = false;
+  bool tells_of_deletions_ = false;
+  run_budget budget_;
   std::deque<raft::entry> backlog_;
   // Of the current run.
   std::vector<clock_mark> clock_;
-  std::vector<resource_number> created_;
+  std::map<resource_number, deletion> deletions_;
   std::vector<planned_command> commands_;
   std::vector<resource_results> results_;
   applied_output output_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/query_result.hpp"
 
+#include "actors/base/parse.hpp"
+
 #include "resources/access/machine.hpp"
 #include "resources/handle/invoker.hpp"
 #include "resources/session.pb.h"
@@ -8,25 +10,29 @@
 #include "raft/base/check.hpp"
 #include "raft/base/limit.hpp"
 
+#include <tuple>
 #include <utility>
 #include <variant>
 
 namespace atomix::actors {
 namespace {
 
-// All of them, or the one that the query names.
+// All of them, a part, or the one that the query names.
 resources::query_result list_resources(const resources::directory& all, const query_order& q) {
   const auto& names = all.names();
-  const auto [first, last] =
-      q.name.empty() ? std::pair{names.begin(), names.end()} : names.equal_range(q.name);
+  const log::CatalogPart part = parse<log::CatalogPart>(q.operation).value_or(log::CatalogPart{});
+  auto first = part.after() < part.prefix() ? names.lower_bound(part.prefix())
+                                            : names.upper_bound(part.after());
+  auto last = names.end();
+  if (!q.name.empty()) std::tie(first, last) = names.equal_range(q.name);
   log::Catalog catalog;
-  for (auto i = first; i != last; ++i) {
-    const auto& [name, number] = *i;
-    if (all.at(number).type == resources::access::system_name) continue;
-    if (q.is_visible && !q.is_visible(name)) continue;
+  for (auto i = first; i != last && i->first.starts_with(part.prefix()); ++i) {
+    if (part.limit() != 0 && std::cmp_equal(catalog.resources_size(), part.limit())) break;
+    const auto& [name, type, users] = all.at(i->second);
+    if (type == resources::access::system_name || (q.is_visible && !q.is_visible(name))) continue;
     auto* r = catalog.add_resources();
     r->set_name(name);
-    r->set_type(all.at(number).type);
+    r->set_type(type);
   }
   if (catalog.ByteSizeLong() <= bytes_limit(resources::answer_bytes_max))
     return {absl::StatusCode::kOk, {}, catalog.SerializeAsString()};
@@ -36,17 +42,18 @@ resources::query_result list_resources(const resources::directory& all, const qu
 
 }  // namespace
 
-resources::query_result result_of_query(const log_applier& state, const query_order& q) {
+query_plan plan_query(const log_applier& state, const query_order& q) {
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are answered between runs");
-  if (q.type.empty() && q.operation == until_events_are_handled) return {};
+  if (q.type.empty() && q.operation == until_events_are_handled) return resources::query_result{};
   if (q.type.empty()) return list_resources(state.directory(), q);
-  const log_time now = state.reached().time;
-  auto plan =
-      state.planner().plan_query(state.directory(), {q.name, q.type}, q.session, now, q.operation);
-  if (auto* const result = std::get_if<resources::query_result>(&plan)) return std::move(*result);
-  const resource_table::slot& slot = state.table().slots().at(std::get<resource_number>(plan));
-  resources::query_result result = slot.host->query(q.session, now, q.operation);
-  name_failures(result, slot.name);
+  return state.planner().plan_query(
+      state.directory(), {q.name, q.type}, q.session, state.reached().time, q.operation);
+}
+
+resources::query_result ask_machine(
+    const resources::machine_host& host, const query_order& q, log_time now) {
+  resources::query_result result = host.query(q.session, now, q.operation);
+  name_failures(result, q.name);
   return result;
 }
 

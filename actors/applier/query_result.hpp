@@ -4,10 +4,16 @@
 
 #include "actors/applier/log_applier.hpp"
 
+#include <variant>
+
 namespace atomix::actors {
 
-/// Requires: no run, so no resource's actor uses its machine.
-[[nodiscard]] resources::query_result result_of_query(
-    const log_applier& state, const query_order& q);
+/// The resource whose machine must be asked, or the answer.
+using query_plan = std::variant<resource_number, resources::query_result>;
+/// Requires: no run.
+[[nodiscard]] query_plan plan_query(const log_applier& state, const query_order& q);
+/// Requires: nothing else uses the machine.
+[[nodiscard]] resources::query_result ask_machine(
+    const resources::machine_host& host, const query_order& q, log_time now);
 
 }  // namespace atomix::actors

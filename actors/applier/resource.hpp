@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The actor of one resource. It runs batches of commands on the machine, in log order.
+/// \file The actor of a resource that is in use. It runs batches of commands on the machine, in log
+/// order, and measures them.
 #pragma once
 
+#include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
 
 #include <memory>
@@ -11,8 +13,9 @@ namespace atomix::actors {
 struct resource_parts {
   std::uint64_t number = 0;
   applier_actor applier;
-  bool hash_states = false;  ///< an observer compares replicas
+  core_observer* observer = nullptr;
   std::string name = {};
+  disk_worker* threads = nullptr;
 };
 
 struct resource_state {
@@ -20,6 +23,8 @@ struct resource_state {
 
   resource_parts parts;
   std::shared_ptr<resources::machine_host> host;
+  // Of the batch that runs.
+  std::vector<std::pair<call_kind, std::int64_t>> commands;  // how many of each kind
 };
 
 resource_actor::behavior_type resource(

@@ -7,23 +7,30 @@
 
 namespace atomix::actors {
 
-void resource_table::add(
-    resource_number number, std::string name, std::shared_ptr<resources::machine_host> host) {
-  const bool is_new = slots_.emplace(number, slot{std::move(name), std::move(host)}).second;
+void resource_table::add(resource_number number, std::shared_ptr<resources::machine_host> host) {
+  const bool is_new = slots_.emplace(number, slot{std::move(host)}).second;
   ATOMIX_CHECK(is_new, "a number belongs to one resource");
 }
 
 void resource_table::add_task(resource_number number, resources::task task) {
-  slot& to = slots_.at(number);
+  auto& host = slots_.at(number).host;
+  work& to = busy_[number];
   ATOMIX_CHECK(to.deleted_at.is_none(), "a deleted resource gets no tasks");
+  if (auto woken = to.tasks.empty() ? host->awake() : nullptr) host = std::move(woken);
   if (task.kind == resources::task_kind::deleted) to.deleted_at = task.index;
-  if (to.tasks.empty()) busy_.insert(number);
+  if (host->may_become_obsolete(task.operation.view()))
+    may_remove_any_ = to.may_become_obsolete = true;
   to.tasks.push_back(std::move(task));
+}
+
+bool resource_table::may_remove(resource_number number) const {
+  const auto found = busy_.find(number);
+  return found != busy_.end() && found->second.may_become_obsolete;
 }
 
 void resource_table::wake(log_time now) {
   for (auto i = deadlines_.begin(); i != deadlines_.end() && i->first <= now; ++i)
-    busy_.insert(i->second);
+    busy_.try_emplace(i->second);
 }
 
 void resource_table::dispatch(std::vector<resources::clock_mark> clock, const batch_sink& send) {
@@ -35,20 +42,17 @@ void resource_table::dispatch(std::vector<resources::clock_mark> clock, const ba
     std::erase_if(own, [&](const auto& mark) { return mark.index > deleted_at; });
     return std::make_shared<const marks>(std::move(own));
   };
-  for (const resource_number number : busy_) {
-    slot& to = slots_.at(number);
+  for (auto& [number, to] : busy_) {
     send(
         number,
-        {to.deleted_at.is_none() ? all : until(to.deleted_at), std::exchange(to.tasks, {})});
+        {to.deleted_at.is_none() ? all : until(to.deleted_at), std::exchange(to.tasks, {}), true});
   }
 }
 
 void resource_table::update(
     resource_number number, std::optional<log_time> deadline, std::uint64_t state_hash) {
   slot& one = slots_.at(number);
-  if (one.deadline) deadlines_.erase({*one.deadline, number});
-  if (deadline) deadlines_.emplace(*deadline, number);
-  one.deadline = deadline;
+  set_deadline(number, deadline);
   hash_ -= std::exchange(one.hash_share, resources::share_of_hash(number, state_hash));
   hash_ += one.hash_share;
   if (one.host->stayed_at()) {
@@ -58,13 +62,28 @@ void resource_table::update(
   }
 }
 
+void resource_table::set_deadline(resource_number number, std::optional<log_time> deadline) {
+  if (const auto old = deadline_of_.extract(number)) deadlines_.erase({old.mapped(), number});
+  if (!deadline) return;
+  deadline_of_.emplace(number, *deadline);
+  deadlines_.emplace(*deadline, number);
+}
+
+void resource_table::make_dormant(resource_number number) {
+  ATOMIX_CHECK(busy_.empty(), "resources become dormant between runs");
+  auto& host = slots_.at(number).host;
+  if (deadline_of_.contains(number)) return;
+  if (auto smaller = host->dormant()) host = std::move(smaller);
+}
+
 std::vector<resource_number> resource_table::end_run() {
   std::vector<resource_number> deleted;
-  for (const resource_number number : std::exchange(busy_, {})) {
+  may_remove_any_ = false;
+  for (const auto& [number, done] : std::exchange(busy_, {})) {
     const slot& one = slots_.at(number);
-    ATOMIX_CHECK(one.tasks.empty(), "a run ends after its tasks");
-    if (one.deleted_at.is_none()) continue;
-    if (one.deadline) deadlines_.erase({*one.deadline, number});
+    ATOMIX_CHECK(done.tasks.empty(), "a run ends after its tasks");
+    if (done.deleted_at.is_none() && !one.host->is_obsolete()) continue;
+    set_deadline(number, std::nullopt);
     hash_ -= one.hash_share;
     unmigrated_.erase(number);
     slots_.erase(number);

@@ -6,13 +6,14 @@
 #include "resources/host/directory.hpp"
 #include "resources/host/machine_host.hpp"
 
+#include <absl/container/btree_map.h>
+
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -23,17 +24,20 @@ using resources::resource_number;
 class resource_table {
  public:
   struct slot {
-    std::string name;
     std::shared_ptr<resources::machine_host> host;  ///< during a run, its actor changes it
-    std::optional<log_time> deadline = {};
     std::uint64_t hash_share = 0;
-    std::vector<resources::task> tasks = {};
-    index_t deleted_at = {};  ///< it stays until the end of that run
   };
+  /// Of a resource in the current run.
+  struct work {
+    std::vector<resources::task> tasks;
+    index_t deleted_at;  ///< it stays until the end of the run
+    bool may_become_obsolete = false;
+  };
+  using all_slots = absl::btree_map<resource_number, slot>;
   using batch_sink = std::function<void(resource_number, resources::batch)>;
 
   /// Requires: the number is new.
-  void add(resource_number number, std::string name, std::shared_ptr<resources::machine_host> host);
+  void add(resource_number number, std::shared_ptr<resources::machine_host> host);
   /// Makes the resource busy. Requires: it was not deleted.
   void add_task(resource_number number, resources::task task);
   /// Makes the resources busy whose deadline is `now` or earlier.
@@ -42,22 +46,32 @@ class resource_table {
   void dispatch(std::vector<resources::clock_mark> clock, const batch_sink& send);
   /// Records the state of a resource after a batch, or after loading.
   void update(resource_number number, std::optional<log_time> deadline, std::uint64_t state_hash);
-  /// Removes the deleted resources and returns them. Requires: all tasks were dispatched.
+  /// Removes the deleted and the obsolete resources, and returns them.
+  /// Requires: all tasks were dispatched.
   std::vector<resource_number> end_run();
+  /// Replaces the host by a smaller one until the next task, if it can. Requires: no run.
+  void make_dormant(resource_number number);
 
-  [[nodiscard]] const std::map<resource_number, slot>& slots() const { return slots_; }
-  [[nodiscard]] const std::set<resource_number>& busy() const { return busy_; }
+  [[nodiscard]] const all_slots& slots() const { return slots_; }
+  [[nodiscard]] const std::map<resource_number, work>& busy() const { return busy_; }
+  /// Whether the current run may remove a temporary resource, or this one.
+  [[nodiscard]] bool may_remove_any() const { return may_remove_any_; }
+  [[nodiscard]] bool may_remove(resource_number number) const;
   /// Those whose migration has thrown.
   [[nodiscard]] const std::set<resource_number>& unmigrated() const { return unmigrated_; }
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
  private:
-  std::map<resource_number, slot> slots_;
-  std::set<resource_number> busy_;
+  void set_deadline(resource_number number, std::optional<log_time> deadline);
+
+  all_slots slots_;
+  std::map<resource_number, work> busy_;
+  bool may_remove_any_ = false;
   std::set<resource_number> unmigrated_;
-  std::set<std::pair<log_time, resource_number>> deadlines_;
-  std::uint64_t hash_ = 0;  // the sum of all shares
+  std::map<resource_number, log_time> deadline_of_;
+  std::set<std::pair<log_time, resource_number>> deadlines_;  // the same, by time
+  std::uint64_t hash_ = 0;                                    // the sum of all shares
 };
 
 }  // namespace atomix::actors

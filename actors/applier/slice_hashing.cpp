@@ -9,7 +9,11 @@
 
 namespace atomix::actors {
 
-hashed_slice hash_slice(const resource_table& table, index_t applied, slice_start from) {
+hashed_slice hash_slice(
+    const resource_table& table,
+    const resources::directory& names,
+    index_t applied,
+    slice_start from) {
   // These two decide where a slice ends, so all programs must agree on them.
   constexpr std::size_t resource_cost = 256;
   const std::size_t budget = std::clamp<std::uint64_t>(from.bytes, 1, 4U << 20U);
@@ -23,17 +27,18 @@ hashed_slice hash_slice(const resource_table& table, index_t applied, slice_star
       found.next = {number, {}};
       break;
     }
+    const std::string& name = names.at(number).name;
     resources::state_position position;
     const bool continues = number == found.from.resource;
     if (continues && !resources::load_from(found.from.position, position)) position.clear();
     resources::hashing_walk hash;
-    hash.bytes(slot.name);
+    hash.bytes(name);
     hash.bytes(slot.host->type_name());
     resources::state_slice slice{hash, std::move(position), budget - spent};
     slot.host->walk_slice(slice);
-    spent += resource_cost + slot.name.size() + slice.spent();
+    spent += resource_cost + name.size() + slice.spent();
     found.hashes.all.push_back({number, hash.value()});
-    found.names.push_back(slot.name.substr(0, name_bytes_max));
+    found.names.push_back(name.substr(0, name_bytes_max));
     if (!slice.next().empty()) found.next = {number, resources::saved(slice.next())};
   }
   return found;

@@ -11,6 +11,9 @@ namespace atomix::actors {
 
 /// Takes about as long as hashing `from.bytes` bytes. Requires: no run.
 [[nodiscard]] hashed_slice hash_slice(
-    const resource_table& table, index_t applied, slice_start from);
+    const resource_table& table,
+    const resources::directory& names,
+    index_t applied,
+    slice_start from);
 
 }  // namespace atomix::actors

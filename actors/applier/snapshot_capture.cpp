@@ -40,7 +40,7 @@ capture_step snapshot_capture::before_run(const log_applier& state) {
   };
   capture_step step;
   std::size_t spent = 0;
-  for (const resource_number number : state.table().busy()) {
+  for (const auto& [number, work] : state.table().busy()) {
     if (!active_ || step.encode) break;
     const bool is_ahead = active_->visited < number && number <= active_->last;
     if (spent > inline_bytes_max()) {
@@ -59,6 +59,7 @@ void snapshot_capture::begin(const log_applier& state, capture_step& step) {
   wanted_.reset();
   active_ = std::make_unique<progress>();
   active_->result.start = state.reached();
+  active_->result.bytes_applied = state.bytes_applied();
   active_->last = slots.empty() ? 0 : slots.rbegin()->first;
   active_->states_missing = 1 + slots.size();
   active_->sliced_at = state.bytes_applied();

@@ -15,6 +15,7 @@
 
 #include "raft/core/message_check.hpp"
 #include "raft/storage/recovery.hpp"
+#include "raft/storage/reserve.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -38,6 +39,23 @@ std::size_t part_bytes_of(const replica_setup& setup) {
 std::size_t slice_bytes_of(const replica_setup& setup) {
   if (setup.slice_bytes != 0) return setup.slice_bytes;
   return std::clamp<std::size_t>(setup.snapshot_bytes / 32, 32, slice_bytes_max);
+}
+
+absl::Status check_list_is_given(
+    const replica_setup& setup, const raft::opened_log& found, const log_of_members& known) {
+  if (!format_1::has_created(found.made_in) || known.first || !setup.members.empty())
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      "the list of members is empty, and ", setup.directory, " does not know them yet"));
+}
+
+// The log is cut by whole segments, so a small disk needs small ones.
+std::uint64_t segment_bytes_for(const world& world, const replica_setup& setup) {
+  constexpr std::uint64_t least = 64U << 10U;
+  world.files->make_directory(setup.directory).IgnoreError();  // opening the log says why
+  const auto space = world.files->space(setup.directory);
+  if (!space) return setup.segment_bytes;
+  return std::min(setup.segment_bytes, std::max(space->total_bytes / 16, least));
 }
 
 std::string name_in(const replica_view& view, node_id id) {
@@ -174,11 +192,14 @@ absl::Status running_replica::open_log(raft::opened_log& found, std::shared_ptr<
   options.cluster = setup_.cluster;
   options.node = setup_.name;
   options.fresh_uuid = setup_.uuid.empty() ? fresh_uuid(world_.seed) : setup_.uuid;
-  options.segment_bytes = setup_.segment_bytes;
+  options.segment_bytes = setup_.segment_bytes = segment_bytes_for(world_, setup_);
   options.level = setup_.durability;
   for (const auto& m : setup_.members)
     options.members.push_back(m.name);
   auto opened = raft::log::open(*world_.files, options, found);
+  if (absl::IsResourceExhausted(opened.status())
+      && raft::release_reserve(*world_.files, setup_.directory))
+    opened = raft::log::open(*world_.files, options, found = {});
   if (!opened.ok()) return opened.status();
   if (const auto sound = raft::check_recovered(found.recovered); !sound.ok()) {
     return raft::damaged(absl::StrCat(
@@ -212,6 +233,7 @@ snapshot_keeper_parts running_replica::parts_of_keeper(const raft::opened_log& f
   parts.directory = setup_.directory;
   parts.durable = setup_.durability == raft::durability::disk;
   parts.log_bytes = setup_.snapshot_bytes;
+  parts.margin_bytes = std::min<std::uint64_t>(setup_.segment_bytes, 16U << 20U);  // filled ahead
   parts.part_bytes = part_bytes_of(setup_);
   parts.newest = found.recovered.start.id;
   parts.newest_bytes = found.snapshot_bytes;
@@ -241,10 +263,7 @@ absl::Status running_replica::start(caf::actor_system& system) {
   auto snapshot = load_snapshot(found);
   if (!snapshot.ok()) return snapshot.status();
   const log_of_members known = configurations_in(found.recovered);
-  if (format_1::has_created(found.made_in) && !known.first && setup_.members.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "the list of members is empty, and ", setup_.directory, " does not know them yet"));
-  }
+  if (auto ok = check_list_is_given(setup_, found, known); !ok.ok()) return ok;
   if (const std::string differs = compare_lists(setup_, known); !differs.empty())
     say(severity::warning, absl::StrCat(differs, "."));
   const member_notes notes{*world_.files, setup_.directory, found.uuid};
@@ -271,7 +290,8 @@ absl::Status running_replica::start(caf::actor_system& system) {
   keeper.log = log;
   auto recovered = std::make_shared<raft::recovered_state>(std::move(found.recovered));
 
-  all_.log_writer = system.spawn(log_writer, world_.disk, std::move(log), log_writer_distance_);
+  all_.log_writer =
+      system.spawn(log_writer, world_.disk, std::move(log), log_writer_distance_, world_.log);
   // `acceptor_` exists before the first connection is accepted.
   const auto hang_up = [this](net::connection_id connection) {
     acceptor_->close(connection);
@@ -288,7 +308,8 @@ absl::Status running_replica::start(caf::actor_system& system) {
           *std::move(snapshot),
           setup_.tls.has_value(),
           recovered->entries.empty() ? recovered->start.id : recovered->entries.back().id,
-          slice_bytes_of(setup_)});
+          slice_bytes_of(setup_),
+          setup_.machine_thread});
   all_.snapshots = system.spawn(snapshot_keeper, world_, keeper);
   all_.node = system.spawn(node, parts, std::move(recovered));
   acceptor_ = std::make_unique<acceptor>(system, all_.peers, all_.gateway, world_);

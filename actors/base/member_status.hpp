@@ -128,6 +128,9 @@ struct member_status {
   std::vector<state_difference> differences = {};  ///< the first one for each other member
   std::uint64_t machine_exceptions = 0;            ///< since the process started
   failed_migrations unmigrated = {};
+  std::uint64_t quota_bytes = 0;  ///< 0: none
+  std::string refuses_data = {};  ///< why, if it leads and refuses commands that add data
+  bool log_lacks_room = false;    ///< its disk is full
 };
 
 }  // namespace atomix

@@ -25,8 +25,9 @@ enum class disk_lane : std::uint8_t {
   log,         ///< what promises wait for
   background,  ///< reading for followers, filling segments ahead
   snapshots,   ///< takes long, and nobody waits
+  machines,    ///< calls of state machines, if they have a thread of their own
 };
-inline constexpr std::size_t disk_lanes = 3;
+inline constexpr std::size_t disk_lanes = 4;
 
 /// Runs what blocks, away from the actors.
 class disk_worker {

@@ -51,6 +51,7 @@ void send_snapshot_part(gateway_self self, net::connection_id to, const wire::Sn
     refusal = "the members run programs without snapshots: upgrade them first";
   if (!refusal.empty()) return respond(self, to).mutable_snapshot()->set_error(refusal);
   part_wanted what = wanted_by({node_id{r.client()}, to}, r);
+  what.cuts_log = r.cuts_log();
   what.remote = s.clients.at(to).remote;
   self->send(s.actors.snapshots, std::move(what));
 }
@@ -79,6 +80,25 @@ void finish_upgrade(gateway_self self, net::connection_id to, std::set<std::stri
     if (s.roster.features.contains(feature)) reply->add_features(feature);
 }
 
+void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
+  const auto& s = self->state;
+  if (!s.clients.contains(to)) return;
+  absl::Status outcome;
+  if (bytes != 0 && (bytes < quota_bytes_min || bytes > data_room::unlimited / 2)) {
+    outcome = absl::InvalidArgumentError("a quota is at least 64 KiB, and below 2^62 bytes");
+  } else if (!s.leads()) {
+    outcome = absl::UnavailableError(absl::StrCat(s.setup.name, " does not lead: ask the leader"));
+  } else if (s.roster.cluster.empty() || s.roster.pending.contains(feature_snapshots)) {
+    outcome = absl::FailedPreconditionError("a quota needs snapshots: use atomix upgrade finish");
+  } else if (s.roster.quota_bytes != bytes || s.roster.settled.is_none()) {
+    self->send(s.actors.node, quota_wanted{bytes});
+    return await_features(self, {}, [=] { set_quota(self, to, bytes); });
+  }
+  auto* reply = respond(self, to).mutable_quota_set();
+  reply->set_code(static_cast<std::uint32_t>(outcome.code()));
+  reply->set_error(std::string(outcome.message()));
+}
+
 }  // namespace
 
 absl::Status administer(
@@ -91,6 +111,8 @@ absl::Status administer(
   } else if (r.has_remove_member()) {
     const auto done = report_as<member_removed>(self, client.id);
     self->send(s.actors.node, removal{r.remove_member().name(), done});
+  } else if (r.has_set_quota()) {
+    set_quota(self, client.id, r.set_quota().bytes());
   } else if (r.has_finish_upgrade()) {
     finish_upgrade(self, client.id, {});
   } else {

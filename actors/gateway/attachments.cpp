@@ -20,23 +20,38 @@ attachment::order attachment::classify(std::uint64_t sequence) {
 
 absl::Status attachment::check_command(std::size_t size, const connection_limits& limits) const {
   if (auto ok = check_size(size, entry_bytes_max); !ok.ok()) return ok;
-  const bool fits = sizes_.size() < limits.calls_max && bytes_ + size <= limits.bytes_max;
+  const bool fits = commands_.size() < limits.calls_max && bytes_ + size <= limits.bytes_max;
   return check_limit(fits, "commands without an answer");
 }
 
-void attachment::add_command(std::size_t size) {
+void attachment::add_command(shared_bytes entry) {
   ++expected_;
-  sizes_.push_back(size);
+  const std::size_t size = entry.size();
+  commands_.push_back({size, std::move(entry)});
   bytes_ += size;
   is_gap_reported_ = false;
 }
 
+const shared_bytes* attachment::next_waiting() const {
+  return proposed_ < commands_.size() ? &commands_[proposed_].entry : nullptr;
+}
+
+void attachment::mark_proposed(std::chrono::nanoseconds work, std::uint64_t bytes) {
+  command& c = commands_.at(proposed_++);
+  c = {c.size, {}, work, bytes};
+  work_ += work;
+  log_bytes_ += bytes;
+}
+
 void attachment::complete_upto(std::uint64_t sequence) {
-  for (; oldest_ <= sequence && !sizes_.empty(); ++oldest_) {
-    bytes_ -= sizes_.front();
-    sizes_.pop_front();
+  for (; oldest_ <= sequence && !commands_.empty(); ++oldest_) {
+    bytes_ -= commands_.front().size;
+    work_ -= commands_.front().work;
+    log_bytes_ -= commands_.front().log_bytes;
+    if (proposed_ != 0) --proposed_;
+    commands_.pop_front();
   }
-  ATOMIX_CHECK(expected_ - oldest_ == sizes_.size(), "each command in flight has a size");
+  ATOMIX_CHECK(expected_ - oldest_ == commands_.size(), "each command in flight has a size");
 }
 
 bool attachment::accept_reply(session_reply& r) {
@@ -86,7 +101,7 @@ absl::StatusOr<bool> attachments::attach(net::connection_id connection, const wi
   if (r.next_sequence() < a.oldest_ || r.next_sequence() > a.expected_) {
     a = attachment{};
     a.expected_ = a.oldest_ = r.next_sequence();
-  } else if (!a.sizes_.empty()) {
+  } else if (!a.commands_.empty()) {
     sometimes(probe::commands_still_on_their_way);
     a.complete_upto(r.next_sequence() - 1);
   }
@@ -137,7 +152,7 @@ void attachments::disconnect(net::connection_id connection) {
       a->complete_upto(r.reply.sequence);
     a->connection_ = {};
     a->is_resumed_ = false;
-    if (a->sizes_.empty() || by_session_.size() > kept_max) by_session_.erase(session);
+    if (a->commands_.empty() || by_session_.size() > kept_max) by_session_.erase(session);
   }
   by_connection_.erase(connection);
 }
@@ -147,11 +162,18 @@ std::vector<queue_level> attachments::session_queues(const connection_limits& li
   queue_level bytes{"session_command_bytes", limits.bytes_max};
   queue_level keep_alives{"session_keep_alives", keep_alives_max};
   for (const auto& [session, a] : by_session_) {
-    commands.note(a.sizes_.size());
+    commands.note(a.commands_.size());
     bytes.note(a.bytes_);
     keep_alives.note(a.keep_alives_);
   }
   return {commands, bytes, keep_alives};
+}
+
+std::uint64_t attachments::bytes_in_flight() const {
+  std::uint64_t sum = 0;
+  for (const auto& [session, a] : by_session_)
+    sum += a.log_bytes_;
+  return sum;
 }
 
 queue_level attachments::connection_queue() const {

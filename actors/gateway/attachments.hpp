@@ -8,6 +8,7 @@
 
 #include "net/wire.pb.h"
 
+#include <chrono>
 #include <deque>
 #include <map>
 #include <set>
@@ -33,8 +34,21 @@ class attachment {
   [[nodiscard]] absl::Status check_command(std::size_t size, const connection_limits& limits) const;
   /// The expected command is dropped. Later ones are dropped too, without a report of the gap.
   void drop_command() { is_gap_reported_ = true; }
-  /// The expected command is in flight now.
-  void add_command(std::size_t size);
+  /// The expected command is in flight now. It waits until it is proposed.
+  void add_command(shared_bytes entry);
+  /// The entry that closes the session. It is proposed behind the commands.
+  void add_closing(shared_bytes entry) { closing_ = std::move(entry); }
+
+  /// Null if no command waits.
+  [[nodiscard]] const shared_bytes* next_waiting() const;
+  /// That command takes about `work` to apply, and `bytes` of the log.
+  void mark_proposed(std::chrono::nanoseconds work, std::uint64_t bytes);
+  [[nodiscard]] shared_bytes take_closing() { return std::exchange(closing_, {}); }
+  [[nodiscard]] bool has_proposed() const { return proposed_ != 0; }
+  [[nodiscard]] bool has_waiting() const {
+    return proposed_ < commands_.size() || !closing_.empty();
+  }
+  [[nodiscard]] std::chrono::nanoseconds work_in_flight() const { return work_; }
   /// True: send the reply now. Otherwise nobody waits for it, or it is held until `resume`.
   [[nodiscard]] bool accept_reply(session_reply& r);
 
@@ -53,15 +67,25 @@ class attachment {
 
  private:
   friend class attachments;
+  struct command {
+    std::size_t size = 0;
+    shared_bytes entry;  // until it is proposed; then:
+    std::chrono::nanoseconds work{0};
+    std::uint64_t log_bytes = 0;
+  };
   void complete_upto(std::uint64_t sequence);
 
   net::connection_id connection_;
-  std::uint64_t attempt_ = 0;      // the client numbers its attempts to attach
-  std::uint64_t wanted_ = 0;       // the first reply that the client lacks
-  std::uint64_t oldest_ = 0;       // the first command in flight
-  std::uint64_t expected_ = 0;     // the next command
-  std::deque<std::size_t> sizes_;  // of the commands from `oldest_` up to `expected_`
-  std::size_t bytes_ = 0;          // their sum
+  std::uint64_t attempt_ = 0;     // the client numbers its attempts to attach
+  std::uint64_t wanted_ = 0;      // the first reply that the client lacks
+  std::uint64_t oldest_ = 0;      // the first command in flight
+  std::uint64_t expected_ = 0;    // the next command
+  std::deque<command> commands_;  // from `oldest_` up to `expected_`
+  std::size_t bytes_ = 0;         // the sum of their sizes
+  std::size_t proposed_ = 0;      // the first so many; with these sums:
+  std::chrono::nanoseconds work_{0};
+  std::uint64_t log_bytes_ = 0;
+  shared_bytes closing_;
   bool is_gap_reported_ = false;
   bool is_resumed_ = false;          // only with a connection
   std::vector<session_reply> held_;  // empty while resumed
@@ -92,6 +116,8 @@ class attachments {
 
   [[nodiscard]] std::vector<queue_level> session_queues(const connection_limits& limits) const;
   [[nodiscard]] queue_level connection_queue() const;
+  /// Of the log, for commands that are proposed and have no reply.
+  [[nodiscard]] std::uint64_t bytes_in_flight() const;
 
  private:
   void unlink(session_id session, net::connection_id connection);

@@ -2,8 +2,11 @@
 #include "actors/gateway/client_replies.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/gateway/command_flow.hpp"
 #include "actors/rules/refused_command.hpp"
 #include "actors/rules/session_token.hpp"
+
+#include "resources/handle/deletion_notice.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -34,7 +37,7 @@ void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
   reply->set_session(r.session.value());
   reply->set_sequence(r.reply.sequence);
   reply->set_index(r.reply.index.value());
-  reply->set_code(static_cast<std::uint32_t>(r.reply.code));
+  reply->set_code(static_cast<std::uint32_t>(plain_code(r.reply.code, r.reply.error)));
   // Setting an empty string allocates, too.
   if (!r.reply.error.empty())
     reply->set_error(bounded_error(plain_error(std::move(r.reply.error))));
@@ -50,24 +53,36 @@ void expire_denied_reader(gateway_self self, const event_for& e, const std::stri
       absl::StrCat(" ends: '", escaped(principal), "' may not read '", resource, "' any more."));
 }
 
+// Many large answers at once would close the connection, and delay the session's keep-alives. The
+// client repeats a query that gets no answer.
+bool must_be_asked_again(const gateway_state& s, const query_answer& a) {
+  constexpr std::size_t small_bytes = 16U << 10U;
+  constexpr std::size_t unsent_bytes_max = 24U << 20U;
+  return a.result.result.size() > small_bytes
+         && s.world.network->unsent_bytes(a.connection) > unsent_bytes_max;
+}
+
 void deliver_event(gateway_self self, event_for& e) {
   auto& s = self->state;
   attachment* const a = s.sessions.find(e.session);
   if (a == nullptr || !a->receives_events()) return;
-  if (s.access.guard().rules.are_on()) {
+  // A notice goes only to sessions that have used the resource, and has no content.
+  if (s.access.guard().rules.are_on()
+      && !resources::is_deletion_notice(e.event.resource, e.event.event.view())) {
     const std::string& principal = s.clients.at(a->connection()).principal;
     if (!s.access.authorize_event(principal, e.event.resource)) {
       a->suspend();
       return expire_denied_reader(self, e, principal);
     }
   }
-  auto* event = respond(self, a->connection()).mutable_event();
-  event->set_session(e.session.value());
-  event->set_number(e.event.number);
-  event->set_index(e.event.index.value());
-  event->set_after_sequence(e.event.after_sequence);
-  event->set_resource(std::move(e.event.resource));
-  event->set_event(std::move(e.event.event));
+  wire::Event event;
+  event.set_session(e.session.value());
+  event.set_number(e.event.number);
+  event.set_index(e.event.index.value());
+  event.set_after_sequence(e.event.after_sequence);
+  event.set_resource(std::move(e.event.resource));
+  s.this_turn.gather();
+  s.responses.add_event(a->connection(), std::move(event), e.event.event);
 }
 
 // In log order, with a command's reply before its events: a batch may be cut into frames anywhere,
@@ -84,6 +99,7 @@ void deliver_results(gateway_self self, applied_output& out) {
       deliver_event(self, *e);
     attachment* const a = self->state.sessions.find(r.session);
     if (a != nullptr && a->accept_reply(r)) send_reply(self, a->connection(), r);
+    if (a != nullptr && a->has_waiting()) propose_waiting(self, r.session, *a);
   }
   for (; e != out.events.end(); ++e)
     deliver_event(self, *e);
@@ -137,6 +153,8 @@ void expire_slow_consumer(gateway_self self, session_id session) {
 void on_applied(gateway_self self, applied_output& out) {
   auto& s = self->state;
   s.access.update_owners(out);
+  for (const call_cost& cost : out.costs)
+    s.costs.record(cost, s.now_ms);
   for (const auto& [session, timeout_ms] : out.resumed)
     if (attachment* const a = s.sessions.find(session)) a->resume(timeout_ms, out.replies);
   deliver_results(self, out);
@@ -155,6 +173,7 @@ void on_answers(gateway_self self, query_answers& in) {
   for (query_answer& a : in.answers) {
     // After a leader change the answer could overtake events that it already reflects.
     if (!self->state.reads.complete(a.connection, a.id)) continue;
+    if (must_be_asked_again(self->state, a)) continue;
     auto* reply = respond(self, a.connection).mutable_query_reply();
     reply->set_id(a.id);
     reply->set_index(a.index.value());

@@ -5,6 +5,7 @@
 #include "actors/base/parse.hpp"
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_limits.hpp"
+#include "actors/gateway/command_flow.hpp"
 #include "actors/gateway/status_requests.hpp"
 #include "actors/rules/refused_command.hpp"
 
@@ -72,6 +73,7 @@ absl::Status attach(gateway_self self, const client_connection& client, const wi
   const absl::StatusOr<bool> is_attached = s.sessions.attach(client.id, r);
   if (!is_attached.value_or(false)) return is_attached.status();
   self->send(s.actors.applier, resume_session{session, r.events_seen()});
+  propose_waiting(self, session, *s.sessions.find(session));
   respond(self, client.id).mutable_attached()->set_session(r.session());
   return absl::OkStatus();
 }
@@ -122,10 +124,9 @@ absl::Status command(gateway_self self, const client_connection& client, wire::C
     a->drop_command();
     return absl::OkStatus();
   }
-  if (s.proposal.received == caf::actor_clock::time_point{})
-    s.proposal.received = self->clock().now();
-  a->add_command(size);
-  propose(self, std::move(entry));
+  const bool follows_others = a->next_waiting() != nullptr;
+  a->add_command(shared_bytes{std::move(entry)});
+  if (!follows_others) propose_waiting(self, session, *a);
   return absl::OkStatus();
 }
 
@@ -168,7 +169,8 @@ absl::Status close_session(
   if (a == nullptr) return absl::OkStatus();
   if (auto ok = admit_maintenance(self->state.access, *a, session, r.entry()); !ok.ok()) return ok;
   self->state.keep_alives.remove(r.session());
-  propose(self, std::move(*r.mutable_entry()));
+  a->add_closing(shared_bytes{std::move(*r.mutable_entry())});
+  propose_waiting(self, session, *a);
   return absl::OkStatus();
 }
 
@@ -285,6 +287,7 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
     case wire::Request::kRemoveMember:
     case wire::Request::kSnapshot:
     case wire::Request::kFinishUpgrade:
+    case wire::Request::kSetQuota:
       return administer(self, client, r);
     case wire::Request::BODY_NOT_SET:
       break;

@@ -32,17 +32,22 @@ feature_gate::verdict feature_gate::check(
     std::string_view operation) {
   if (is_open_) return {};
   resources::type_version first = 0;
-  if (!operation.empty() && machines.knows(type)) {
-    auto& sample = samples_[type];
-    if (sample == nullptr) sample = machines.make(type);
-    first = sample->version_with(kind, operation);
+  if (const auto* const known = operation.empty() ? nullptr : sample(machines, type)) {
+    first = known->version_with(kind, operation);
     // It is unknown here. That is no reason to turn anything on.
-    if (first > sample->own_version()) return check({feature_of_version(type, first)});
+    if (first > known->own_version()) return check({feature_of_version(type, first)});
   }
   std::set<std::string> needed;
   for (resources::type_version version = 0; version <= first; ++version)
     needed.insert(feature_of_version(type, version));
   return check(needed);
+}
+
+const resources::machine_host* feature_gate::sample(
+    const resources::machine_registry& machines, std::string_view type) {
+  if (const auto made = samples_.find(type); made != samples_.end()) return made->second.get();
+  if (!machines.knows(type)) return nullptr;
+  return samples_.emplace(type, machines.make(type)).first->second.get();
 }
 
 void feature_gate::release() {

@@ -37,6 +37,10 @@ class feature_gate {
       resources::operation_kind kind,
       std::string_view operation);
 
+  /// A fresh machine of the type, for what it says of operations. Null: there is no such type.
+  [[nodiscard]] const resources::machine_host* sample(
+      const resources::machine_registry& machines, std::string_view type);
+
   /// `again` is to run when the features or the leader have changed.
   void hold(retry again) { held_.push_back(std::move(again)); }
   void release();
@@ -44,7 +48,8 @@ class feature_gate {
  private:
   pending_features pending_;
   bool is_open_ = true;
-  std::map<std::string, std::shared_ptr<resources::machine_host>> samples_;  // one of each type
+  std::map<std::string, std::shared_ptr<resources::machine_host>, std::less<>>
+      samples_;  // one of each type
   std::vector<retry> held_;
 };
 

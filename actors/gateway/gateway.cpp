@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/gateway.hpp"
 
+#include "actors/base/alarm.hpp"
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_refusal.hpp"
 #include "actors/gateway/client_replies.hpp"
 #include "actors/gateway/client_requests.hpp"
+#include "actors/gateway/command_flow.hpp"
 #include "actors/gateway/status_requests.hpp"
 
 #include "raft/base/probe.hpp"
@@ -75,6 +77,10 @@ void on_roster(gateway_self self, roster& now) {
   s.roster = std::move(now);
   for (const auto& [id, client] : s.clients)
     if (has_changed && client.has_hello) send_hello(self, id);
+  std::set<node_id> voters;
+  for (const known_member& m : s.roster.members)
+    if (m.votes) voters.insert(m.id);
+  s.space.use_voters(std::move(voters));
   s.features.update(s.roster.pending);
   s.features.release();
 }
@@ -100,6 +106,7 @@ gateway_actor::behavior_type gateway(
   self->state.world = world;
   self->state.setup = setup;
   const auto in_turn = [=](auto handle) {
+    self->state.now_ms = now_ms(self);
     handle();
     end_message(self);
   };
@@ -119,6 +126,7 @@ gateway_actor::behavior_type gateway(
       [=](access_guard& now) { in_turn([&] { on_access(self, now); }); },
       [=](status_wanted& wanted) { request_status(self, std::move(wanted)); },
       [=](roster& now) { in_turn([&] { on_roster(self, now); }); },
+      [=](const member_room& report) { in_turn([&] { on_room(self, report); }); },
       [=](const turn_ends&) { self->state.this_turn.ended([=] { flush(self); }); },
   };
 }

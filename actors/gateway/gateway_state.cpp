@@ -20,8 +20,12 @@ wire::Response& respond(gateway_self self, net::connection_id to) {
 }
 
 void propose(gateway_self self, std::string&& entry) {
+  propose(self, shared_bytes{std::move(entry)});
+}
+
+void propose(gateway_self self, shared_bytes entry) {
   self->state.this_turn.gather();
-  self->state.proposal.commands.emplace_back(std::move(entry));
+  self->state.proposal.commands.push_back(std::move(entry));
 }
 
 void await_features(gateway_self self, std::set<std::string> wanted, feature_gate::retry again) {

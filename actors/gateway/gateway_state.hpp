@@ -11,6 +11,7 @@
 #include "actors/gateway/read_queue.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/gateway/session_openings.hpp"
+#include "actors/gateway/space_budget.hpp"
 #include "actors/messages/interfaces.hpp"
 
 namespace atomix::actors {
@@ -38,6 +39,10 @@ struct gateway_state {
   feature_gate features;
   session_openings openings;
   attachments sessions;
+  call_costs costs;
+  space_budget space;
+  std::set<session_id> waiting_for_room;
+  std::uint64_t now_ms = 0;  ///< when the present message began
   keep_alive_batch keep_alives;
   read_queue reads;
   proposals proposal;  ///< of this turn
@@ -62,6 +67,7 @@ using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
 [[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
 /// Proposes a log entry when the turn ends.
 void propose(gateway_self self, std::string&& entry);
+void propose(gateway_self self, shared_bytes entry);
 /// Asks the node for these features, and calls `again` when something has changed.
 void await_features(gateway_self self, std::set<std::string> wanted, feature_gate::retry again);
 /// Call after each message that may have added output. Flushes if the turn ends with it.

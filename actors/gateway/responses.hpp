@@ -2,12 +2,12 @@
 /// \file The responses of one turn: one write for each connection.
 #pragma once
 
-#include "actors/base/batch_frames.hpp"
-
 #include "net/transport.hpp"
+#include "net/wire.pb.h"
 
-#include "raft/base/check.hpp"
+#include "raft/base/shared_bytes.hpp"
 
+#include <cstddef>
 #include <map>
 #include <vector>
 
@@ -20,22 +20,26 @@ class responses {
   void disconnect(net::connection_id connection) { batches_.erase(connection); }
   /// An empty response for the caller to fill in.
   [[nodiscard]] wire::Response& add(net::connection_id connection) {
-    const auto i = batches_.find(connection);
-    ATOMIX_CHECK(i != batches_.end(), "responses go to open connections only");
-    if (i->second.responses().empty()) waiting_.push_back(connection);
-    return *i->second.add_responses();
+    return *output_of(connection).batch.add_responses();
   }
-  void send(net::transport& network, std::size_t frame_bytes_max) {
-    for (const net::connection_id connection : waiting_) {
-      const auto i = batches_.find(connection);
-      if (i == batches_.end()) continue;
-      network.send(connection, take_frames(net::frame_type::responses, i->second, frame_bytes_max));
-    }
-    waiting_.clear();
-  }
+  /// Adds `event` with this content. A large one is not copied: it may go to many connections.
+  void add_event(net::connection_id connection, wire::Event event, const shared_bytes& content);
+  void send(net::transport& network, std::size_t frame_bytes_max);
 
  private:
-  std::map<net::connection_id, wire::ResponseBatch> batches_;
+  struct large_event {
+    wire::ResponseBatch before;
+    std::string head;  // of its frame
+    shared_bytes content;
+  };
+  struct output {
+    std::vector<large_event> large;
+    wire::ResponseBatch batch;  // behind them
+  };
+
+  [[nodiscard]] output& output_of(net::connection_id connection);
+
+  std::map<net::connection_id, output> batches_;
   std::vector<net::connection_id> waiting_;  // in the order of their first responses
 };
 

@@ -4,6 +4,7 @@
 #include "actors/base/status_reply.hpp"
 #include "actors/base/version.hpp"
 #include "actors/gateway/client_limits.hpp"
+#include "actors/gateway/command_flow.hpp"
 
 #include <set>
 #include <utility>
@@ -121,6 +122,9 @@ wire::StatusReply status_of(
   out.set_trouble(s.roster.trouble);
   out.set_recent_sync_ms(node.activity.recent_sync_ms);
   out.set_directory_is_gone(node.directory_is_gone);
+  out.set_quota_bytes(s.roster.quota_bytes);
+  out.set_refuses_data(why_data_is_refused(s));
+  out.set_log_lacks_room(snapshot.log_lacks_room);
   add_pending_features(s.roster.pending, out);
   for (const known_member& m : s.roster.members) {
     auto* member = out.add_members();

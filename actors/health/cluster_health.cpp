@@ -111,7 +111,7 @@ class judge {
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
     for (const server& s : servers_)
-      working += counts(s) && has_good_disk(s) ? 1U : 0U;
+      working += has_room(s) && counts(s) && has_good_disk(s) ? 1U : 0U;
     for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
@@ -160,6 +160,14 @@ class judge {
       return true;
     found_.notes.push_back(
         about(s, health_issue::catching_up, "is catching up, and does not count yet."));
+    return false;
+  }
+
+  // First, because it is the cause of whatever else the member shows.
+  bool has_room(const server& s) {
+    if (!s.status->log_lacks_room) return true;
+    found_.problems.push_back(
+        about(s, health_issue::no_space, "has a full disk, and cannot keep up. Free space there."));
     return false;
   }
 

@@ -134,6 +134,8 @@ std::string_view name_of_issue(health_issue issue) {
       return "not_applying";
     case health_issue::slow_disk:
       return "slow_disk";
+    case health_issue::no_space:
+      return "no_space";
     case health_issue::directory_gone:
       return "directory_gone";
     case health_issue::states_differ:

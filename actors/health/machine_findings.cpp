@@ -71,6 +71,11 @@ std::vector<health_finding> faults_of_machines(const std::vector<server>& server
   };
   if (const auto s = std::ranges::find_if(servers, has_unmigrated); s != servers.end())
     found.push_back({health_issue::not_migrated, "", "", migration_sentences(*s->status)});
+  for (const server& s : servers) {
+    if (s.status->refuses_data.empty()) continue;
+    const std::string why = escaped(s.status->refuses_data, sentence_bytes_max);
+    found.push_back({health_issue::no_space, "", "", absl::StrCat("The leader says: ", why, ".")});
+  }
   return found;
 }
 

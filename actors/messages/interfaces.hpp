@@ -19,6 +19,8 @@ using log_writer_actor = caf::typed_actor<
     caf::reacts_to<load_order>,
     caf::reacts_to<write_done>,
     caf::reacts_to<cut_order>,
+    caf::reacts_to<write_postponed>,
+    caf::reacts_to<write_due>,
     caf::reacts_to<prepare_done>>;
 using peers_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -31,7 +33,7 @@ using peers_actor = caf::typed_actor<
     caf::reacts_to<connection_opened>,
     caf::reacts_to<inbound>,
     caf::reacts_to<connection_closed>>;
-using resource_actor = caf::typed_actor<caf::reacts_to<resource_work>>;
+using resource_actor = caf::typed_actor<caf::reacts_to<resource_work>, caf::reacts_to<batch_done>>;
 using snapshots_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
     caf::reacts_to<roster>,
@@ -48,6 +50,8 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<snapshot_checked>,
     caf::reacts_to<deliveries_due>,
     caf::reacts_to<states_compared>,
+    caf::reacts_to<space_due>,
+    caf::reacts_to<space_measured>,
     caf::replies_to<view_request>::with<snapshot_view>>;
 using gateway_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -65,6 +69,7 @@ using gateway_actor = caf::typed_actor<
     caf::reacts_to<keep_alives_due>,
     caf::reacts_to<access_guard>,
     caf::reacts_to<status_wanted>,
+    caf::reacts_to<member_room>,
     caf::reacts_to<turn_ends>>;
 using applier_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -82,6 +87,8 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<state_installed>,
     caf::reacts_to<load_done>,
     caf::reacts_to<queries_due>,
+    caf::reacts_to<runs_due>,
+    caf::reacts_to<query_done>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -100,6 +107,8 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<hand_over>,
     caf::reacts_to<snapshot_ready>,
     caf::reacts_to<features_wanted>,
+    caf::reacts_to<quota_wanted>,
+    caf::reacts_to<member_room>,
     caf::reacts_to<hashed_slice>,
     caf::reacts_to<peer_hashes>,
     caf::reacts_to<tick_due>,
@@ -131,6 +140,7 @@ struct replica_refs {
   X(snapshot_checked) X(snapshot_due) X(snapshot_fetched) X(snapshot_plan) X(snapshot_ready) \
   X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
-  X(view_request) X(write_done)
+  X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
+  X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

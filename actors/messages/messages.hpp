@@ -4,11 +4,14 @@
 #pragma once
 
 #include "actors/base/connection.hpp"
+#include "actors/messages/log_messages.hpp"
 #include "actors/messages/snapshot_messages.hpp"
 #include "actors/messages/status_messages.hpp"
 #include "actors/rules/access_guard.hpp"
+#include "actors/rules/call_costs.hpp"
 #include "actors/rules/membership.hpp"
 #include "actors/rules/peer_hello.hpp"
+#include "actors/rules/space_rules.hpp"
 #include "actors/rules/state_hashes.hpp"
 
 #include "net/frame.hpp"
@@ -77,6 +80,16 @@ struct peer_hashes {
 struct features_wanted {
   std::set<std::string> features;
 };
+/// An operator wants it. The next `roster` says whether it is in force.
+struct quota_wanted {
+  std::uint64_t bytes = 0;
+};
+/// How much more data a member can take. The node passes its own on to the others.
+struct member_room {
+  node_id member;
+  data_room on_disk;
+  data_room in_quota = {};  ///< only this member's own counts
+};
 struct peer_down {
   node_id peer;
   bool left = false;  ///< it has no connection to this member any more
@@ -113,24 +126,6 @@ struct tick_due {
 };
 struct turn_ends {};
 
-// ---- to the log writer
-
-struct save_order {
-  raft::save_batch batch;
-};
-struct load_order {
-  raft::load_request what;
-};
-/// From the disk worker: the write of `orders` orders has ended.
-struct write_done {
-  std::size_t orders = 0;
-  raft::entry_id last;
-  absl::Status result;
-};
-struct prepare_done {
-  absl::Status result;
-};
-
 // ---- to the peers actor
 
 struct outbox {
@@ -149,6 +144,7 @@ struct roster {
   std::string cluster;             ///< its UUID, once no other can take its place: for clients
   std::string trouble = {};        ///< why this member is none or has no leader, if that is known
   pending_features pending = {};
+  std::uint64_t quota_bytes = 0;  ///< that is certain; 0: none
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.
@@ -205,6 +201,7 @@ struct applied_output {
   /// Sessions that are asked to acknowledge their events at once: others wait for them, or much of
   /// what may wait for them does.
   std::vector<session_id> awaited;
+  measured_costs costs = {};  ///< of all kinds of commands in the run
 };
 struct query_answer {
   net::connection_id connection;
@@ -235,6 +232,7 @@ struct resource_results {
   std::uint64_t resource = 0;  ///< the applier's number of the resource
   resources::batch_results results;
   std::uint64_t state_hash = 0;  ///< only with an observer
+  measured_costs costs = {};
 };
 struct query_order {
   net::connection_id connection;
@@ -258,6 +256,12 @@ struct query_orders {
 };
 /// From its own timer: the next slice of queries may begin.
 struct queries_due {};
+/// The same for commands.
+struct runs_due {};
+/// From the thread of the machines.
+struct query_done {
+  query_answer answer;
+};
 /// A client's connection is gone: nobody waits for answers to its queries.
 struct asker_gone {
   net::connection_id connection;
@@ -272,6 +276,12 @@ struct resume_session {
 
 struct resource_work {
   resources::batch batch;
+  bool uses_thread = false;  ///< of the machines, so that heartbeats go on meanwhile
+};
+/// From the thread of the machines.
+struct batch_done {
+  resources::batch_results results;
+  std::chrono::nanoseconds took{0};
 };
 
 }  // namespace atomix::actors

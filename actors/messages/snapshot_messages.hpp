@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace atomix::wire {
@@ -111,8 +112,9 @@ struct part_wanted {
   index_t at_least;
   std::size_t bytes_max = 0;  ///< 0: an older program asks
   bool without_data = false;
-  index_t damaged;     ///< this snapshot arrived damaged
-  std::string remote;  ///< of a client, for the log
+  index_t damaged;        ///< this snapshot arrived damaged
+  std::string remote;     ///< of a client, for the log
+  bool cuts_log = false;  ///< an operator wants the space of all that is older
 };
 [[nodiscard]] part_wanted wanted_by(const snapshot_asker& asker, const wire::SnapshotRequest& r);
 /// Another member asks for a part of a snapshot, or sends one.
@@ -133,6 +135,14 @@ struct snapshot_checked {
   index_t snapshot;
   std::string reporter;  ///< that received it damaged; empty: none
   absl::Status result;
+};
+/// Time to look at the disk.
+struct space_due {
+  std::uint64_t after_looks = 0;  ///< it is obsolete after another one
+};
+/// From the disk worker. Absent: the file system does not tell.
+struct space_measured {
+  std::optional<std::uint64_t> free_bytes;
 };
 /// Time to close files whose receivers have stopped asking.
 struct deliveries_due {};
@@ -155,6 +165,7 @@ struct snapshot_view {
   std::uint64_t bytes = 0;
   std::uint64_t log_bytes = 0;
   bool is_busy = false;  ///< a snapshot is being taken or fetched
+  bool log_lacks_room = false;
 };
 
 }  // namespace atomix::actors

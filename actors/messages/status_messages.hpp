@@ -42,6 +42,8 @@ struct applier_view {
   std::vector<queue_level> queues = {};
   std::uint64_t machine_exceptions = 0;
   failed_migrations unmigrated = {};
+  std::uint64_t bytes_applied = 0;  ///< of the log, since the start
+  index_t changed = {};             ///< no resource has changed since this entry
 };
 
 }  // namespace atomix::actors

@@ -6,6 +6,10 @@
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
+#include <absl/strings/str_cat.h>
+
+#include <chrono>
+#include <memory>
 #include <utility>
 
 namespace atomix::actors {
@@ -36,6 +40,43 @@ void prepare_ahead(log_writer_self self) {
   });
 }
 
+void write(log_writer_self self, std::size_t orders, std::vector<raft::save_batch> batches) {
+  struct job {
+    write_postponed input;
+    write_done done;
+    bool has_room = true;
+  };
+  const write_done done{orders, last_of(batches), {}};
+  const auto shared = std::make_shared<job>(job{{orders, std::move(batches), {}}, done});
+  self->state.disk->run(
+      disk_lane::log,
+      [log = self->state.log, shared] {
+        const absl::Status room = shared->input.why = log->make_room_for(shared->input.batches);
+        shared->has_room = !absl::IsResourceExhausted(room);
+        shared->done.result = room.ok() ? log->append(shared->input.batches) : room;
+      },
+      [me = log_writer_actor{self}, shared] {
+        if (shared->has_room) return caf::anon_send(me, std::move(shared->done));
+        caf::anon_send(me, std::move(shared->input));
+      });
+}
+
+void postpone(log_writer_self self, write_postponed& what) {
+  constexpr std::chrono::milliseconds pause{200};
+  auto& s = self->state;
+  if (!std::exchange(s.has_warned, true)) {
+    const absl::string_view why = what.why.message();
+    s.say(
+        severity::error,
+        absl::StrCat(
+            "the log waits for room: ",
+            why.substr(0, why.find(". ")),
+            ". This member takes no entries until you free space on its disk. Nothing is lost."));
+  }
+  s.postponed = std::move(what);
+  self->delayed_send(log_writer_actor{self}, pause, write_due{});
+}
+
 void start_write(log_writer_self self) {
   auto& s = self->state;
   if (s.writing || s.failed || s.waiting.empty()) return;
@@ -51,10 +92,7 @@ void start_write(log_writer_self self) {
     sometimes(probe::promise_without_save);
     return self->send(log_writer_actor{self}, std::move(done));
   }
-  auto append = [log = s.log, batches = std::move(batches), done] {
-    return write_done{done.orders, done.last, log->append(batches)};
-  };
-  on_disk(*s.disk, disk_lane::log, log_writer_actor{self}, std::move(append));
+  write(self, done.orders, std::move(batches));
   prepare_ahead(self);
 }
 
@@ -68,6 +106,7 @@ void finish_write(log_writer_self self, const write_done& done) {
     self->send(s.actors.node, log_failed{done.result});
     return;
   }
+  if (std::exchange(s.has_warned, false)) s.say(severity::info, "the log has room again.");
   self->send(s.actors.node, log_saved{done.orders, done.last});
   start_write(self);
 }
@@ -102,7 +141,9 @@ log_writer_actor::behavior_type log_writer(
     log_writer_self self,
     disk_worker* disk,
     std::shared_ptr<raft::log> log,
-    std::uint64_t prepare_distance) {
+    std::uint64_t prepare_distance,
+    const log_sink& say) {
+  self->state.say = say;
   self->state.disk = disk;
   self->state.log = std::move(log);
   self->state.prepare_distance = prepare_distance;
@@ -119,6 +160,10 @@ log_writer_actor::behavior_type log_writer(
       },
       [=](const load_order& order) { load(self, order.what); },
       [=](const cut_order& order) { cut(self, order); },
+      [=](write_postponed& what) { postpone(self, what); },
+      [=](const write_due&) {
+        write(self, self->state.postponed.orders, std::move(self->state.postponed.batches));
+      },
       [=](const prepare_done& done) {
         self->state.preparing = false;
         // The log is usable until its segment is full; the next append says so if it matters.

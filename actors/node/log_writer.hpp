@@ -14,22 +14,26 @@ struct log_writer_state {
 
   replica_refs actors;
   disk_worker* disk = nullptr;
+  log_sink say;
   std::shared_ptr<raft::log> log;
   std::vector<raft::save_batch> waiting;  // arrived while a write is on its way
   bool writing = false;
   bool failed = false;
+  write_postponed postponed;  // until `write_due`
+  bool has_warned = false;
   bool preparing = false;
   std::uint64_t prepare_distance = 0;
   std::uint64_t bytes_since_prepare = 0;
 };
 
 /// Answers to the node: `log_saved` in the order of the save orders, `log_loaded`, or, once,
-/// `log_failed`, after which nothing more is saved. Has the log filled ahead once in
-/// `prepare_distance` bytes: it is cheap to ask for, but not free.
+/// `log_failed`, after which nothing more is saved. Waits while the disk is full. Has the log
+/// filled ahead once in `prepare_distance` bytes: it is cheap to ask for, but not free.
 log_writer_actor::behavior_type log_writer(
     log_writer_actor::stateful_pointer<log_writer_state> self,
     disk_worker* disk,
     std::shared_ptr<raft::log> log,
-    std::uint64_t prepare_distance);
+    std::uint64_t prepare_distance,
+    const log_sink& say);
 
 }  // namespace atomix::actors

@@ -6,6 +6,8 @@
 #include "actors/node/node_transfer.hpp"
 #include "actors/node/overdue_sessions.hpp"
 
+#include "net/wire.pb.h"
+
 #include "raft/base/fault_point.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/core/message_check.hpp"
@@ -211,6 +213,9 @@ void after_ticks(node_self self, Act act) {
   const auto now = self->clock().now();
   self->state.timing.set_time(now);
   count_ticks(self, std::min(now, self->state.next_ticks.due()));
+  // An entry with an earlier time would let a session end before its client expects it.
+  if (now - ticks_to_ms(self, 1) >= self->state.next_ticks.due())
+    step(self, raft::tick{now_ms(self), 0});
   act();
   end_message(self);
 }
@@ -250,6 +255,18 @@ node_view view_of_node(const node_state& s) {
   for (const known_member& m : s.told_roster.members)
     view.peers[m.id].active = s.members->is_connected(m.id);
   return view;
+}
+
+void share_room(node_self self, const member_room& own) {
+  const auto& s = self->state;
+  self->send(s.actors.gateway, own);
+  wire::Room message;
+  message.set_bytes(own.on_disk.bytes);
+  message.set_may_grow(own.on_disk.may_grow);
+  std::string frame;
+  net::append_message_frame(frame, net::frame_type::room, message);
+  for (const node_id peer : s.members->peers_with(*s.core, feature_reports_room))
+    self->send(s.actors.peers, peer_frames{peer, frame});
 }
 
 void begin(node_self self, replica_refs& actors) {
@@ -313,6 +330,10 @@ node_actor::behavior_type node(
       [=](hashed_slice& own) { on_own_slice(self, std::move(own)); },
       [=](peer_hashes& in) { on_peer_hashes(self, std::move(in)); },
       [=](const features_wanted& in) { after_ticks(self, [&] { want_features(self, in); }); },
+      [=](const quota_wanted& q) {
+        after_ticks(self, [&] { self->state.members->want_quota(q.bytes); });
+      },
+      [=](const member_room& own) { share_room(self, own); },
       [=](const view_request&) {
         after_ticks(self, [] {});
         return view_of_node(self->state);

@@ -71,6 +71,7 @@ void tell(node_self self) {
   const bool is_settled = s.core->is_settled();
   if (is_settled) now.settled = s.core->configured_by().index;
   now.features = is_settled ? s.core->members().features : s.told_roster.features;
+  now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told_roster.quota_bytes;
   s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
   s.parts.view->heard = s.members->heard();
   now.pending = s.members->pending(*s.core);

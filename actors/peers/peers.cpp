@@ -73,6 +73,13 @@ void on_hashes(peers_self self, node_id from, const net::frame& f) {
   self->send(self->state.actors.node, peer_hashes{from, std::move(hashes)});
 }
 
+void on_room(peers_self self, node_id from, const net::frame& f) {
+  const auto said = parse<wire::Room>(f);
+  if (!said) return;
+  const data_room room{std::min(said->bytes(), data_room::unlimited), said->may_grow()};
+  self->send(self->state.actors.gateway, member_room{from, room});
+}
+
 void on_inbound(peers_self self, inbound& in) {
   using type = net::frame_type;
   auto& s = self->state;
@@ -88,6 +95,7 @@ void on_inbound(peers_self self, inbound& in) {
     if (f.type == type::snapshot_request || f.type == type::snapshot_part)
       self->send(s.actors.snapshots, snapshot_said{caller->hello.id, f});
     if (f.type == type::state_hashes) on_hashes(self, caller->hello.id, f);
+    if (f.type == type::room) on_room(self, caller->hello.id, f);
     if (f.type != type::raft_message) continue;
     auto message = net::decode_raft_message(f.payload);
     const absl::Status valid = message.ok() ? raft::check_message(*message) : message.status();

@@ -50,8 +50,9 @@ class core_observer {
       node_id node, const applied_state& now, const std::vector<applied_resource>& /*all*/) {
     applied(node, now);
   }
-  /// The simulator lets time pass for it.
+  /// The simulator lets time pass for these two. The second may come on the thread of the machines.
   virtual void answered_query() {}
+  virtual void applied_tasks(std::size_t /*count*/) {}
   /// The state that follows is that of a snapshot.
   virtual void loaded_snapshot(node_id /*node*/, index_t /*index*/) {}
   /// The node has compared its state with that of another member, and reports this difference.

@@ -33,6 +33,8 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
   std::set<std::string> features{
       feature_takes_over,
       feature_compares,
+      feature_reports_room,
+      feature_deletion_notices,
       feature_format_2,
       feature_keep_alives,
       feature_snapshots,
@@ -48,6 +50,7 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
 std::set<std::string> logged_features(std::set<std::string> features) {
   features.erase(feature_takes_over);
   features.erase(feature_compares);
+  features.erase(feature_reports_room);
   return features;
 }
 

@@ -3,6 +3,7 @@
 
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
+#include "actors/rules/space_rules.hpp"
 
 #include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
@@ -115,9 +116,11 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
     auto complete =
         format_1::begin_format_2(as_new_cluster(next, own_), own_, greeted_, is_leaving);
     if (!complete) return std::nullopt;
+    complete->limits.erase(quota_limit);  // its state may be larger already
     return raft::reconfigure{*std::move(complete)};
   }
   turn_on_wanted(core, next);
+  if (wanted_quota_) next.limits[quota_limit] = *wanted_quota_;
   refresh(next);
   drop_needless_successors(core, next);
   if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};

@@ -50,9 +50,13 @@ class membership {
   void want(const std::set<std::string>& features) {
     wanted_.insert(features.begin(), features.end());
   }
-  /// Forgets wanted features that are on or cannot be turned on; all, unless this member leads.
+  void want_quota(std::uint64_t bytes) { wanted_quota_ = bytes; }
+  /// Forgets a wanted quota that is set, and wanted features that are on or cannot be turned on;
+  /// all, unless this member leads.
   void review_wanted(const raft::core& core);
-  [[nodiscard]] bool wants_features() const { return !wanted_.empty(); }
+  [[nodiscard]] bool wants_features() const {
+    return !wanted_.empty() || wanted_quota_.has_value();
+  }
   /// According to the newest configuration in the log.
   [[nodiscard]] pending_features pending(const raft::core& core) const;
   /// "n1 0.3.0, n2 0.3.0": this member and those that are connected.
@@ -105,6 +109,7 @@ class membership {
   std::map<node_id, log_time> waiting_since_;  // newcomers, as this leader knows them
   std::map<std::string, log_time> to_remove_;  // and when that was asked for
   std::set<std::string> wanted_;               // features
+  std::optional<std::uint64_t> wanted_quota_;
 };
 
 }  // namespace atomix::actors

@@ -4,6 +4,7 @@
 #include "actors/base/version.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/membership.hpp"
+#include "actors/rules/space_rules.hpp"
 
 #include "raft/base/planted.hpp"
 
@@ -84,7 +85,9 @@ pending_features membership::pending(const raft::core& core) const {
 }
 
 void membership::review_wanted(const raft::core& core) {
-  if (core.view().role != raft::role_name::leader) wanted_.clear();
+  const bool leads = core.view().role == raft::role_name::leader;
+  if (!leads || wanted_quota_ == quota_of(core.members())) wanted_quota_.reset();
+  if (!leads) wanted_.clear();
   if (wanted_.empty()) return;
   const pending_features now = pending(core);
   std::erase_if(wanted_, [&now](const std::string& feature) {

@@ -2,6 +2,7 @@
 #include "actors/rules/replica_start.hpp"
 
 #include "actors/rules/format_1.hpp"
+#include "actors/rules/space_rules.hpp"
 
 #include "raft/base/prng.hpp"
 #include "raft/core/configuration.hpp"
@@ -233,6 +234,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   for (const std::string& feature : setup.withheld)
     m.features.erase(feature);
   m.limits = setup.sessions.by_name();
+  if (setup.quota_bytes != 0) m.limits[quota_limit] = setup.quota_bytes;
   // The same at each attempt: a power cut may undo the first one.
   m.new_cluster = fresh_uuid(id_of(found.uuid).value());
   for (const auto& listed : setup.members) {

@@ -112,8 +112,9 @@ class state_loader {
           ", or declare the change as a new version of the type: since<N>() for added fields, "
           "'earlier' and migrate() for others");
     }
-    if (!into_.machines.emplace(label->number, host).second) return malformed(path_);
-    return read_into(*host);
+    if (auto s = read_into(*host); !s.ok()) return s;
+    if (auto smaller = host->next_deadline() ? nullptr : host->dormant()) host = std::move(smaller);
+    return into_.machines.emplace(label->number, host).second ? absl::OkStatus() : malformed(path_);
   }
 
   absl::Status read_into(resources::machine_host& host) {

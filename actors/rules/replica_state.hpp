@@ -42,7 +42,8 @@ struct machine_label {
 struct encoded_snapshot {
   raft::log_start start;
   std::deque<std::vector<std::string>> parts;  ///< each in pieces
-  std::string unsavable_type;  ///< not empty: there are no parts, as this type cannot be saved
+  std::string unsavable_type;       ///< not empty: there are no parts, as this type cannot be saved
+  std::uint64_t bytes_applied = 0;  ///< of the log, since the replica started
 };
 
 struct decoded_snapshot {
@@ -74,6 +75,7 @@ class snapshot_writing {
 
   /// True: it is complete, durable and in place. Errors: nothing has changed.
   [[nodiscard]] absl::StatusOr<bool> write_next();
+  [[nodiscard]] std::uint64_t bytes_applied() const { return state_.bytes_applied; }
   [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
   [[nodiscard]] std::uint64_t bytes() const { return writer_ ? writer_->bytes() : 0; }
 

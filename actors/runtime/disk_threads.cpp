@@ -22,13 +22,16 @@ void yield_to_others() {
 }  // namespace
 
 disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
-  for (auto& lane : lanes_) {
-    lane.thread = std::thread{[this, &lane] {
-      // Whoever answers clients comes first where there are few processors.
-      if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
-      serve(lane);
-    }};
-  }
+  for (const disk_lane lane : {disk_lane::log, disk_lane::background, disk_lane::snapshots})
+    start(lanes_[static_cast<std::size_t>(lane)]);
+}
+
+void disk_threads::start(lane_thread& lane) {
+  lane.thread = std::thread{[this, &lane] {
+    // Whoever answers clients comes first where there are few processors.
+    if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
+    serve(lane);
+  }};
 }
 
 disk_threads::~disk_threads() {
@@ -55,6 +58,7 @@ void disk_threads::run(disk_lane lane, std::function<void()> work, std::function
   {
     const std::lock_guard lock{at.mutex};
     if (at.stopping) return;
+    if (!at.thread.joinable()) start(at);  // the lane of the machines
     if (lane == disk_lane::log) ++urgent_jobs_;
     at.jobs.push_back({std::move(work), std::move(done)});
   }

@@ -41,6 +41,7 @@ class disk_threads final : public disk_worker {
   };
   /// Waits for one; none once the lane is to stop.
   static std::optional<job> take(lane_thread& lane);
+  void start(lane_thread& lane);
   void serve(lane_thread& lane);
   void carry_out(job& next);
   static void rest(lane_thread& lane, std::chrono::steady_clock::duration worked);

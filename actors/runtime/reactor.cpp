@@ -133,6 +133,7 @@ void reactor::sleep() {
 void reactor::run() {
   thread_ = std::this_thread::get_id();
   const auto work = asio::make_work_guard(loop_);
+  loop_.restart();  // it stops if an exception has left it without work
   while (!stopping_) {
     loop_.poll();
     const bool more = run_actors();

@@ -3,6 +3,7 @@
 
 #include "actors/base/on_disk.hpp"
 #include "actors/base/parse.hpp"
+#include "actors/snapshots/keeper_space.hpp"
 
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
@@ -21,17 +22,6 @@ using stage = snapshot_keeper_state::stage;
 
 // How often a leader asks others for a snapshot before it takes one itself: once for each reminder.
 constexpr unsigned attempts_max = 8;
-
-void request_snapshot(snapshots_self self, index_t at_least) {
-  auto& s = self->state;
-  // An entry that may never come must not hold up a snapshot that needs less.
-  const bool needs_less = s.taking == stage::encoding && at_least < s.awaited;
-  if (s.taking != stage::idle && !needs_less) return;
-  sometimes(probe::snapshot_begun);
-  s.taking = stage::encoding;
-  s.awaited = at_least;
-  self->send(s.actors.applier, encode_state{at_least});
-}
 
 class keeper_port final : public transfer_port {
  public:
@@ -113,16 +103,10 @@ void adopt(
   } else if (last.index == s.parts.newest.index) {
     s.parts.newest_bytes = bytes;
   }
-  s.world.disk->run(
-      disk_lane::snapshots,
-      [files = s.world.files,
-       directory = s.parts.directory,
-       older = s.parts.older.index,
-       newest = s.parts.newest.index] { remove_unneeded(*files, directory, older, newest); },
-      [] {});
-  const raft::entry_id log_begins =
-      s.sender->cut_point(planted(bug::log_cut_to_newest_snapshot) ? last : s.parts.older);
-  self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
+  const bool is_wanted = s.trim_wanted && *s.trim_wanted <= last.index;
+  const bool trims = (s.space.is_disk_short() || is_wanted) && last == s.parts.newest;
+  if (trims) s.trim_wanted.reset();
+  remove_old_files(self, trims ? s.parts.newest : s.parts.older, std::move(state));
   s.sender->on_snapshot(last.index, s.parts.newest);
 }
 
@@ -151,6 +135,8 @@ void on_due(snapshots_self self, const snapshot_due& due) {
 
 void on_unsavable(snapshots_self self, const std::string& type) {
   auto& s = self->state;
+  s.is_unsavable = true;
+  s.space.on_snapshot(false, self->clock().now());
   s.sender->on_failure(absl::StrCat("resources of type '", type, "' do not describe their state"));
   if (!s.unsavable_types.insert(type).second) return;
   s.world.log(
@@ -201,6 +187,7 @@ void on_written(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
   if (done.is_complete.ok() && !*done.is_complete) return write_next(self, done.what);
   if (done.is_complete.ok() || !planted(bug::failed_snapshot_is_last)) s.taking = stage::idle;
+  s.space.on_snapshot(done.is_complete.ok(), self->clock().now());
   if (!done.is_complete.ok()) return on_write_failed(self, done.is_complete.status());
   sometimes(probe::snapshot_taken);
   self->state.world.log(
@@ -208,6 +195,8 @@ void on_written(snapshots_self self, const snapshot_written& done) {
       absl::StrCat(
           "took snapshot ", done.what->last().index.value(), " (", done.what->bytes(), " bytes)."));
   s.newest_own = done.what->last().index;
+  s.is_unsavable = false;
+  if (s.newest_own >= s.parts.newest.index) s.bytes_in_newest = done.what->bytes_applied();
   adopt(self, done.what->last(), done.what->bytes(), nullptr);
 }
 
@@ -222,6 +211,11 @@ void on_fetched(snapshots_self self, snapshot_fetched& done) {
   if (!self->state.fetcher->on_fetched(done)) return;
   if (done.last.index == self->state.newest_own) self->state.newest_own = {};  // it is overwritten
   const bool is_installed = done.state != nullptr;
+  auto& covered = self->state.bytes_in_newest;
+  if (is_installed) covered.reset();
+  // A leader's copy has at least half of what was applied since its last snapshot.
+  if (covered && done.last.index > self->state.parts.newest.index)
+    *covered += (std::max(self->state.bytes_due, *covered) - *covered) / 2;
   adopt(self, done.last, *done.bytes, std::move(done.state));
   if (!is_installed) distrust_copy(self->state);
 }
@@ -233,8 +227,15 @@ void on_compared(snapshot_keeper_state& s, const states_compared& now) {
 
 void update_members(snapshot_keeper_state& s, const roster& now) {
   s.parts.self = now.mine.id;
+  s.snapshots_are_on = now.features.contains(feature_snapshots);
   s.others = now.members;
   std::erase_if(s.others, [&](const auto& m) { return m.id.is_none() || m.id == s.parts.self; });
+}
+
+void on_roster(snapshots_self self, const roster& now) {
+  update_members(self->state, now);
+  if (std::exchange(self->state.quota_bytes, now.quota_bytes) != now.quota_bytes)
+    measure_space(self);
 }
 
 void on_frame(snapshot_keeper_state& s, const snapshot_said& in) {
@@ -246,6 +247,17 @@ void on_frame(snapshot_keeper_state& s, const snapshot_said& in) {
   }
 }
 
+void on_client_request(snapshots_self self, part_wanted what) {
+  auto& s = self->state;
+  const bool has_it = s.parts.newest.index >= what.at_least && !s.parts.newest.index.is_none();
+  if (what.cuts_log && has_it && !s.sender->is_newest_damaged()) {
+    remove_old_files(self, s.parts.newest, nullptr);
+  } else if (what.cuts_log) {
+    s.trim_wanted = what.at_least;
+  }
+  s.sender->answer(std::move(what));
+}
+
 void forget_client(snapshots_self self, net::connection_id connection) {
   // The applier may wait for an entry that only this client wanted.
   const auto at_least = self->state.sender->forget_client(connection);
@@ -254,10 +266,42 @@ void forget_client(snapshots_self self, net::connection_id connection) {
 
 snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
   const bool is_busy = s.taking != stage::idle || s.fetcher->is_receiving();
-  return {s.parts.newest, s.parts.newest_bytes, s.parts.log->bytes(), is_busy};
+  return {
+      s.parts.newest,
+      s.parts.newest_bytes,
+      s.parts.log->bytes(),
+      is_busy,
+      s.is_disk_full || s.parts.log->lacks_room()};
 }
 
 }  // namespace
+
+void request_snapshot(snapshots_self self, index_t at_least) {
+  auto& s = self->state;
+  // An entry that may never come must not hold up a snapshot that needs less.
+  const bool needs_less = s.taking == stage::encoding && at_least < s.awaited;
+  if (s.taking != stage::idle && !needs_less) return;
+  sometimes(probe::snapshot_begun);
+  s.taking = stage::encoding;
+  s.awaited = at_least;
+  self->send(s.actors.applier, encode_state{at_least});
+}
+
+void remove_old_files(
+    snapshots_self self, raft::entry_id older, std::shared_ptr<raft::snapshot_reader> state) {
+  auto& s = self->state;
+  s.parts.older = older;
+  if (older == s.parts.newest) s.trimmed_to = older.index;
+  s.world.disk->run(
+      disk_lane::snapshots,
+      [files = s.world.files, directory = s.parts.directory, older, newest = s.parts.newest] {
+        remove_unneeded(*files, directory, older.index, newest.index);
+      },
+      [] {});
+  const raft::entry_id log_begins =
+      s.sender->cut_point(planted(bug::log_cut_to_newest_snapshot) ? s.parts.newest : older);
+  self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
+}
 
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& world, const snapshot_keeper_parts& parts) {
@@ -271,8 +315,9 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
         plan_next(self);
+        measure_space(self);
       },
-      [=](const roster& now) { update_members(self->state, now); },
+      [=](const roster& now) { on_roster(self, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
       [=](const state_encoded& in) { on_encoded(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
@@ -280,7 +325,11 @@ snapshots_actor::behavior_type snapshot_keeper(
         self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);
       },
       [=](const snapshot_said& in) { on_frame(self->state, in); },
-      [=](part_wanted& what) { self->state.sender->answer(std::move(what)); },
+      [=](part_wanted& what) { on_client_request(self, std::move(what)); },
+      [=](const space_due& due) {
+        if (due.after_looks == self->state.looks) measure_space(self);
+      },
+      [=](const space_measured& disk) { on_space(self, disk); },
       [=](part_read& part) { self->state.sender->on_read(part); },
       [=](const part_stored& done) { self->state.fetcher->on_stored(done); },
       [=](snapshot_fetched& done) { on_fetched(self, done); },

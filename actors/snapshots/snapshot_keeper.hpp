@@ -6,12 +6,14 @@
 ///
 /// Encoding slows the applier down, and clients wait for the leader. So a leader copies a
 /// follower's file if it can. The two newest snapshots are kept, and the log from the older one on.
+/// If the disk is short, or an operator asks, only the newest one is.
 #pragma once
 
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/snapshots/snapshot_fetcher.hpp"
 #include "actors/snapshots/snapshot_sender.hpp"
+#include "actors/snapshots/space_watch.hpp"
 
 #include "raft/storage/log.hpp"
 
@@ -36,6 +38,7 @@ struct snapshot_keeper_parts {
   raft::entry_id newest;
   std::uint64_t newest_bytes = 0;
   raft::entry_id older;
+  std::uint64_t margin_bytes = 0;  ///< see `space_facts`
 };
 
 struct snapshot_keeper_state {
@@ -58,9 +61,26 @@ struct snapshot_keeper_state {
   std::optional<snapshot_fetcher> fetcher;
   std::optional<snapshot_sender> sender;
   std::set<std::string> unsavable_types;  // that a warning has named
+  bool is_unsavable = false;              // at the last attempt
+  bool snapshots_are_on = false;
+  std::uint64_t quota_bytes = 0;
+  space_watch space;
+  bool is_disk_full = false;                         // and the reserve is used up
+  std::uint64_t looks = 0;                           // at the space
+  std::optional<std::uint64_t> bytes_in_newest = 0;  // of the log; none: up to the next look
+  index_t trimmed_to;                                // the log was cut up to this snapshot
+  std::optional<index_t> trim_wanted;                // with a snapshot that has this entry
 };
 
 using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
+
+/// Takes a snapshot once this entry is applied, unless one is in progress.
+void request_snapshot(snapshots_self self, index_t at_least);
+/// Removes the snapshots before the newest one but `older`, and the log that none of them needs.
+/// `state`: see `snapshot_ready`.
+void remove_old_files(
+    snapshots_self self, raft::entry_id older, std::shared_ptr<raft::snapshot_reader> state);
+
 snapshots_actor::behavior_type snapshot_keeper(
     snapshots_self self, const world& world, const snapshot_keeper_parts& parts);
 

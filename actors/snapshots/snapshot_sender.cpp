@@ -94,6 +94,12 @@ bool snapshot_sender::is_newest_damaged() const {
   return !damaged_.is_none() && damaged_ == newest_.index;
 }
 
+bool snapshot_sender::is_sending_to_member() const {
+  return std::ranges::any_of(uploads_, [](const auto& each) {
+    return !each.first.is_client && each.second.has_begun && each.second.file != nullptr;
+  });
+}
+
 void snapshot_sender::answer(part_wanted what) {
   if (!what.damaged.is_none()) on_damage_report(what);
   what.damaged = {};

@@ -39,6 +39,7 @@ class snapshot_sender {
   void close_idle_files();
 
   [[nodiscard]] bool is_newest_damaged() const;
+  [[nodiscard]] bool is_sending_to_member() const;
   /// The log is about to be cut after a new snapshot. Returns `wanted`, or an earlier entry if a
   /// member that fetches a snapshot, or has just done so, needs what follows it.
   [[nodiscard]] raft::entry_id cut_point(raft::entry_id wanted);

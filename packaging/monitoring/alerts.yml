@@ -120,7 +120,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
-          description: Add room. Without snapshots the log is not cut, and the member stops when the disk is full.
+          description: Add room. The cluster refuses more data when a majority has no room for a snapshot.
       - alert: AtomixCertificateExpires
         expr: atomix_certificate_expiry_seconds < 14 * 86400
         for: 1h

@@ -30,6 +30,11 @@ class tiny_limits {
 [[nodiscard]] std::uint64_t bytes_limit(std::uint64_t usual);
 [[nodiscard]] std::uint64_t step_limit(std::uint64_t usual);
 
+/// A call of a machine may look at so many elements. The simulator lets time pass for them.
+void note_visits(std::uint64_t elements);
+/// The sum since the last call, on this thread.
+[[nodiscard]] std::uint64_t take_visits();
+
 #else
 
 [[nodiscard]] constexpr std::uint64_t count_limit(std::uint64_t usual) {
@@ -41,6 +46,7 @@ class tiny_limits {
 [[nodiscard]] constexpr std::uint64_t step_limit(std::uint64_t usual) {
   return usual;
 }
+constexpr void note_visits(std::uint64_t /*elements*/) {}
 
 #endif
 

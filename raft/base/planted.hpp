@@ -124,6 +124,11 @@ enum class bug : std::uint8_t {
   sender_keeps_old_routes,
   snapshot_keeps_members,
   strangers_awaited,
+  commands_not_paced,
+  dropped_take_goes_on,
+  deletion_not_told,
+  full_disks_take_data,
+  used_temporary_removed,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -18,8 +18,9 @@ std::uint64_t ticks_before(std::uint64_t acting) {
 }  // namespace
 
 void core::state::on(const tick& in) {
-  ATOMIX_CHECK(in.count > 0 && in.count - 1 <= quiet_ticks(), "no tick with an effect is skipped");
+  ATOMIX_CHECK(in.count == 0 || in.count - 1 <= quiet_ticks(), "no tick with an effect is skipped");
   now_ms = std::max(in.now_ms, now_ms.value_or(0));
+  if (in.count == 0) return;
   count_stable_ticks(in.count);
   auto* l = leading();
   if (l == nullptr) {

@@ -12,7 +12,8 @@ namespace atomix::raft {
 
 /// The host's clock: a tick is over every `options::tick_ms`. The host may let some pass and count
 /// them together, before it steps anything else, at most `core::quiet_ticks` and one more.
-/// `now_ms` is the host's monotonic clock. Only differences count.
+/// `now_ms` is the host's monotonic clock. Only differences count. A `count` of 0 only tells the
+/// time.
 struct tick {
   std::uint64_t now_ms = 0;
   std::uint64_t count = 1;

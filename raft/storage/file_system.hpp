@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,6 +38,10 @@ class file {
   [[nodiscard]] virtual absl::Status sync() = 0;
   [[nodiscard]] virtual absl::Status truncate(std::uint64_t size) = 0;
   [[nodiscard]] virtual absl::StatusOr<std::uint64_t> size() = 0;
+  /// Makes an empty file take `bytes` of the disk. What it then holds is not defined.
+  [[nodiscard]] virtual absl::Status allocate(std::uint64_t bytes) {
+    return write(0, std::string(bytes, '\0'));
+  }
   /// As `read`, but the result may show the file itself instead of a copy. Requires: the bytes that
   /// are used do not change while it lives, and the file is not truncated. It may be removed.
   [[nodiscard]] virtual absl::StatusOr<shared_bytes> read_shared(
@@ -61,6 +66,11 @@ class directory_lock {
   virtual ~directory_lock() = default;
 };
 
+struct disk_space {
+  std::uint64_t free_bytes = 0;  ///< for this process
+  std::uint64_t total_bytes = 0;
+};
+
 /// Paths are plain strings with '/'. A created, renamed or removed name survives a power cut only
 /// after `sync_directory` of its folder. Errors name the path and the cause.
 class file_system {
@@ -80,6 +90,10 @@ class file_system {
   /// Makes `directory` and what leads to it; ok if it is there.
   [[nodiscard]] virtual absl::Status make_directory(const std::string& directory) = 0;
   [[nodiscard]] virtual absl::Status sync_directory(const std::string& directory) = 0;
+  /// Of the disk that holds `directory`. None: it is not known.
+  [[nodiscard]] virtual std::optional<disk_space> space(const std::string& /*directory*/) {
+    return std::nullopt;
+  }
   /// Errors: failed_precondition, naming the holder's process if known.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<directory_lock>> lock(
       const std::string& directory) = 0;

@@ -76,6 +76,15 @@ class log {
   /// Cost:     one write and one sync, whatever the number of batches and entries.
   [[nodiscard]] virtual absl::Status append(absl::Span<const save_batch> batches) = 0;
 
+  /// Makes sure that the disk has room for these batches; frees the reserve if need be. For the
+  /// appending thread. Errors: resource_exhausted – it has none, and the log stays usable; others
+  /// as `append`.
+  [[nodiscard]] virtual absl::Status make_room_for(absl::Span<const save_batch> /*batches*/) {
+    return absl::OkStatus();
+  }
+  /// The last call of `make_room_for` found none. May be called at any time.
+  [[nodiscard]] virtual bool lacks_room() const { return false; }
+
   /// Entries from `from` on, about `bytes_max` bytes of data, at least one if there is one.
   /// May be called while another thread is in `append`.
   [[nodiscard]] virtual absl::StatusOr<std::vector<entry>> read(

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -46,8 +47,7 @@ absl::Status failure(
           " Look for disk errors in the system's log, then mount the file system for writing."));
     case ENOSPC:
     case EDQUOT:
-      return absl::ResourceExhaustedError(
-          absl::StrCat(what, " Free some space or raise the quota, then start again."));
+      return absl::ResourceExhaustedError(absl::StrCat(what, " Free some space on that disk."));
     case EMFILE:
     case ENFILE:
       return absl::ResourceExhaustedError(
@@ -144,6 +144,11 @@ class posix_file final : public file {
     if (result != 0) return failure("sync", path_, errno);
     grown_ = false;
     return absl::OkStatus();
+  }
+
+  absl::Status allocate(std::uint64_t bytes) override {
+    const int error = ::posix_fallocate(fd_.get(), 0, static_cast<off_t>(bytes));
+    return error == 0 ? absl::OkStatus() : failure("write to", path_, error);
   }
 
   absl::Status truncate(std::uint64_t new_size) override {
@@ -259,6 +264,13 @@ class posix final : public file_system {
     if (!fd.valid()) return failure("open directory", directory, errno);
     if (::fsync(fd.get()) != 0) return failure("sync directory", directory, errno);
     return absl::OkStatus();
+  }
+
+  std::optional<disk_space> space(const std::string& directory) override {
+    struct statvfs info {};
+    if (::statvfs(directory.c_str(), &info) != 0 || info.f_blocks == 0) return std::nullopt;
+    const std::uint64_t block = info.f_frsize;
+    return disk_space{info.f_bavail * block, info.f_blocks * block};
   }
 
   absl::StatusOr<std::unique_ptr<directory_lock>> lock(const std::string& directory) override {

@@ -7,6 +7,7 @@
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/record.hpp"
+#include "raft/storage/reserve.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -81,7 +82,7 @@ absl::Status segmented_log::restart_behind(index_t index) {
   // Records of the old log and of the new one are in different segments: their headers say where
   // each begins.
   if (position_ != 0) {
-    if (auto s = switch_segment(0); !s.ok()) return s;
+    if (auto s = switch_segment(0, fill_ahead_bytes(options_.segment_bytes)); !s.ok()) return s;
   }
   const std::lock_guard guard(state_mutex_);
   index_ = entry_index{index};
@@ -157,7 +158,8 @@ void segmented_log::check_contiguous(absl::Span<const save_batch> batches) const
 }
 
 absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, std::uint64_t size) {
-  if (auto status = make_room(size); !status.ok()) return status;
+  if (auto status = make_room(size, fill_ahead_bytes(options_.segment_bytes)); !status.ok())
+    return status;
   segment_header header;
   header.sequence = current_->sequence;
   header.uuid = uuid_;
@@ -184,10 +186,29 @@ absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, st
   return absl::OkStatus();
 }
 
+// Only zeros are written here, so a failure for lack of room leaves no doubt about the records.
+absl::Status segmented_log::make_room_for(absl::Span<const save_batch> batches) {
+  {
+    const std::lock_guard guard(state_mutex_);
+    if (!failure_.ok()) return failure_;
+  }
+  const std::uint64_t size = encoded_bytes(batches);
+  const bool begins_anew =
+      std::ranges::any_of(batches, [](const save_batch& b) { return !b.begins_behind.is_none(); });
+  if (size == 0 || begins_anew) return absl::OkStatus();
+  absl::Status status = make_room(size, fill_ahead_bytes(options_.segment_bytes));
+  if (absl::IsResourceExhausted(status)) {
+    release_reserve(files_, options_.directory);
+    status = make_room(size, 0);
+  }
+  lacks_room_ = absl::IsResourceExhausted(status);
+  return status.ok() || lacks_room_ ? status : fail(std::move(status));
+}
+
 /// Chooses the segment for `size` bytes of records and sees to it that they fall on written blocks.
-absl::Status segmented_log::make_room(std::uint64_t size) {
+absl::Status segmented_log::make_room(std::uint64_t size, std::uint64_t ahead) {
   if (position_ != 0 && position_ + size > options_.segment_bytes) {
-    if (auto status = switch_segment(size); !status.ok()) return status;
+    if (auto status = switch_segment(size, ahead); !status.ok()) return status;
   }
   // A batch larger than a segment gets one for itself, which grows.
   const std::uint64_t end = position_ + size + (position_ == 0 ? segment_header_bytes : 0);
@@ -197,21 +218,19 @@ absl::Status segmented_log::make_room(std::uint64_t size) {
   }
   if (end <= current_->filled) return absl::OkStatus();
   const std::lock_guard filling(fill_mutex_);
-  const std::uint64_t ahead = end + fill_ahead_bytes(options_.segment_bytes);
-  return current_->fill(std::max(end, std::min(ahead, options_.segment_bytes)), durable());
+  return current_->fill(std::max(end, std::min(end + ahead, options_.segment_bytes)), durable());
 }
 
-absl::Status segmented_log::switch_segment(std::uint64_t size) {
+absl::Status segmented_log::switch_segment(std::uint64_t size, std::uint64_t ahead) {
   const std::lock_guard filling(fill_mutex_);
   if (prepared_ == nullptr) {
     sometimes(probe::segment_not_prepared);
     const std::uint64_t needed = size + segment_header_bytes;
-    const std::uint64_t ahead = needed + fill_ahead_bytes(options_.segment_bytes);
     auto created = create_segment(
         files_,
         options_.directory,
         current_->sequence + 1,
-        std::max(needed, std::min(ahead, options_.segment_bytes)),
+        std::max(needed, std::min(needed + ahead, options_.segment_bytes)),
         durable());
     if (!created.ok()) return created.status();
     prepared_ = *std::move(created);

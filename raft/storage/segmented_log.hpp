@@ -9,6 +9,7 @@
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -34,6 +35,8 @@ class segmented_log final : public log {
 
   absl::Status append(absl::Span<const save_batch> batches) override;
   absl::StatusOr<std::vector<entry>> read(index_t from, std::size_t bytes_max) override;
+  absl::Status make_room_for(absl::Span<const save_batch> batches) override;
+  [[nodiscard]] bool lacks_room() const override { return lacks_room_; }
   absl::Status prepare() override;
   absl::Status cut(entry_id upto, entry_id newest) override;
   [[nodiscard]] std::uint64_t bytes() const override;
@@ -52,8 +55,8 @@ class segmented_log final : public log {
   };
 
   absl::Status write_batch(absl::Span<const save_batch> batches, std::uint64_t size);
-  absl::Status make_room(std::uint64_t size);
-  absl::Status switch_segment(std::uint64_t size);
+  absl::Status make_room(std::uint64_t size, std::uint64_t ahead);
+  absl::Status switch_segment(std::uint64_t size, std::uint64_t ahead);
   absl::Status begin_format_2(absl::Span<const save_batch> batches);
   absl::Status begin_format_3();
   absl::Status restart_behind(index_t index);
@@ -86,6 +89,7 @@ class segmented_log final : public log {
   index_t last_written_;  // where a recovery would find the end of the log
   bool is_format_1_;
   const bool is_outdated_;
+  std::atomic<bool> lacks_room_ = false;
 
   // Order of locking: fill, read, state.
   std::mutex fill_mutex_;  // who extends files: guards filling, and the next two

@@ -13,6 +13,7 @@ class machine {
  public:
   static constexpr std::string_view type_name = system_name;
   using commands = op_list<proto::Set, proto::Deny>;
+  using freeing_commands = commands;  // rules can be changed at all times
   using queries = op_list<proto::List>;
   using events = op_list<>;
 

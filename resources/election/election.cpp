@@ -155,6 +155,7 @@ future<void> election::run(
   election_proto::Run op;
   op.set_candidate(std::move(candidate));
   op.set_handle(candidacy_->number());
+  op.set_temporary(is_temporary());
   const promise<void> entered{callbacks()};
   const std::string operation = encode_op<election_machine::commands>(op);
   send_command(
@@ -176,6 +177,11 @@ future<bool> election::resign() const {
         one->on_resigned(answer.status());
         return answer;
       });
+}
+
+future<bool> election::prune() const {
+  return command<election_machine>(
+      election_proto::Prune{}, resources::yes_or_no<election_proto::Answer>);
 }
 
 future<bool> election::is_leader(index_t epoch) const {
@@ -208,9 +214,11 @@ subscription election::on_change(std::function<void(const election_change&)> lis
     if (const auto e = decode_as<election_machine::events, election_proto::LeaderChanged>(event))
       listener({index, leader_of(e->leader())});
   };
+  election_proto::Listen listen;
+  listen.set_temporary(is_temporary());
   return subscribe(
       resources::listen_operations_of<election_machine::commands>(
-          election_proto::Listen{}, election_proto::Unlisten{}),
+          std::move(listen), election_proto::Unlisten{}),
       on_event);
 }
 

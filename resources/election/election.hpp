@@ -60,6 +60,13 @@ class election : public handle {
   /// with this one. (`is_leader` is always atomic.)
   [[nodiscard]] election with(consistency level) const { return asking(*this, level); }
 
+  /// A copy that asks the cluster to remove the election whenever it has neither candidates nor
+  /// listeners: for names that are used once. This lasts until the removal, whoever else uses the
+  /// election.
+  [[nodiscard]] election temporary() const { return made_temporary(*this); }
+  /// Removes the election if it has neither candidates nor listeners. False if it stays.
+  [[nodiscard]] future<bool> prune() const;
+
   /// Whether `epoch` is that of the present leader: true at some moment of the call.
   [[nodiscard]] future<bool> is_leader(index_t epoch) const;
   [[nodiscard]] future<std::optional<election_leader>> leader(freshness level = {}) const;

@@ -15,6 +15,7 @@ constexpr auto answer = yes_or_no_reply<proto::Answer>;
 }  // namespace
 
 void machine::apply(commit_context& c, const proto::Run& op) {
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
   if (candidacies_.contains(c.session()))
     return c.fail(absl::FailedPreconditionError("This session is already a candidate."));
   const bool elected = candidates_.empty();
@@ -45,6 +46,22 @@ void machine::apply(commit_context& c, const proto::Resign& op) {
   pass_on(c);
 }
 
+void machine::apply(commit_context& c, const proto::Listen& op) {
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
+  listeners_.apply(c, op);
+}
+
+void machine::apply(commit_context& c, const proto::Prune&) {
+  if (holds_nothing()) is_temporary_ = true;
+  c.reply(yes_or_no_reply<proto::Answer>(holds_nothing()));
+}
+
+bool machine::asks_for_removal(std::string_view operation) {
+  return is_one_of<commands>(op_list<proto::Prune>{}, operation)
+         || is_temporary_call<commands, proto::Run>(operation)
+         || is_temporary_call<commands, proto::Listen>(operation);
+}
+
 void machine::query(query_context& c, const proto::GetLeader&) const {
   c.reply(leader());
 }
@@ -62,9 +79,9 @@ void machine::query(query_context& c, const proto::IsLeader& op) const {
 void machine::query(query_context& c, const proto::GetCandidates&) const {
   proto::Candidates reply;
   for (const auto& [candidacy, each] : candidates_) {
-    auto& added = *reply.add_candidates();
-    added.set_session(each.session.value());
-    added.set_candidate(each.text);
+    auto& shown = *reply.add_candidates();
+    shown.set_session(each.session.value());
+    shown.set_candidate(each.text);
   }
   c.reply(reply);
 }

@@ -9,6 +9,8 @@
 #include "resources/election/election.pb.h"
 #include "resources/machine/listeners.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/temporary.hpp"
+#include "resources/machine/versions.hpp"
 
 #include <cstdint>
 #include <map>
@@ -21,16 +23,19 @@ namespace atomix::resources::election {
 class machine {
  public:
   static constexpr std::string_view type_name = "election";
-  using commands = op_list<proto::Run, proto::Resign, proto::Listen, proto::Unlisten>;
+  using commands = op_list<proto::Run, proto::Resign, proto::Listen, proto::Unlisten, proto::Prune>;
+  static constexpr type_version version = 1;
+  using added = op_list<added_in<1, proto::Prune>>;
   using read_commands = op_list<proto::Listen, proto::Unlisten, proto::Resign>;
-  using undo = op_list<proto::Resign, proto::Unlisten>;
+  using undo = op_list<proto::Resign, proto::Unlisten, proto::Prune>;
   using queries = op_list<proto::GetLeader, proto::IsLeader, proto::GetCandidates>;
   using events = op_list<proto::Elected, proto::LeaderChanged, proto::Resigned, proto::Deleted>;
 
   void apply(commit_context& c, const proto::Run& op);
   void apply(commit_context& c, const proto::Resign& op);
-  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Listen& op);
   void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Prune& op);
   void query(query_context& c, const proto::GetLeader& op) const;
   void query(query_context& c, const proto::IsLeader& op) const;
   void query(query_context& c, const proto::GetCandidates& op) const;
@@ -39,7 +44,12 @@ class machine {
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
-  auto state() { return std::tie(leading_, epoch_, last_epoch_, candidates_, listeners_); }
+  [[nodiscard]] bool holds_nothing() const { return candidates_.empty() && listeners_.empty(); }
+  [[nodiscard]] bool is_temporary() const { return is_temporary_; }
+  [[nodiscard]] static bool asks_for_removal(std::string_view operation);
+  auto state() {
+    return fields(leading_, epoch_, last_epoch_, candidates_, listeners_, since<1>(is_temporary_));
+  }
   void on_loaded();
 
  private:
@@ -62,6 +72,7 @@ class machine {
   index_t epoch_;                              // its epoch
   index_t last_epoch_;                         // of the last leader
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
+  bool is_temporary_ = false;
 };
 
 }  // namespace atomix::resources::election

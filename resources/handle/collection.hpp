@@ -82,14 +82,17 @@ template <class T>
   return after_command(decode_optional<T>(stored));
 }
 
-/// As `transform`, but `decode` only sees a value: errors are passed on.
+/// As `transform`, but `decode` only sees a value: errors are passed on. It is no continuation:
+/// the result takes the place of `stored`.
 template <class T, class Stored, class Decode>
 [[nodiscard]] future<T> decoded(const future<Stored>& stored, Decode decode) {
-  return transform<T>(
-      stored, [decode = std::move(decode)](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
+  const future<T> result = transform<T>(
+      stored.controlled_by(nullptr),
+      [decode = std::move(decode)](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
         if (!r.ok()) return r.status();
         return decode(*r);
       });
+  return result.controlled_by(stored.control());
 }
 
 template <class T, class Stored, class Decode>

@@ -2,6 +2,7 @@
 /// \file The result of an asynchronous call: wait for it, chain on it, or `co_await` it.
 #pragma once
 
+#include "resources/handle/call_control.hpp"
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
@@ -53,6 +54,7 @@ class future {
 
   /// Waits for the result; in callbacks, too.
   [[nodiscard]] result get() const {
+    claim();
     std::unique_lock lock{shared_->mutex};
     shared_->ready.wait(lock, [&] { return shared_->value.has_value(); });
     return *shared_->value;
@@ -62,6 +64,7 @@ class future {
     std::unique_lock lock{shared_->mutex};
     if (!shared_->ready.wait_for(lock, patience, [&] { return shared_->value.has_value(); }))
       return std::nullopt;
+    claim();
     return shared_->value;
   }
   [[nodiscard]] bool is_ready() const {
@@ -72,14 +75,32 @@ class future {
   /// is there. Several are called in the order given. What `next` throws is logged and goes no
   /// further, also if it is called at once: the caller cannot know which will happen.
   void then(std::function<void(result)> next) const {
+    claim();
     const std::shared_ptr<shared> s = shared_;
     if (!s->attach(next)) s->call(next);
   }
+  /// Gives the call up. A wait for a lock or an element is withdrawn, and ends with cancelled; or
+  /// with the lock or element, if that came first: so look at the result. Any other call goes on,
+  /// and this future ends at once with cancelled and an unknown outcome.
+  void cancel() const {
+    if (control_ != nullptr) return control_->cancel();
+    const std::shared_ptr<shared> s = shared_;
+    s->set(unknown_outcome(absl::CancelledError("The wait for the call was cancelled.")));
+  }
+
+  /// For handles: the same result, for a call that `control` can withdraw. Null: nothing can.
+  [[nodiscard]] future controlled_by(std::shared_ptr<resources::call_control> control) const {
+    future copy{shared_};
+    copy.control_ = std::move(control);
+    return copy;
+  }
+  [[nodiscard]] const std::shared_ptr<resources::call_control>& control() const { return control_; }
 
   [[nodiscard]] bool await_ready() const { return is_ready(); }
   /// False, which resumes at once, if the result came meanwhile. Once attached, another thread may
   /// already be running the coroutine, and destroy this future: nothing here is touched any more.
   [[nodiscard]] bool await_suspend(std::coroutine_handle<> handle) const {
+    claim();
     const std::shared_ptr<shared> s = shared_;
     std::function<void(result)> resume = [handle](const result&) {
       handle.resume();
@@ -164,7 +185,12 @@ class future {
     }
   };
   explicit future(std::shared_ptr<shared> s) : shared_(std::move(s)) {}
+  void claim() const {
+    if (control_ != nullptr) control_->claim();
+  }
+
   std::shared_ptr<shared> shared_;
+  std::shared_ptr<resources::call_control> control_;
 };
 
 /// The other end. Copies share; only the first `set` counts. If all of them go without a `set`, the
@@ -201,7 +227,7 @@ class promise {
     holder(const holder&) = delete;
     holder& operator=(const holder&) = delete;
     ~holder() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-      if (shared->value) return;  // only promises write it, and this was the last one
+      if (const std::lock_guard lock{shared->mutex}; shared->value) return;
       shared->set(
           unknown_outcome(absl::CancelledError("The session ended before the answer came.")));
     }
@@ -223,12 +249,13 @@ template <class T>
 template <class U, class T, class F>
 [[nodiscard]] future<U> transform(const future<T>& source, F change) {
   const promise<U> p{source.shared_->callbacks};
+  source.claim();
   source.shared_->attach_at_once(
       // `change` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
       [p, change = std::move(change)](result_t<T> r) {
         p.fail_if_throws("A function of transform", [&] { p.set(change(std::move(r))); });
       });
-  return p.get_future();
+  return p.get_future().controlled_by(source.control_);
 }
 
 /// The result of the call that `next` makes with the result of `source`; its error if it has one.
@@ -236,13 +263,20 @@ template <class U, class T, class F>
 template <class U, class T, class F>
 [[nodiscard]] future<U> chain(const future<T>& source, F next) {
   const promise<U> p{source.shared_->callbacks};
-  source.shared_->attach_at_once([p, next = std::move(next)](const result_t<T>& first) {
-    if (!first.ok()) return p.set(first.status());
-    std::optional<future<U>> second;
-    p.fail_if_throws("A function of chain", [&] { second.emplace(next(*first)); });
-    if (second) second->shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
-  });
-  return p.get_future();
+  const auto steps = std::make_shared<resources::call_steps>([source] { source.cancel(); });
+  source.claim();
+  source.shared_->attach_at_once(
+      [p, weak = std::weak_ptr{steps}, next = std::move(next)](const result_t<T>& first) {
+        if (!first.ok()) return p.set(first.status());
+        std::optional<future<U>> second;
+        p.fail_if_throws("A function of chain", [&] { second.emplace(next(*first)); });
+        if (!second) return;
+        second->claim();
+        second->shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
+        if (const auto alive = weak.lock()) alive->go_on([call = *second] { call.cancel(); });
+      });
+  const auto control = std::make_shared<resources::call_control>([steps] { steps->cancel(); });
+  return p.get_future().controlled_by(control);
 }
 
 }  // namespace atomix

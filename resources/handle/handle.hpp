@@ -35,8 +35,8 @@ class handle {
   [[nodiscard]] const std::string& name() const { return resource_.name; }
   [[nodiscard]] const std::string& type() const { return resource_.type; }
 
-  /// Deletes the replicated state, with its listeners: they get events for what is removed, then no
-  /// more. Calls that wait end. The next use, by any client, starts afresh.
+  /// Deletes the replicated state, with its listeners: they get events for what is removed, then
+  /// `on_deleted`. Calls that wait end. The next use, by any client, starts afresh.
   [[nodiscard]] future<void> remove() const;
 
   /// Ready when all other clients have handled the events of what this client has changed until
@@ -97,6 +97,13 @@ class handle {
     copy.level_ = level;
     return copy;
   }
+  /// `copy`, whose commands ask that the resource be removed whenever it holds nothing.
+  template <class Handle>
+  [[nodiscard]] static Handle made_temporary(Handle copy) {
+    copy.is_temporary_ = true;
+    return copy;
+  }
+  [[nodiscard]] bool is_temporary() const { return is_temporary_; }
   [[nodiscard]] subscription subscribe(
       listen_operations operations, event_listener listener) const {
     return {session_, resource_, std::move(operations), std::move(listener)};
@@ -118,6 +125,7 @@ class handle {
   std::shared_ptr<invoker> session_;
   resource_name resource_;
   consistency level_ = consistency::atomic;
+  bool is_temporary_ = false;
 };
 
 }  // namespace atomix

@@ -2,6 +2,7 @@
 #include "resources/handle/subscription.hpp"
 
 #include "resources/handle/callback_guard.hpp"
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
@@ -9,6 +10,7 @@
 #include "raft/base/check.hpp"
 #include "raft/base/planted.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -23,17 +25,27 @@ struct subscription::body : std::enable_shared_from_this<body> {
   event_listener listener;
   listener_id events{};
   listener_id states{};
+  listener_id notices{};  // of a deletion; none: the machine sends a dismissal
   promise<void> ready;
-  // `cancel` resets the first; any thread may look at the second.
-  std::shared_ptr<bool> active = std::make_shared<bool>(true);
-  std::weak_ptr<bool> is_active = active;
-  // Only the session's thread uses these two.
-  bool lost = false;  // with its session, or for lack of one
+  std::atomic<bool> has_ended = false;
+  // Only the session's thread uses these three.
+  index_t registered_at;  // none: it is not registered
+  bool lost = false;      // with its session, or for lack of one
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
   listening missed_listener;
+  std::shared_ptr<resources::loss_notifier<index_t>> deleted;
+  listening deleted_listener;
 
-  [[nodiscard]] bool is_cancelled() const { return is_active.expired(); }
+  [[nodiscard]] bool is_cancelled() const { return has_ended; }
+
+  void end() {
+    if (has_ended.exchange(true)) return;
+    session->forget(events);
+    session->forget(states);
+    if (!notices.is_none()) session->forget(notices);
+    unlisten();
+  }
 
   // `has_gap`: events may have been missed before. So they may if the command has to be repeated,
   // because later calls overtake it.
@@ -51,7 +63,7 @@ struct subscription::body : std::enable_shared_from_this<body> {
         [weak, tries, has_gap, first = ready](const absl::StatusOr<outcome>& reply) {
           first.set(reply.status());
           const bool was_delayed = *tries > 1 && !planted(bug::delayed_listener_not_told);
-          if (const auto self = weak.lock()) self->on_reply(reply.status(), has_gap || was_delayed);
+          if (const auto self = weak.lock()) self->on_reply(reply, has_gap || was_delayed);
         });
   }
 
@@ -65,7 +77,9 @@ struct subscription::body : std::enable_shared_from_this<body> {
         session, resource, operations.unlisten(events), resources::ignore_reply);
   }
 
-  void on_reply(const absl::Status& how, bool has_gap) {
+  void on_reply(const absl::StatusOr<outcome>& reply, bool has_gap) {
+    const absl::Status& how = reply.status();
+    if (how.ok()) registered_at = reply->index;
     // No session was opened in time, so no expiry follows that would cause another try.
     if (absl::IsUnavailable(how) && !planted(bug::subscription_gives_up)) lost = true;
     if (!how.ok() || !has_gap) return;
@@ -80,13 +94,23 @@ struct subscription::body : std::enable_shared_from_this<body> {
       if (const auto self = weak.lock()) self->notify(index, event);
     });
   }
+  // An earlier deletion concerns other listeners of the session.
+  void on_notice(index_t index) {
+    if (registered_at.is_none() || index < registered_at || planted(bug::deletion_not_told)) return;
+    end();
+    deleted->hold(index);
+    deleted->lose();
+  }
   void notify(index_t index, std::string_view event) const {
     resources::run_callback(
         {"A listener", resource.name, callbacks.get()}, [&] { listener(index, event); });
   }
   // The listener ends with an expired session, so it is registered again in the next one.
   void on_state(session_state state) {
-    if (state == session_state::expired) lost = true;
+    if (state == session_state::expired) {
+      lost = true;
+      registered_at = {};
+    }
     if (state != session_state::connected || !lost) return;
     lost = false;
     listen(true);
@@ -103,11 +127,19 @@ subscription::subscription(
   body_->ready = promise<void>{body_->callbacks};
   body_->missed = std::make_shared<resources::loss_notifier<std::uint64_t>>(
       body_->callbacks, resource.name, "An on_missed listener");
+  body_->deleted = std::make_shared<resources::loss_notifier<index_t>>(
+      body_->callbacks, resource.name, "An on_deleted listener");
   body_->session = std::move(session);
   body_->resource = std::move(resource);
   body_->operations = std::move(operations);
   body_->listener = std::move(listener);
   const std::weak_ptr<body> weak = body_;
+  if (!body_->operations.is_dismissal) {
+    body_->notices = body_->session->listen(
+        resources::deletion_notices_of(body_->resource.name), [weak](index_t at, std::string_view) {
+          if (const auto self = weak.lock()) self->on_notice(at);
+        });
+  }
   body_->events =
       body_->session->listen(body_->resource.name, [weak](index_t index, std::string_view event) {
         if (const auto self = weak.lock()) self->on_event(index, event);
@@ -128,11 +160,11 @@ subscription& subscription::operator=(subscription&& other) noexcept {
 void subscription::cancel() {
   const std::shared_ptr<body> ended = std::move(body_);
   body_ = nullptr;
-  if (ended == nullptr) return;
-  ended->session->forget(ended->events);
-  ended->session->forget(ended->states);
-  ended->active.reset();
-  ended->unlisten();
+  if (ended != nullptr) ended->end();
+}
+
+bool subscription::is_active() const {
+  return body_ != nullptr && !body_->is_cancelled();
 }
 
 future<void> subscription::ready() const {
@@ -144,6 +176,12 @@ void subscription::on_missed(std::function<void()> listener) const {
   ATOMIX_CHECK(body_ != nullptr, "only an active subscription misses events");
   body_->missed_listener =
       body_->missed->listen([listener = std::move(listener)](std::uint64_t) { listener(); });
+}
+
+void subscription::on_deleted(std::function<void()> listener) const {
+  ATOMIX_CHECK(body_ != nullptr, "only an active subscription learns of a deletion");
+  body_->deleted_listener =
+      body_->deleted->listen([listener = std::move(listener)](index_t) { listener(); });
 }
 
 }  // namespace atomix

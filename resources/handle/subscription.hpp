@@ -24,7 +24,7 @@ struct listen_operations {
 
 /// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
 /// it listens again there: events in between are lost, and `on_missed` is called. Deleting the
-/// resource deletes its listeners too.
+/// resource ends it too, and `on_deleted` is called.
 ///
 /// May be destroyed on any thread; a call of a listener that runs at that moment may still end.
 class subscription {
@@ -43,16 +43,20 @@ class subscription {
   ~subscription() { cancel(); }
 
   void cancel();
-  [[nodiscard]] bool is_active() const { return body_ != nullptr; }
-  /// Ready when the listener is registered: it gets every later change. Requires: active.
+  /// False once it is cancelled, or its resource is deleted.
+  [[nodiscard]] bool is_active() const;
+  /// Ready when the listener is registered: it gets every later change. Requires: not cancelled.
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. It is then
   ///         registered in the next session, and `on_missed` is called.
   [[nodiscard]] future<void> ready() const;
   /// Calls `listener` when events may have been missed: the session expired and another one took
   /// its place, or the registration was delayed. It already listens again: read now what you
   /// follow, and nothing is lost. The last listener given counts; one that comes too late is called
-  /// at once. Requires: active.
+  /// at once. Requires: not cancelled.
   void on_missed(std::function<void()> listener) const;
+  /// Calls `listener` when the resource is deleted, after its last events. To go on, subscribe
+  /// again. Otherwise as `on_missed`.
+  void on_deleted(std::function<void()> listener) const;
 
  private:
   struct body;

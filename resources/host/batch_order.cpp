@@ -40,6 +40,7 @@ batch_results run_batch(
     const batch& work, timers& clocks, type_version version, batch_target& target) {
   batch_results results;
   run_context context{clocks, results, version};
+  if (work.shares_events) context.share_events();
   const auto& clock = *work.clock;
   auto unfired = clock.begin();
   for (auto i = work.tasks.begin(); i != work.tasks.end(); ++i) {

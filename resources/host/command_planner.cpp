@@ -74,9 +74,11 @@ command_plan command_planner::plan(
     return {reply_with(command, wrong_type(target, type))};
   } else if (command.operation.empty()) {
     sometimes(probe::resource_deleted);
-    names.remove(*number);
     const task deletion{task_kind::deleted, command.index, {}, 0, {}};
-    return {reply_with(command, absl::OkStatus()), *number, deletion};
+    command_plan done{reply_with(command, absl::OkStatus()), *number, deletion};
+    done.users = names.at(*number).users;
+    names.remove(*number);
+    return done;
   }
   names.note_use(*number, command.session);
   return {std::nullopt, *number, std::move(command), std::move(created)};

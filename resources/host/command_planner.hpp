@@ -26,6 +26,7 @@ struct command_plan {
   task work = {};
   std::unique_ptr<machine_host> created = nullptr;  ///< the machine of `resource`, if that is new
   std::vector<machine_failure> failures = {};       ///< while `reply` was made
+  std::vector<session_id> users = {};               ///< of a resource that is deleted
 };
 
 /// A call's resource, as the client names it.

@@ -3,15 +3,16 @@
 
 #include "raft/base/check.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::resources {
 
 resource_number directory::add(const std::string& name, const std::string& type) {
   const resource_number number = ++made_;
-  const bool fresh = names_.emplace(name, number).second;
+  const auto added = entries_.insert(entries_.end(), {number, entry{name, type, {}}});
+  const bool fresh = names_.emplace(added->second.name, number).second;
   ATOMIX_CHECK(fresh, "a name belongs to one resource");
-  entries_.insert(entries_.end(), {number, entry{name, type, {}}});
   return number;
 }
 
@@ -20,21 +21,26 @@ void directory::remove(resource_number number) {
   ATOMIX_CHECK(found != entries_.end(), "a removed resource exists");
   for (const session_id user : found->second.users)
     used_.at(user).erase(number);
-  names_.erase(found->second.name);
+  names_.erase(std::string_view{found->second.name});
   entries_.erase(found);
 }
 
 void directory::note_use(resource_number number, session_id session) {
-  if (used_[session].insert(number).second) entries_[number].users.insert(session);
+  if (!used_[session].insert(number).second) return;
+  auto& users = entries_[number].users;
+  users.insert(std::lower_bound(users.begin(), users.end(), session), session);
 }
 
-std::set<resource_number> directory::end_session(session_id session) {
+std::vector<resource_number> directory::end_session(session_id session) {
   const auto found = used_.find(session);
   if (found == used_.end()) return {};
-  auto numbers = std::move(found->second);
+  std::vector<resource_number> numbers{found->second.begin(), found->second.end()};
   used_.erase(found);
-  for (const resource_number number : numbers)
-    entries_[number].users.erase(session);
+  for (const resource_number number : numbers) {
+    auto& users = entries_[number].users;
+    users.erase(std::lower_bound(users.begin(), users.end(), session));
+    if (users.empty()) users = std::vector<session_id>{};  // frees it
+  }
   return numbers;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Which resources a replica has, and which sessions have used them. Replicated state; pure,
-/// owned by the applier.
+/// owned by the applier. A replica may have millions of resources, so the containers are compact.
 #pragma once
 
 #include "resources/state/large_map.hpp"
@@ -8,14 +8,17 @@
 
 #include "raft/base/ids.hpp"
 
+#include <absl/container/btree_map.h>
+#include <absl/container/btree_set.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 namespace atomix::resources {
 
@@ -28,9 +31,18 @@ class directory {
   struct entry {
     std::string name;
     std::string type;
-    std::set<session_id> users;  ///< live sessions only
+    std::vector<session_id> users;  ///< live sessions only; ascending
     auto state() { return std::tie(name, type, users); }
   };
+
+  using by_name = absl::btree_map<std::string_view, resource_number>;
+
+  directory() = default;
+  directory(const directory& other) : made_(other.made_), entries_(other.entries_) { on_loaded(); }
+  directory(directory&&) = default;
+  directory& operator=(const directory&) = delete;
+  directory& operator=(directory&&) = default;
+  ~directory() = default;
 
   /// Requires: there is none of that name.
   resource_number add(const std::string& name, const std::string& type);
@@ -38,8 +50,8 @@ class directory {
   void remove(resource_number number);
   /// Records a command of `session`. Requires: the resource exists.
   void note_use(resource_number number, session_id session);
-  /// Forgets the session. Returns the resources that it used.
-  std::set<resource_number> end_session(session_id session);
+  /// Forgets the session. Returns the resources that it used, in order.
+  std::vector<resource_number> end_session(session_id session);
 
   [[nodiscard]] std::optional<resource_number> find(std::string_view name) const;
   [[nodiscard]] bool has(resource_number number) const { return entries_.contains(number); }
@@ -47,10 +59,7 @@ class directory {
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
   /// Sessions that have used anything.
   [[nodiscard]] std::size_t users() const { return used_.size(); }
-  /// By name.
-  [[nodiscard]] const std::map<std::string, resource_number, std::less<>>& names() const {
-    return names_;
-  }
+  [[nodiscard]] const by_name& names() const { return names_; }
 
   auto state() { return std::tie(made_, entries_); }
   void on_loaded();
@@ -59,8 +68,8 @@ class directory {
   resource_number made_ = 0;  // the last one
   large_map<resource_number, entry> entries_;
   // The same, by name and by session.
-  std::map<std::string, resource_number, std::less<>> names_;
-  std::map<session_id, std::set<resource_number>> used_;
+  by_name names_;  // the keys point into `entries_`
+  std::map<session_id, absl::btree_set<resource_number>> used_;
 };
 
 }  // namespace atomix::resources

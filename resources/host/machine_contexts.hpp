@@ -30,6 +30,8 @@ class run_context final : public commit_context {
   }
 
   void use_version(type_version version) { version_ = version; }
+  /// See `task_event::shared`.
+  void share_events() { shares_events_ = true; }
   /// Records the exception that `call` of a machine of `type` has thrown, and fails the command, if
   /// there is one. Throws `machine_out_of_memory` for `std::bad_alloc`.
   /// Requires: called in a `catch` block.
@@ -56,7 +58,9 @@ class run_context final : public commit_context {
     reply.error = std::string(status.message().data(), status.message().size());
   }
   void publish(session_id to, std::string event) override {
-    results_->events.push_back({mark_.index, to, std::move(event)});
+    if (!shares_events_) return results_->events.push_back({mark_.index, to, std::move(event)});
+    if (last_event_.view() != event) last_event_ = shared_bytes{std::move(event)};
+    results_->events.push_back({mark_.index, to, {}, last_event_});
   }
   void schedule(timer_key key, log_time at) override { timers_->schedule(key, at); }
   void cancel(timer_key key) override { timers_->cancel(key); }
@@ -76,6 +80,8 @@ class run_context final : public commit_context {
   clock_mark mark_;
   const task* command_ = nullptr;
   bool answered_ = false;
+  bool shares_events_ = false;
+  shared_bytes last_event_;
 };
 
 /// What a machine sees of a query.

@@ -50,7 +50,8 @@ struct batch {
   /// All entries of the run, of every resource, in order, so that timers fire at the same index on
   /// every replica, however the log was cut into batches.
   std::shared_ptr<const std::vector<clock_mark>> clock;
-  std::vector<task> tasks;  ///< those of this resource, by index
+  std::vector<task> tasks;     ///< those of this resource, by index
+  bool shares_events = false;  ///< see `task_event::shared`
 };
 
 struct task_reply {
@@ -66,6 +67,8 @@ struct task_event {
   index_t index;
   session_id to;
   std::string event;
+  /// In place of `event`, if the batch asks for it. Equal events in a row share their bytes.
+  shared_bytes shared = {};
 };
 
 /// A call of a machine has thrown an exception.
@@ -117,6 +120,25 @@ class machine_host {
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
   /// Whether read access is enough for the command: see `has_read_commands`.
   [[nodiscard]] virtual bool only_reads(std::string_view /*operation*/) const { return false; }
+  /// Whether the command is accepted while space is short: see `has_freeing_commands`.
+  [[nodiscard]] virtual bool only_frees(std::string_view operation) const {
+    return undoes(operation) || only_reads(operation);
+  }
+  /// For such a command with a text that would be stored: the same command without it.
+  [[nodiscard]] virtual std::optional<std::string> without_data(
+      std::string_view /*operation*/) const {
+    return std::nullopt;
+  }
+  /// It is temporary and holds nothing, so it must be removed: see `may_be_temporary`.
+  [[nodiscard]] virtual bool is_obsolete() const { return false; }
+  /// Whether it may be obsolete after a task with this operation.
+  [[nodiscard]] virtual bool may_become_obsolete(std::string_view /*operation*/) const {
+    return false;
+  }
+  /// A smaller host with the same state, which runs no batches. Null: there is none.
+  [[nodiscard]] virtual std::shared_ptr<machine_host> dormant() const { return nullptr; }
+  /// The reverse. Null: this host is not dormant.
+  [[nodiscard]] virtual std::unique_ptr<machine_host> awake() const { return nullptr; }
   /// See `has_holder`.
   [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
@@ -154,6 +176,15 @@ class machine_host {
   /// The same, piece by piece.
   [[nodiscard]] virtual bool read(state_reader& saved) { return load(saved.remainder()); }
 };
+
+/// What dormant hosts of one type share.
+struct dormant_kind {
+  std::string_view type_name;
+  std::unique_ptr<machine_host> (*make)();
+};
+/// Requires: `kind` lives for ever, and its hosts load `saved`.
+[[nodiscard]] std::shared_ptr<machine_host> make_dormant_host(
+    const dormant_kind& kind, std::string_view saved);
 
 /// A fresh resource of the type, or null if the catalog has no such type.
 [[nodiscard]] std::unique_ptr<machine_host> make_machine_host(std::string_view type_name);

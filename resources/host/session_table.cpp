@@ -199,7 +199,7 @@ bool session_table::publish(
     session_id to,
     index_t index,
     std::string resource,
-    std::string event,
+    shared_bytes event,
     std::optional<session_id> author) {
   session* s = find(to);
   if (s == nullptr) return false;
@@ -354,12 +354,15 @@ void session_table::on_loaded() {
   by_deadline_.clear();
   overflowed_.clear();
   half_full_.clear();
+  std::map<std::string_view, shared_bytes> distinct;  // a snapshot has an event for each session
   for (auto& [id, s] : sessions_) {
     if (!s.token.empty()) by_token_.emplace(s.token, id);
     by_deadline_.emplace(s.filed, id);
     s.events_bytes = 0;
-    for (const session_event& event : s.events)
-      s.events_bytes += event.event.size();
+    for (session_event& e : s.events) {
+      s.events_bytes += e.event.size();
+      e.event = distinct.try_emplace(e.event.view(), e.event).first->second;
+    }
     note_overflow(id, s);
   }
 }

@@ -12,6 +12,7 @@
 
 #include "raft/base/ids.hpp"
 #include "raft/base/queue_level.hpp"
+#include "raft/base/shared_bytes.hpp"
 
 #include <absl/status/status.h>
 
@@ -43,7 +44,7 @@ struct session_event {
   index_t index;
   std::uint64_t after_sequence = 0;  ///< replies up to this one come first
   std::string resource;
-  std::string event;
+  shared_bytes event;
   /// The session whose command for this resource is at `index`, or 0 if there is no such command.
   /// Absent after a snapshot was loaded: then it may be any session.
   std::optional<session_id> author = {};
@@ -129,8 +130,16 @@ class session_table {
       session_id to,
       index_t index,
       std::string resource,
-      std::string event,
+      shared_bytes event,
       std::optional<session_id> author = {});
+  bool publish(
+      session_id to,
+      index_t index,
+      std::string resource,
+      std::string event,
+      std::optional<session_id> author = {}) {
+    return publish(to, index, std::move(resource), shared_bytes{std::move(event)}, author);
+  }
   /// The event published last to session `id`; null if it is acknowledged already, or there is
   /// none.
   [[nodiscard]] const session_event* last_event(session_id id) const;

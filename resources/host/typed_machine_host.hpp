@@ -10,6 +10,7 @@
 #include "resources/host/versioned_machine.hpp"
 #include "resources/machine/machine.hpp"
 #include "resources/machine/state_hash.hpp"
+#include "resources/machine/temporary.hpp"
 #include "resources/machine/versions.hpp"
 #include "resources/state/state_slice.hpp"
 
@@ -66,6 +67,37 @@ class typed_machine_host final : public machine_host, private batch_target {
     if constexpr (has_read_commands<M>)
       return is_one_of<commands>(typename M::read_commands{}, operation);
     return false;
+  }
+
+  [[nodiscard]] bool only_frees(std::string_view operation) const override {
+    if constexpr (has_freeing_commands<M>) {
+      if (is_one_of<typename M::commands>(typename M::freeing_commands{}, operation)) return true;
+    }
+    return machine_host::only_frees(operation);
+  }
+  [[nodiscard]] std::optional<std::string> without_data(
+      [[maybe_unused]] std::string_view operation) const override {
+    if constexpr (requires { M::without_data(operation); }) return M::without_data(operation);
+    return std::nullopt;
+  }
+
+  [[nodiscard]] bool is_obsolete() const override {
+    if constexpr (may_be_temporary<M>) return machine().is_temporary() && machine().holds_nothing();
+    return false;
+  }
+  [[nodiscard]] bool may_become_obsolete(
+      [[maybe_unused]] std::string_view operation) const override {
+    if constexpr (may_be_temporary<M>)
+      return machine().is_temporary() || M::asks_for_removal(operation);
+    return false;
+  }
+  [[nodiscard]] std::shared_ptr<machine_host> dormant() const override {
+    if constexpr (may_be_temporary<M>) {
+      static constexpr dormant_kind kind{M::type_name, make_fresh};
+      if (machine().holds_nothing() && version_ == version_of<M>)
+        return make_dormant_host(kind, *save());
+    }
+    return nullptr;
   }
 
   [[nodiscard]] std::optional<holder_view> holder() const override {
@@ -148,6 +180,10 @@ class typed_machine_host final : public machine_host, private batch_target {
   }
 
  private:
+  static std::unique_ptr<machine_host> make_fresh() {
+    return std::make_unique<typed_machine_host>();
+  }
+
   [[nodiscard]] query_result malformed() const {
     return unknown_operation(M::type_name, stayed_at());
   }

@@ -2,6 +2,7 @@
 #include "resources/local/local_invoker.hpp"
 
 #include "resources/handle/callback_guard.hpp"
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/machine/state_hash.hpp"
 
 #include <absl/cleanup/cleanup.h>
@@ -71,7 +72,7 @@ void local_invoker::deliver(const resources::session_event& event) {
     if (entry.first != event.resource || !listeners_.contains(id)) continue;
     const event_listener& listener = entry.second;
     resources::run_callback(
-        {"A listener", event.resource}, [&] { listener(event.index, event.event); });
+        {"A listener", event.resource}, [&] { listener(event.index, event.event.view()); });
   }
 }
 
@@ -198,6 +199,8 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
   if (plan.work.kind == resources::task_kind::deleted) {
     run_host(name, *hosts_.at(name), {plan.work});
     hosts_.erase(name);
+    for (const session_id user : plan.users)
+      sessions_.publish(user, index_, resources::deletion_notices_of(name), std::string{});
   }
   resources::task_reply reply = plan.reply ? *std::move(plan.reply) : run_command(name, plan.work);
   sessions_.complete(from.id_, {sequence, index_, reply.code, {}, {}});
@@ -222,6 +225,7 @@ resources::task_reply local_replica::run_command(
         run_host(each, *host, std::vector<resources::task>(each == name ? 1 : 0, command));
     if (!replies.empty()) reply = std::move(replies.front());
   }
+  remove_obsolete();
   return reply;
 }
 
@@ -234,7 +238,16 @@ void local_replica::run_closings(const std::vector<session_id>& ended) {
   }
   for (const auto& [name, host] : hosts_)
     run_host(name, *host, tasks);
+  remove_obsolete();
   deliver_events();
+}
+
+void local_replica::remove_obsolete() {
+  std::erase_if(hosts_, [this](const auto& each) {
+    if (!each.second->is_obsolete()) return false;
+    directory_.remove(*directory_.find(each.first));
+    return true;
+  });
 }
 
 std::vector<resources::task_reply> local_replica::run_host(

@@ -108,6 +108,7 @@ class local_replica {
   void run_closings(const std::vector<session_id>& ended);
   std::vector<resources::task_reply> run_host(
       const std::string& name, resources::machine_host& host, std::vector<resources::task> tasks);
+  void remove_obsolete();
   void deliver_events();
   void notify_ended(const std::vector<session_id>& ended, session_state how);
 

@@ -22,6 +22,26 @@ using resources::parse_reply;
 using resources::reading;
 using optional_grant = std::optional<lock_grant>;
 
+/// Ends the wait of `request`, unless it has its `result`. Any thread may call it.
+std::function<void()> withdrawal_of(
+    std::uint64_t request,
+    const future<optional_grant>& result,
+    const std::weak_ptr<invoker>& session,
+    const std::string& name) {
+  return [=] {
+    const auto by = session.lock();
+    if (by == nullptr || result.is_ready()) return;
+    lock_proto::Withdraw op;
+    op.set_request(request);
+    resources::command_with_retry(
+        by,
+        {name, std::string{lock_machine::type_name}},
+        resources::encode_op<lock_machine::commands>(op),
+        resources::ignore_reply,
+        [result] { return !result.is_ready(); });
+  };
+}
+
 }  // namespace
 
 /// What a handle and its copies wait for or hold.
@@ -30,12 +50,16 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
       : pending_requests("while it waited for the lock"),
         lost(std::make_shared<resources::loss_notifier<lock_grant>>(std::move(notices), name)) {}
 
-  void on_asked(const promise<optional_grant>& result, const absl::StatusOr<outcome>& reply) {
+  void on_asked(
+      const promise<optional_grant>& result,
+      absl::FunctionRef<void(std::uint64_t request)> on_waiting,
+      const absl::StatusOr<outcome>& reply) {
     const absl::StatusOr<lock_proto::Asked> answer = parse_reply<lock_proto::Asked>(reply);
     if (!answer.ok()) return result.set(answer.status());
     if (answer->token() != 0) return result.set(hold(index_t{answer->token()}));
     if (answer->request() == 0) return result.set(optional_grant{});
     wait(index_t{answer->request()}, result);
+    on_waiting(answer->request());
   }
   [[nodiscard]] lock_proto::Release release_of(std::optional<index_t> token) const {
     lock_proto::Release op;
@@ -131,11 +155,24 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
   op.set_wait_forever(!patience);
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   op.set_handle(requests_->number());
+  op.set_temporary(is_temporary());
   const promise<optional_grant> result{callbacks()};
+  const auto withdrawal = std::make_shared<resources::call_steps>([] {});
   send_command(
       resources::encode_op<lock_machine::commands>(op),
-      [requests = requests_, result](const auto& reply) { requests->on_asked(result, reply); });
-  return result.get_future();
+      [requests = requests_, result, withdrawal, by = std::weak_ptr{session()}, name = name()](
+          const auto& reply) {
+        const auto on_waiting = [&](std::uint64_t request) {
+          withdrawal->go_on(withdrawal_of(request, result.get_future(), by, name));
+        };
+        requests->on_asked(result, on_waiting, reply);
+      });
+  return result.get_future().controlled_by(
+      std::make_shared<resources::call_control>([withdrawal] { withdrawal->cancel(); }));
+}
+
+future<bool> lock::prune() const {
+  return command<lock_machine>(lock_proto::Prune{}, resources::yes_or_no<lock_proto::Answer>);
 }
 
 future<bool> lock::cancel() const {

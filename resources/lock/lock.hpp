@@ -47,7 +47,7 @@ class lock : public handle {
 
   /// Waits its turn.
   /// Errors: failed_precondition – the session holds the lock or waits already;
-  ///         cancelled – `cancel` ended the wait;
+  ///         cancelled – `cancel`, of the lock or of the future, ended the wait;
   ///         aborted – the lock was deleted meanwhile.
   /// Certainty: unknown if the session ended meanwhile; but then it does not hold the lock.
   [[nodiscard]] future<lock_grant> acquire() const;
@@ -75,6 +75,12 @@ class lock : public handle {
   /// A copy whose queries ask for `level` unless the call says otherwise. It shares its grants
   /// with this one. (`check` is always atomic.)
   [[nodiscard]] lock with(consistency level) const { return asking(*this, level); }
+
+  /// A copy that asks the cluster to remove the lock whenever it is free: for
+  /// names that are used once. This lasts until the removal, whoever else uses the lock.
+  [[nodiscard]] lock temporary() const { return made_temporary(*this); }
+  /// Removes the lock if it is free. False if it stays.
+  [[nodiscard]] future<bool> prune() const;
 
   [[nodiscard]] future<lock_state> state(freshness level = {}) const;
   /// Whether `token` is that of the present holder: true at some moment of the call.

@@ -17,6 +17,7 @@ constexpr auto answer = yes_or_no_reply<proto::Answer>;
 }  // namespace
 
 void machine::apply(commit_context& c, const proto::Acquire& op) {
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
   if (holder_ && holder_->by.session == c.session()) {
     return c.fail(absl::FailedPreconditionError(
         "The lock is already held by this session: locks are not reentrant."));
@@ -50,15 +51,27 @@ void machine::apply(commit_context& c, const proto::Release& op) {
   grant_next(c);
 }
 
-void machine::apply(commit_context& c, const proto::Withdraw&) {
+void machine::apply(commit_context& c, const proto::Withdraw& op) {
   const auto found = requests_.find(c.session());
-  c.reply(answer(found != requests_.end()));
-  if (found == requests_.end()) return;
+  const bool is_any = op.request() == 0 || c.version() == 0;
+  const bool waits = found != requests_.end() && (is_any || found->second.value() == op.request());
+  c.reply(answer(waits));
+  if (!waits) return;
   sometimes(probe::lock_request_withdrawn);
   proto::Withdrawn event;
   event.set_request(found->second.value());
   leave(c, waiting_.find(found->second));
   c.publish(c.session(), encode_op<events>(event));
+}
+
+void machine::apply(commit_context& c, const proto::Prune&) {
+  if (holds_nothing()) is_temporary_ = true;
+  c.reply(yes_or_no_reply<proto::Answer>(holds_nothing()));
+}
+
+bool machine::asks_for_removal(std::string_view operation) {
+  return is_one_of<commands>(op_list<proto::Prune>{}, operation)
+         || is_temporary_call<commands, proto::Acquire>(operation);
 }
 
 void machine::query(query_context& c, const proto::GetState&) const {

@@ -7,6 +7,8 @@
 
 #include "resources/lock/lock.pb.h"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/temporary.hpp"
+#include "resources/machine/versions.hpp"
 
 #include <cstdint>
 #include <map>
@@ -19,9 +21,11 @@ namespace atomix::resources::lock {
 class machine {
  public:
   static constexpr std::string_view type_name = "lock";
-  using commands = op_list<proto::Acquire, proto::Release, proto::Withdraw>;
+  using commands = op_list<proto::Acquire, proto::Release, proto::Withdraw, proto::Prune>;
+  static constexpr type_version version = 1;
+  using added = op_list<added_in<1, proto::Prune>>;
   using read_commands = op_list<proto::Release, proto::Withdraw>;
-  using undo = op_list<proto::Release, proto::Withdraw>;
+  using undo = op_list<proto::Release, proto::Withdraw, proto::Prune>;
   using queries = op_list<proto::GetState, proto::Check>;
   using events =
       op_list<proto::Granted, proto::TimedOut, proto::Withdrawn, proto::Released, proto::Deleted>;
@@ -29,6 +33,7 @@ class machine {
   void apply(commit_context& c, const proto::Acquire& op);
   void apply(commit_context& c, const proto::Release& op);
   void apply(commit_context& c, const proto::Withdraw& op);
+  void apply(commit_context& c, const proto::Prune& op);
   void query(query_context& c, const proto::GetState& op) const;
   void query(query_context& c, const proto::Check& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
@@ -36,7 +41,10 @@ class machine {
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
-  auto state() { return std::tie(holder_, last_token_, waiting_); }
+  [[nodiscard]] bool holds_nothing() const { return !holder_ && waiting_.empty(); }
+  [[nodiscard]] bool is_temporary() const { return is_temporary_; }
+  [[nodiscard]] static bool asks_for_removal(std::string_view operation);
+  auto state() { return fields(holder_, last_token_, waiting_, since<1>(is_temporary_)); }
   void on_loaded();
 
  private:
@@ -60,6 +68,7 @@ class machine {
   index_t last_token_;  // ever given
   queue waiting_;
   std::map<session_id, index_t> requests_;  // the same, by session
+  bool is_temporary_ = false;
 };
 
 }  // namespace atomix::resources::lock

@@ -240,6 +240,14 @@ concept has_read_commands = requires {
   typename M::read_commands;
 };
 
+/// Optional: `using freeing_commands = op_list<...>`, those of its commands that make its state
+/// smaller, or are needed for that. A cluster that lacks space accepts only these, `undo` and
+/// `read_commands`.
+template <class M>
+concept has_freeing_commands = requires {
+  typename M::freeing_commands;
+};
+
 /// Whether the encoded `operation` of `Commands` is one of `Some`.
 template <class Commands, class... Some>
 [[nodiscard]] bool is_one_of(op_list<Some...>, std::string_view operation) {

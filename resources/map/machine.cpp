@@ -98,6 +98,7 @@ void machine::query(query_context& c, const proto::ContainsKey& op) const {
 }
 
 void machine::query(query_context& c, const proto::ContainsValue& op) const {
+  note_visits(entries_.size());
   for (const auto& [key, content] : entries_)
     if (content.value == op.value()) return c.reply(answer(true));
   c.reply(answer(false));

@@ -36,6 +36,7 @@ class machine {
   static constexpr type_version version = 1;
   using added = op_list<added_in<1, proto::Follow>>;
   using read_commands = op_list<proto::Listen, proto::Unlisten, proto::Follow>;
+  using freeing_commands = op_list<proto::Remove, proto::RemoveIf, proto::Clear>;
   using undo = op_list<proto::Unlisten>;
   using queries =
       op_list<proto::Get, proto::ContainsKey, proto::ContainsValue, proto::GetSize, proto::Scan>;

@@ -27,8 +27,10 @@ proto::Removed removal(const std::string& key, const std::string& value) {
 }  // namespace
 
 void machine::apply(commit_context& c, const proto::Put& op) {
-  const auto [at, added] = keys_[op.key()].try_emplace(op.value());
-  slot& kept = at->second;
+  values& all = keys_[op.key()];
+  const std::size_t before = all.size();
+  slot& kept = all[op.value()];
+  const bool added = all.size() > before;
   c.reply(answer(added));
   if (kept.timer != 0) expiring_.stop(c, kept.timer);
   kept.timer = op.ttl_ms() == 0 ? 0 : expiring_.start(c, {op.key(), op.value()}, op.ttl_ms());
@@ -47,7 +49,7 @@ bool machine::erase(commit_context& c, const std::string& key, const std::string
   const auto found = at->second.find(value);
   if (found == at->second.end()) return false;
   if (found->second.timer != 0) expiring_.stop(c, found->second.timer);
-  at->second.erase(found);
+  keys_.change(at).erase(found);
   if (at->second.empty()) keys_.erase(at);
   --size_;
   return true;
@@ -55,13 +57,21 @@ bool machine::erase(commit_context& c, const std::string& key, const std::string
 
 void machine::apply(commit_context& c, const proto::RemoveKey& op) {
   const values* const all = values_of(op.key());
-  const proto::Values removed = all == nullptr ? proto::Values{} : in_order(*all);
-  if (removed.ByteSizeLong() > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
-  c.reply(removed);
-  for (const std::string& value : removed.values()) {
-    erase(c, op.key(), value);
-    listeners_.publish(c, removal(op.key(), value));
+  proto::Values removed = all == nullptr ? proto::Values{} : in_order(*all);
+  if (removed.ByteSizeLong() > bytes_limit(answer_bytes_max)) {
+    return c.fail(absl::ResourceExhaustedError(
+        "The values of this key exceed the limit of an answer: list and remove them one by one."));
   }
+  c.reply(removed);
+  if (all == nullptr) return;
+  for (const auto& [value, kept] : *all)
+    if (kept.timer != 0) expiring_.stop(c, kept.timer);
+  size_ -= all->size();
+  keys_.erase(op.key());
+  proto::RemovedMany event;
+  event.add_keys(op.key());
+  event.mutable_values()->Swap(removed.mutable_values());
+  listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::RemoveEntry& op) {
@@ -71,14 +81,15 @@ void machine::apply(commit_context& c, const proto::RemoveEntry& op) {
 }
 
 void machine::apply(commit_context& c, const proto::RemoveValue& op) {
-  std::vector<std::string> had_it;
+  note_visits(keys_.size());
+  proto::RemovedMany event;
+  event.add_values(op.value());
   for (const auto& [key, all] : keys_)
-    if (all.contains(op.value())) had_it.push_back(key);
-  c.reply(size(had_it.size()));
-  for (const std::string& key : had_it) {
+    if (all.contains(op.value())) event.add_keys(key);
+  c.reply(size(static_cast<std::size_t>(event.keys_size())));
+  for (const std::string& key : event.keys())
     erase(c, key, op.value());
-    listeners_.publish(c, removal(key, op.value()));
-  }
+  if (!event.keys().empty()) listeners_.publish(c, event);
 }
 
 void machine::apply(commit_context& c, const proto::Clear&) {
@@ -104,17 +115,16 @@ const machine::values* machine::values_of(const std::string& key) const {
 }
 
 proto::Values machine::in_order(const values& all) const {
-  std::vector<values::const_iterator> listed;
-  for (auto i = all.begin(); i != all.end(); ++i)
-    listed.push_back(i);
-  if (order_ != proto::NATURAL) {
-    std::sort(listed.begin(), listed.end(), [](const auto& a, const auto& b) {
-      return a->second.place < b->second.place;
-    });
-  }
+  note_visits(all.size());
+  std::vector<std::pair<std::uint64_t, std::string_view>> listed;  // by place
+  listed.reserve(all.size());
+  for (const auto& [value, kept] : all)
+    listed.emplace_back(kept.place, value);
+  if (order_ != proto::NATURAL)
+    std::ranges::sort(listed, {}, [](const auto& e) { return e.first; });
   proto::Values reply;
-  for (const auto& each : listed)
-    reply.add_values(each->first);
+  for (const auto& [place, value] : listed)
+    reply.add_values(value.data(), value.size());
   return reply;
 }
 
@@ -133,6 +143,7 @@ void machine::query(query_context& c, const proto::ContainsEntry& op) const {
 }
 
 void machine::query(query_context& c, const proto::ContainsValue& op) const {
+  note_visits(keys_.size());
   c.reply(answer(std::any_of(keys_.begin(), keys_.end(), [&op](const auto& each) {
     return each.second.contains(op.value());
   })));
@@ -169,12 +180,14 @@ void machine::query(query_context& c, const proto::Scan& op) const {
 }
 
 void machine::on_deleted(commit_context& c) {
+  listeners_.give_up_parts(c);
   apply(c, proto::Clear{});
 }
 
 void machine::on_timer(commit_context& c, timer_key key) {
+  if (key == audience::part_timer) return listeners_.publish_part(c);
   const auto [of, value] = expiring_.take(key);
-  keys_.at(of).at(value).timer = 0;
+  keys_[of][value].timer = 0;
   erase(c, of, value);
   proto::Removed event = removal(of, value);
   event.set_expired(true);

@@ -6,13 +6,13 @@
 #pragma once
 
 #include "resources/machine/expiring_keys.hpp"
-#include "resources/machine/listeners.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/multimap/audience.hpp"
 #include "resources/multimap/multimap.pb.h"
+#include "resources/state/large_map.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +24,7 @@ namespace atomix::resources::multimap {
 class machine {
  public:
   static constexpr std::string_view type_name = "multimap";
+  static constexpr type_version version = 1;
   using commands = op_list<
       proto::Put,
       proto::RemoveKey,
@@ -34,6 +35,8 @@ class machine {
       proto::Listen,
       proto::Unlisten>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;
+  using freeing_commands =
+      op_list<proto::RemoveKey, proto::RemoveEntry, proto::RemoveValue, proto::Clear>;
   using undo = op_list<proto::Unlisten>;
   using queries = op_list<
       proto::Get,
@@ -42,7 +45,7 @@ class machine {
       proto::ContainsValue,
       proto::GetSize,
       proto::Scan>;
-  using events = op_list<proto::Added, proto::Removed, proto::Cleared>;
+  using events = audience::events;
 
   void apply(commit_context& c, const proto::Put& op);
   void apply(commit_context& c, const proto::RemoveKey& op);
@@ -50,8 +53,10 @@ class machine {
   void apply(commit_context& c, const proto::RemoveValue& op);
   void apply(commit_context& c, const proto::Clear& op);
   void apply(commit_context& c, const proto::Configure& op);
-  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
-  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Listen& op) { listeners_.add(c, op); }
+  void apply(commit_context& c, const proto::Unlisten& op) {
+    listeners_.remove(c.session(), op.listener());
+  }
   void query(query_context& c, const proto::Get& op) const;
   void query(query_context& c, const proto::ContainsKey& op) const;
   void query(query_context& c, const proto::ContainsEntry& op) const;
@@ -62,7 +67,10 @@ class machine {
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   void on_loaded();
-  auto state() { return std::tie(keys_, last_place_, expiring_, order_, listeners_); }
+  auto state() {
+    return fields(
+        keys_, last_place_, expiring_, order_, listeners_.listed(), listeners_.added_fields());
+  }
 
  private:
   struct slot {
@@ -70,18 +78,18 @@ class machine {
     timer_key timer = 0;      // 0: no time to live
     auto state() { return std::tie(place, timer); }
   };
-  using values = std::map<std::string, slot, std::less<>>;
+  using values = large_map<std::string, slot>;
 
   [[nodiscard]] const values* values_of(const std::string& key) const;
   [[nodiscard]] proto::Values in_order(const values& all) const;
   /// False if it is not there.
   bool erase(commit_context& c, const std::string& key, const std::string& value);
 
-  std::map<std::string, values, std::less<>> keys_;
+  large_map<std::string, values> keys_;
   std::uint64_t last_place_ = 0;
   expiring<std::pair<std::string, std::string>> expiring_;
   std::optional<proto::Order> order_;  // as configured
-  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
+  audience listeners_;
   std::size_t size_ = 0;  // of all values, from which it follows
 };
 

@@ -152,11 +152,22 @@ future<std::vector<multimap_base::entry_bytes>> multimap_base::scan(
 }
 
 subscription multimap_base::listen(std::function<void(const encoded_event&)> listener) const {
+  multimap_proto::Listen op;
+  op.set_reads_bulk(true);
   return subscribe(
       resources::listen_operations_of<multimap_machine::commands>(
-          multimap_proto::Listen{}, multimap_proto::Unlisten{}),
-      [listener = std::move(listener)](index_t index, std::string_view event) {
-        listener(multimap_event_of(index, event));
+          std::move(op), multimap_proto::Unlisten{}),
+      [listener = std::move(listener), name = name(), log = callbacks()](
+          index_t index, std::string_view event) {
+        const auto many = decode_as<multimap_machine::events, multimap_proto::RemovedMany>(event);
+        if (!many) return listener(multimap_event_of(index, event));
+        for (const std::string& key : many->keys()) {
+          for (const std::string& value : many->values()) {
+            resources::run_callback({"A listener", name, log.get()}, [&] {
+              listener({multimap_change::removed, index, {{key, value}}, false, {}});
+            });
+          }
+        }
       });
 }
 

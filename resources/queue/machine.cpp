@@ -20,19 +20,55 @@ void machine::apply(commit_context& c, const proto::Offer& op) {
   if (elements_.size() >= count_limit(most)
       || bytes_ + op.value().size() > bytes_limit(backlog_bytes_max))
     return c.fail(backlog_is_full("The queue has", most));
-  bytes_ += op.value().size();
-  const auto added = elements_.insert(elements_.end(), {c.index(), op.value()});
+  add(c, c.index(), op.value());
+}
+
+// The limit of the configuration does not count: the element was there before.
+void machine::apply(commit_context& c, const proto::GiveBack& op) {
+  if (elements_.size() >= count_limit(backlog_items_max)
+      || bytes_ + op.value().size() > bytes_limit(backlog_bytes_max))
+    return c.fail(backlog_is_full("The queue has", backlog_items_max));
+  const index_t place{op.place()};
+  const bool is_free = !place.is_none() && place < c.index() && !elements_.contains(place);
+  add(c, is_free ? place : c.index(), op.value());
+}
+
+void machine::add(commit_context& c, index_t place, const std::string& value) {
+  bytes_ += value.size();
+  elements_.insert(elements_.end(), {place, value});
   proto::Added event;
-  event.set_value(op.value());
+  event.set_value(value);
   listeners_.publish(c, event);
-  if (waiting_.empty()) return;
-  const auto [request, session] = *waiting_.begin();
-  waiting_.erase(waiting_.begin());
+  serve(c);
+}
+
+void machine::serve(commit_context& c) {
+  while (!waiting_.empty() && elements_.size() > ready_.size()) {
+    const auto [request, session] = *waiting_.begin();
+    if (accepting_.contains(request)) {
+      make_ready(c, request);
+      continue;
+    }
+    end_request(c, request);
+    proto::Given given;
+    given.set_request(request.value());
+    given.set_value(take_out(c, elements_.begin()));
+    c.publish(session, encode_op<events>(given));
+  }
+}
+
+void machine::make_ready(commit_context& c, index_t request) {
+  proto::Ready event;
+  event.set_request(request.value());
+  c.publish(waiting_.at(request), encode_op<events>(event));
+  ready_.insert(waiting_.extract(request));
+}
+
+void machine::end_request(commit_context& c, index_t request) {
   c.cancel(request.value());
-  proto::Given given;
-  given.set_request(request.value());
-  given.set_value(take_out(c, added));
-  c.publish(session, encode_op<events>(given));
+  waiting_.erase(request);
+  ready_.erase(request);
+  accepting_.erase(request);
 }
 
 std::string machine::take_out(commit_context& c, elements::iterator at) {
@@ -53,21 +89,57 @@ void machine::apply(commit_context& c, const proto::Poll&) {
 
 void machine::apply(commit_context& c, const proto::Take& op) {
   proto::Taken reply;
+  const bool accepts = op.accepts() && c.version() >= 1;
+  const bool has_patience = op.wait_forever() || op.wait_ms() != 0;
+  if (!accepts && !elements_.empty()) reply.set_value(take_out(c, elements_.begin()));
+  if (reply.has_value() || (elements_.empty() && !has_patience)) return c.reply(reply);
+  if (waiting_.size() + ready_.size() >= count_limit(requests_max)) {
+    return c.fail(absl::ResourceExhaustedError(
+        "Too many requests wait for an element of this queue already."));
+  }
+  reply.set_request(c.index().value());
+  reply.set_accepts(accepts);
+  reply.set_is_ready(elements_.size() > ready_.size() || !has_patience);
+  (reply.is_ready() ? ready_ : waiting_).emplace(c.index(), c.session());
+  if (accepts) accepting_.emplace(c.index(), !has_patience);
+  if (has_patience && !op.wait_forever())
+    c.schedule(c.index().value(), later(c.now(), op.wait_ms()));
+  c.reply(reply);
+}
+
+void machine::apply(commit_context& c, const proto::Accept& op) {
+  proto::Accepted reply;
+  reply.set_request(op.request());
+  const index_t request{op.request()};
+  const auto found = ready_.find(request);
+  if (found == ready_.end() || found->second != c.session()) {
+    reply.set_waits(true);  // for the event of a deletion
+    return c.reply(reply);
+  }
+  reply.set_waits(elements_.empty() && !accepting_.at(request));
+  if (reply.waits()) {
+    waiting_.insert(ready_.extract(found));
+    return c.reply(reply);
+  }
+  end_request(c, request);
   if (!elements_.empty()) {
+    reply.set_place(elements_.begin()->first.value());
     reply.set_value(take_out(c, elements_.begin()));
-  } else if (op.wait_forever() || op.wait_ms() != 0) {
-    if (waiting_.size() >= count_limit(requests_max)) {
-      return c.fail(absl::ResourceExhaustedError(
-          "Too many requests wait for an element of this queue already."));
-    }
-    waiting_.emplace_hint(waiting_.end(), c.index(), c.session());
-    if (!op.wait_forever()) c.schedule(c.index().value(), later(c.now(), op.wait_ms()));
-    reply.set_request(c.index().value());
   }
   c.reply(reply);
 }
 
+void machine::apply(commit_context& c, const proto::Withdraw& op) {
+  const index_t request{op.request()};
+  if (!accepting_.contains(request)) return;
+  const requests& among = ready_.contains(request) ? ready_ : waiting_;
+  if (among.at(request) != c.session()) return;
+  end_request(c, request);
+  serve(c);
+}
+
 void machine::apply(commit_context& c, const proto::Remove& op) {
+  note_visits(elements_.size());
   const auto at = std::find_if(elements_.begin(), elements_.end(), [&op](const auto& each) {
     return each.second == op.value();
   });
@@ -101,6 +173,7 @@ void machine::query(query_context& c, const proto::GetFirst&) const {
 }
 
 void machine::query(query_context& c, const proto::Contains& op) const {
+  note_visits(elements_.size());
   c.reply(answer(std::any_of(elements_.begin(), elements_.end(), [&op](const auto& each) {
     return each.second == op.value();
   })));
@@ -129,17 +202,16 @@ void machine::query(query_context& c, const proto::Scan& op) const {
 
 void machine::on_session_closed(commit_context& c, session_id session) {
   listeners_.drop(session);
-  for (auto i = waiting_.begin(); i != waiting_.end();) {
-    if (i->second != session) {
-      ++i;
-      continue;
+  for (const requests* all : {&waiting_, &ready_}) {
+    for (auto i = all->begin(); i != all->end();) {
+      const auto [request, of] = *i++;
+      if (of == session) end_request(c, request);
     }
-    c.cancel(i->first.value());
-    i = waiting_.erase(i);
   }
 }
 
 void machine::on_deleted(commit_context& c) {
+  waiting_.merge(ready_);
   for (const auto& [request, session] : waiting_) {
     proto::Deleted event;
     event.set_request(request.value());
@@ -149,12 +221,22 @@ void machine::on_deleted(commit_context& c) {
 }
 
 void machine::on_timer(commit_context& c, timer_key key) {
-  const auto request = waiting_.find(index_t{key});
-  ATOMIX_CHECK(request != waiting_.end(), "a timer of a queue belongs to a request that waits");
+  const index_t request{key};
+  // An element was there in time, so the request may still accept it.
+  if (ready_.contains(request)) {
+    accepting_.at(request) = true;
+    return;
+  }
+  ATOMIX_CHECK(waiting_.contains(request), "a timer of a queue belongs to a request that waits");
+  // The elements are kept for requests that do not accept them, perhaps of clients that are dead.
+  if (!elements_.empty() && accepting_.contains(request)) {
+    accepting_.at(request) = true;
+    return make_ready(c, request);
+  }
   proto::TimedOut event;
   event.set_request(key);
-  c.publish(request->second, encode_op<events>(event));
-  waiting_.erase(request);
+  c.publish(waiting_.at(request), encode_op<events>(event));
+  end_request(c, request);
 }
 
 void machine::on_loaded() {

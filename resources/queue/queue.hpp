@@ -42,7 +42,9 @@ class queue : public queue_base {
   }
   /// Removes the first element; absent if there is none.
   [[nodiscard]] future<maybe> poll() const { return removed(poll_bytes()); }
-  /// Removes the first element, or waits for one. Those that wait are served in order.
+  /// Removes the first element, or waits for one. Those that wait are served in order. The wait
+  /// ends with `cancel` of the future, or when its last copy goes without a continuation; an
+  /// element that nobody has read goes back to its place then.
   [[nodiscard]] future<T> take() const {
     return resources::decoded<T>(take_bytes({}), [](const bytes& taken) -> absl::StatusOr<T> {
       if (!taken) return absl::InternalError("The wait ended without an element.");

@@ -2,12 +2,10 @@
 #include "resources/queue/queue_base.hpp"
 
 #include "resources/handle/listen_operations.hpp"
-#include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 #include "resources/queue/machine.hpp"
-
-#include "raft/base/planted.hpp"
+#include "resources/queue/takes.hpp"
 
 #include <utility>
 
@@ -21,8 +19,7 @@ using resources::encode_op;
 using resources::reading;
 using optional_bytes = std::optional<std::string>;
 
-// Of `Found` and `Taken`.
-constexpr auto value_in = [](const auto& reply) {
+constexpr auto value_in = [](const queue_proto::Found& reply) {
   return reply.has_value() ? optional_bytes{reply.value()} : std::nullopt;
 };
 
@@ -39,25 +36,9 @@ std::optional<queue_event<std::string>> queue_event_of(index_t index, std::strin
 
 }  // namespace
 
-struct queue_base::requests final : resources::pending_requests<optional_bytes> {
-  void on_event(index_t /*at*/, std::string_view event) override {
-    if (const auto e = decode_as<queue_machine::events, queue_proto::Given>(event)) {
-      if (planted(bug::take_drops_element)) return settle(index_t{e->request()}, optional_bytes{});
-      return settle(index_t{e->request()}, optional_bytes{e->value()});
-    }
-    if (const auto e = decode_as<queue_machine::events, queue_proto::TimedOut>(event))
-      return settle(index_t{e->request()}, optional_bytes{});
-    if (const auto e = decode_as<queue_machine::events, queue_proto::Deleted>(event)) {
-      settle(
-          index_t{e->request()},
-          absl::AbortedError("The queue was deleted while this request waited for an element."));
-    }
-  }
-};
-
 queue_base::queue_base(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      waiting_(std::make_shared<requests>()) {
+      waiting_(std::make_shared<resources::queue::takes>()) {
   waiting_->start(session, {name, type()});
 }
 
@@ -102,14 +83,8 @@ future<optional_bytes> queue_base::take_bytes(
   queue_proto::Take op;
   op.set_wait_forever(!patience);
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
-  const promise<optional_bytes> taken{callbacks()};
-  send_command(encode_op<queue_machine::commands>(op), [waiting = waiting_, taken](const auto& r) {
-    const absl::StatusOr<queue_proto::Taken> answer = resources::parse_reply<queue_proto::Taken>(r);
-    if (!answer.ok()) return taken.set(answer.status());
-    if (answer->request() == 0) return taken.set(value_in(*answer));
-    waiting->wait(index_t{answer->request()}, taken);
-  });
-  return taken.get_future();
+  op.set_accepts(true);
+  return waiting_->ask(session(), encode_op<queue_machine::commands>(op));
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {

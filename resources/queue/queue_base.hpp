@@ -15,6 +15,10 @@
 #include <string_view>
 #include <vector>
 
+namespace atomix::resources::queue {
+class takes;
+}  // namespace atomix::resources::queue
+
 namespace atomix {
 
 /// Of one queue, for all clients.
@@ -77,8 +81,7 @@ class queue_base : public handle {
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;
 
  private:
-  struct requests;
-  std::shared_ptr<requests> waiting_;
+  std::shared_ptr<resources::queue::takes> waiting_;
 };
 
 }  // namespace atomix

@@ -20,6 +20,7 @@ class machine {
   static constexpr std::string_view type_name = "set";
   using commands = op_list<proto::Add, proto::Remove, proto::Clear, proto::Listen, proto::Unlisten>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;
+  using freeing_commands = op_list<proto::Remove, proto::Clear>;
   using undo = op_list<proto::Unlisten>;
   using queries = op_list<proto::Contains, proto::GetSize, proto::Scan>;
   using events = op_list<proto::Added, proto::Removed, proto::Cleared>;

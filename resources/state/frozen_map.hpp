@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What a `large_map` held when it was frozen. Only entries that change before they are
-/// written are copied.
+/// written are copied. A value that is a large container itself is frozen in turn.
 #pragma once
 
 #include "resources/state/state.hpp"
@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -29,7 +30,7 @@ class frozen_map final : public frozen_entries {
   void before_change(const typename Map::value_type& entry) {
     if (!is_unwritten(entry.first)) return;
     const auto [old, is_first] = originals_.try_emplace(entry.first);
-    if (is_first) old->second = saved(entry, version_);
+    if (is_first) old->second = keep(entry);
   }
   void after_insert(const key_type& key) {
     if (is_unwritten(key)) originals_.try_emplace(key);
@@ -42,33 +43,62 @@ class frozen_map final : public frozen_entries {
   }
 
   [[nodiscard]] bool write_some(state_writer& to, std::size_t budget) override {
-    if (!next_) return true;
     to.use_version(version_);
+    if (inner_ != nullptr) {
+      if (inner_->write_some(to, budget)) inner_.reset();
+      return !next_ && inner_ == nullptr;
+    }
+    if (!next_) return true;
     constexpr std::size_t entry_cost = 64;  // reaching an entry, in bytes that take as long to copy
     auto live = entries_->lower_bound(*next_);
     const auto end = entries_->upper_bound(last_);
     for (std::size_t spent = 0; live != end || !originals_.empty();) {
       const auto old = originals_.begin();
       const bool has_changed = !originals_.empty() && (live == end || !(live->first < old->first));
-      if (spent > budget) {
+      if (spent > budget || inner_ != nullptr) {
         next_ = has_changed ? old->first : live->first;
         return false;
       }
       const std::size_t before = to.size();
       if (has_changed) {
         if (live != end && !(old->first < live->first)) ++live;
-        to.append(old->second);
+        to.append(old->second.bytes);
+        inner_ = std::move(old->second.rest);
         originals_.erase(old);
       } else {
-        walk_state(*live++, to);
+        inner_ = write_entry(*live++, to);
       }
       spent += to.size() - before + entry_cost;
     }
     next_.reset();
-    return true;
+    return inner_ == nullptr;
   }
 
  private:
+  struct original {
+    std::string bytes;                     // empty: the key is new
+    std::shared_ptr<frozen_entries> rest;  // follows them
+  };
+
+  // Returns what is left to write.
+  std::shared_ptr<frozen_entries> write_entry(
+      const typename Map::value_type& entry, state_writer& to) const {
+    if constexpr (freezes<typename Map::mapped_type>) {
+      constexpr std::size_t written_at_once_max = 16;
+      if (entry.second.size() > written_at_once_max) {
+        walk_state(entry.first, to);
+        to.number(entry.second.size());
+        return entry.second.freeze(version_);
+      }
+    }
+    walk_state(entry, to);
+    return nullptr;
+  }
+  [[nodiscard]] original keep(const typename Map::value_type& entry) const {
+    state_writer writer{version_};
+    auto rest = write_entry(entry, writer);
+    return {writer.take(), std::move(rest)};
+  }
   [[nodiscard]] bool is_unwritten(const key_type& key) const {
     return next_ && !(key < *next_) && !(last_ < key);
   }
@@ -78,7 +108,8 @@ class frozen_map final : public frozen_entries {
   std::optional<key_type> next_;  // none: all are written
   key_type last_;
   type_version version_;
-  std::map<key_type, std::string, std::less<>> originals_;  // encoded; empty: the key is new
+  std::map<key_type, original, std::less<>> originals_;
+  std::shared_ptr<frozen_entries> inner_;  // the rest of the entry before `next_`
 };
 
 }  // namespace atomix::resources::detail

@@ -15,6 +15,8 @@
 #include "resources/state/state_fields.hpp"
 #include "resources/state/state_reader.hpp"
 
+#include "raft/base/shared_bytes.hpp"
+
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -98,6 +100,8 @@ void walk_state(const T& value, state_walk& walk) {
     walk.number(static_cast<std::uint64_t>(value));
   } else if constexpr (std::same_as<T, std::string>) {
     walk.bytes(value);
+  } else if constexpr (std::same_as<T, shared_bytes>) {
+    walk.bytes(value.view());
   } else if constexpr (detail::pair<T>) {
     walk_state(value.first, walk);
     walk_state(value.second, walk);
@@ -183,6 +187,8 @@ void load_state(T& value, state_reader& from) {
     if (static_cast<std::uint64_t>(value) != number) from.fail();
   } else if constexpr (std::same_as<T, std::string>) {
     value = from.bytes();
+  } else if constexpr (std::same_as<T, shared_bytes>) {
+    value = shared_bytes{std::string{from.bytes()}};
   } else if constexpr (detail::pair<T>) {
     load_state(value.first, from);
     load_state(value.second, from);
@@ -227,7 +233,7 @@ void append_shape(std::string& out, type_version version = newest_version) {
     if (version >= T::version) append_all(std::type_identity<decltype(T::all)>{});
   } else if constexpr (detail::plain_number<T> || detail::strong_number<T>) {
     out += 'n';
-  } else if constexpr (std::same_as<T, std::string>) {
+  } else if constexpr (std::same_as<T, std::string> || std::same_as<T, shared_bytes>) {
     out += 's';
   } else if constexpr (detail::pair<T>) {
     append_shape<detail::first_of<T>, Outer...>(out, version);

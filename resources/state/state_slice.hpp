@@ -81,7 +81,8 @@ namespace detail {
 
 /// Sorted, and no key twice.
 template <class T>
-concept keyed = !unordered<T> && (freezes<T> || requires { typename T::insert_return_type; });
+concept keyed =
+    !unordered<T> && ((freezes<T> && mapping<T>) || requires { typename T::insert_return_type; });
 
 template <class... Fields>
 bool slice_fields(const std::tuple<Fields...>& all, state_slice& slice) {

@@ -56,7 +56,7 @@ void machine::add(commit_context& c, task added_task, std::uint64_t delay_ms) {
   const index_t number = c.index();
   bytes_ += added_task.content.size();
   if (!added_task.key.empty()) keys_[added_task.key] = number;
-  tasks_.emplace_hint(tasks_.end(), number, std::move(added_task));
+  tasks_.insert(tasks_.end(), {number, std::move(added_task)});
   c.reply(submitted(number));
   if (delay_ms > 0) {
     delayed_.insert(number);
@@ -92,8 +92,9 @@ void machine::on_timer(commit_context& c, timer_key key) {
     const worker_id worker = idle_.front();
     idle_.pop_front();
     give(c, retries_.extract(retries_.begin()).value(), worker);
-  } else if (const auto done = done_keys_.extract(number)) {
-    keys_.erase(done.mapped());
+  } else if (const auto done = done_keys_.find(number); done != done_keys_.end()) {
+    keys_.erase(done->second);
+    done_keys_.erase(done);
   } else if (delayed_.erase(number) == 0) {
     exceed_limit(c, number);
   } else if (tasks_.at(number).tries == 0) {
@@ -109,7 +110,7 @@ void machine::on_timer(commit_context& c, timer_key key) {
 void machine::fail(
     commit_context& c, index_t number, std::string_view reason, std::uint64_t pause_ms) {
   const auto which = tasks_.find(number);
-  which->second.reason = reason.substr(0, reason_bytes_max);
+  tasks_.change(which).reason = reason.substr(0, reason_bytes_max);
   if (which->second.tries >= tries_max()) {
     failed_.insert(number);
     return report(c, which, failure(which->second.reason));
@@ -122,7 +123,7 @@ void machine::fail(
 void machine::report(commit_context& c, all_tasks::iterator which, proto::Ended how) {
   const index_t number = which->first;
   how.set_task(number.value());
-  const session_id submitter = std::exchange(which->second.submitter, session_id{});
+  const session_id submitter = std::exchange(tasks_.change(which).submitter, session_id{});
   if (!submitter.is_none()) c.publish(submitter, encode_op<events>(how));
   auto i = repeaters_.lower_bound({number, index_t{}});
   for (; i != repeaters_.end() && i->first.first == number; i = repeaters_.erase(i)) {
@@ -138,9 +139,16 @@ void machine::end(commit_context& c, all_tasks::iterator which, const proto::End
   tasks_.erase(which);
 }
 
+std::optional<std::string> machine::without_data(std::string_view operation) {
+  auto finish = decode_as<commands, proto::Finish>(operation);
+  if (!finish || finish->reason().empty()) return std::nullopt;
+  finish->clear_reason();
+  return encode_op<commands>(*finish);
+}
+
 void machine::keep_key(commit_context& c, all_tasks::iterator which) {
   if (which->second.key.empty() || times_.key_ms == 0) return;
-  done_keys_[which->first] = std::exchange(which->second.key, {});
+  done_keys_[which->first] = std::exchange(tasks_.change(which).key, {});
   c.schedule(which->first.value(), later(c.now(), times_.key_ms));
 }
 
@@ -156,6 +164,7 @@ void machine::apply(commit_context& c, const proto::Cancel& op) {
     detach(c, number);
     if (was == phase::offered) make_idle(worker);
   } else if (delayed_.erase(number) + retries_.erase(number) + failed_.erase(number) == 0) {
+    note_visits(waiting_.size());
     waiting_.erase(std::ranges::find(waiting_, number));
   }
   c.cancel(number.value());
@@ -173,7 +182,7 @@ std::set<index_t> machine::take_failed(const Operation& op) {
 void machine::apply(commit_context& c, const proto::Retry& op) {
   const std::set<index_t> all = take_failed(op);
   for (const index_t number : all) {
-    tasks_.at(number).tries = 0;
+    tasks_[number].tries = 0;
     waiting_.push_back(number);
   }
   c.reply(count(all.size()));

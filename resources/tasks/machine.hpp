@@ -12,6 +12,8 @@
 #include "resources/machine/backlog_limit.hpp"
 #include "resources/machine/machine.hpp"
 #include "resources/machine/versions.hpp"
+#include "resources/state/large_map.hpp"
+#include "resources/state/many_numbers.hpp"
 #include "resources/tasks/tasks.pb.h"
 
 #include <cstddef>
@@ -43,6 +45,7 @@ class machine {
       proto::Cancel,
       proto::Reconfigure>;
   using read_commands = op_list<proto::StopWork>;
+  using freeing_commands = op_list<proto::Work>;
   using undo = op_list<
       proto::StopWork,
       proto::Finish,
@@ -80,6 +83,8 @@ class machine {
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   void on_loaded();
+  /// While space is short, tries still end, but their reasons are not stored.
+  [[nodiscard]] static std::optional<std::string> without_data(std::string_view operation);
   auto state() {
     return fields(
         tasks_,
@@ -119,7 +124,8 @@ class machine {
     overdue,   // the time limit has passed
     detached,  // the task is no longer its own, but it has not reported the end of its try
   };
-  using all_tasks = std::map<index_t, task>;
+  using all_tasks = large_map<index_t, task>;
+  using numbers = many_numbers<std::set<index_t>>;
   using all_workers = std::map<worker_id, index_t>;  // with the task of each; none: it is idle
 
   /// Ends the wait of `retries_` for a preferred worker. No task has this number.
@@ -165,17 +171,17 @@ class machine {
   [[nodiscard]] std::uint64_t failures_of(session_id session) const;
 
   all_tasks tasks_;
-  std::deque<index_t> waiting_;
-  std::set<index_t> failed_;
+  many_numbers<std::deque<index_t>> waiting_;
+  numbers failed_;
   all_workers workers_;
   std::deque<worker_id> idle_;
   std::uint64_t tries_max_ = 0;  // as configured; 0: not yet
   times times_;
-  std::set<index_t> delayed_;  // until their timers
-  std::set<index_t> retries_;  // wait for a further try
-  bool is_holding_ = false;    // `holding_timer` is set
-  std::map<std::string, index_t> keys_;
-  std::map<index_t, std::string> done_keys_;  // of tasks that are done, until their timers
+  numbers delayed_;          // until their timers
+  numbers retries_;          // wait for a further try
+  bool is_holding_ = false;  // `holding_timer` is set
+  large_map<std::string, index_t> keys_;
+  large_map<index_t, std::string> done_keys_;  // of tasks that are done, until their timers
   std::map<std::pair<index_t, index_t>, session_id> repeaters_;  // by task and request
   std::set<worker_id> confirming_;
   std::map<worker_id, phase> phases_;             // absent: idle or running

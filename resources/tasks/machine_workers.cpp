@@ -52,7 +52,7 @@ bool machine::assign_retries(commit_context& c) {
 void machine::give(commit_context& c, index_t number, worker_id worker) {
   workers_[worker] = number;
   owners_[number] = worker;
-  task& what = tasks_.at(number);
+  task& what = tasks_[number];
   proto::Assigned event;
   event.set_task(number.value());
   event.set_listener(worker.second);
@@ -162,7 +162,7 @@ void machine::apply(commit_context& c, const proto::StopWork& op) {
   if (was == phase::overdue) {
     fail_try(c, number, c.session(), limit_exceeded);
   } else if (!number.is_none()) {
-    --tasks_.at(number).tries;
+    --tasks_[number].tries;
     put_first(c, number);
   }
   assign(c);
@@ -200,7 +200,7 @@ void machine::settle(commit_context& c) {
   std::erase_if(repeaters_, [&closed](const auto& each) { return closed.contains(each.second); });
   for (auto i = left.rbegin(); i != left.rend(); ++i) {
     if (i->second == phase::offered && !planted(bug::unstarted_try_counts)) {
-      --tasks_.at(i->first).tries;
+      --tasks_[i->first].tries;
       put_first(c, i->first);
     } else {
       fail(c, i->first, "The worker's session ended.", 0);

@@ -5,6 +5,8 @@
 
 #include "resources/machine/listeners.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/temporary.hpp"
+#include "resources/machine/versions.hpp"
 #include "resources/topic/topic.pb.h"
 
 #include <string_view>
@@ -15,24 +17,31 @@ namespace atomix::resources::topic {
 class machine {
  public:
   static constexpr std::string_view type_name = "topic";
-  using commands = op_list<proto::Publish, proto::Listen, proto::Unlisten>;
+  using commands = op_list<proto::Publish, proto::Listen, proto::Unlisten, proto::Prune>;
+  static constexpr type_version version = 1;
+  using added = op_list<added_in<1, proto::Prune>>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;
-  using undo = op_list<proto::Unlisten>;
+  using undo = op_list<proto::Unlisten, proto::Prune>;
   using queries = op_list<proto::GetSubscribers>;
   using events = op_list<proto::Message>;
 
   void apply(commit_context& c, const proto::Publish& op);
-  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Listen& op);
   void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
+  void apply(commit_context& c, const proto::Prune& op);
   void query(query_context& c, const proto::GetSubscribers& op) const;
   void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_timer(commit_context& /*c*/, timer_key /*key*/) {}
-  auto state() { return std::tie(listeners_); }
+  [[nodiscard]] bool holds_nothing() const { return listeners_.empty(); }
+  [[nodiscard]] bool is_temporary() const { return is_temporary_; }
+  [[nodiscard]] static bool asks_for_removal(std::string_view operation);
+  auto state() { return fields(listeners_, since<1>(is_temporary_)); }
 
  private:
   [[nodiscard]] proto::Subscribers subscribers() const;
 
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
+  bool is_temporary_ = false;
 };
 
 }  // namespace atomix::resources::topic

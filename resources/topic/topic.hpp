@@ -34,6 +34,10 @@ class topic : public topic_base {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] topic with(consistency level) const { return asking(*this, level); }
 
+  /// A copy that asks the cluster to remove the topic whenever it has no subscribers: for
+  /// names that are used once. This lasts until the removal, whoever else uses the topic.
+  [[nodiscard]] topic temporary() const { return made_temporary(*this); }
+
   /// Ready when the cluster has stored the message: how many clients it is sent to.
   [[nodiscard]] future<std::uint64_t> publish(const T& content) const {
     return publish_bytes(codec<T>::encode(content));

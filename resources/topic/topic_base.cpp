@@ -25,9 +25,14 @@ future<std::uint64_t> topic_base::subscribers(freshness level) const {
       topic_proto::GetSubscribers{}, level, reading(&topic_proto::Subscribers::sessions));
 }
 
+future<bool> topic_base::prune() const {
+  return command<topic_machine>(topic_proto::Prune{}, resources::yes_or_no<topic_proto::Answer>);
+}
+
 future<std::uint64_t> topic_base::publish_bytes(std::string content) const {
   topic_proto::Publish op;
   op.set_content(std::move(content));
+  op.set_temporary(is_temporary());
   return command<topic_machine>(op, reading(&topic_proto::Subscribers::sessions));
 }
 
@@ -44,9 +49,11 @@ future<std::uint64_t> topic_base::publish_and_wait_bytes(std::string content) co
 }
 
 subscription topic_base::listen(std::function<void(index_t, const std::string&)> listener) const {
+  topic_proto::Listen op;
+  op.set_temporary(is_temporary());
   return subscribe(
       resources::listen_operations_of<topic_machine::commands>(
-          topic_proto::Listen{}, topic_proto::Unlisten{}),
+          std::move(op), topic_proto::Unlisten{}),
       [listener = std::move(listener)](index_t index, std::string_view event) {
         const auto message =
             resources::decode_as<topic_machine::events, topic_proto::Message>(event);

@@ -19,6 +19,8 @@ class topic_base : public handle {
 
   /// How many clients are subscribed.
   [[nodiscard]] future<std::uint64_t> subscribers(freshness level = {}) const;
+  /// Removes the topic if it has no subscribers. False if it stays.
+  [[nodiscard]] future<bool> prune() const;
 
  protected:
   topic_base(const std::shared_ptr<invoker>& session, const std::string& name);

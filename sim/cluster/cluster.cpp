@@ -77,7 +77,10 @@ void cluster::add_replica(std::size_t number) {
   added->observer = std::make_unique<replica_observer>(
       properties_, [this, number](node_id renewed) { on_renumbered(number, renewed); });
   // Where steps take time, a few queries use up a slice.
-  if (options_.step != 0) added->observer->on_query([this] { world_.spend(600 * microsecond); });
+  added->observer->on_work([this](std::size_t queries, std::size_t tasks) {
+    const sim_duration calls = queries * 600 * microsecond + tasks * options_.step;
+    world_.spend(world_.take_time_of_visits() + (options_.step == 0 ? 0 : calls));
+  });
   register_node(*added);
   if (recorder* const record = world_.recording()) record->add_lane(self.name, true);
   replicas_.push_back(std::move(added));
@@ -112,6 +115,7 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.compare_every = std::chrono::milliseconds{options_.compare_ms};
   setup.compared_bytes = options_.compared_bytes;
   setup.timing = options_.timing;
+  setup.machine_thread = options_.machine_thread != 0;
   return setup;
 }
 

@@ -23,7 +23,11 @@ std::uint64_t of_any_length(prng& chance, std::uint64_t bits) {
 std::set<std::string> newest_features() {
   return {
       actors::feature_of_type("multimap"),
+      actors::feature_of_version("multimap", 1),
       actors::feature_of_version("tasks", 1),
+      actors::feature_of_version("queue", 1),
+      actors::feature_of_version("lock", 1),
+      actors::feature_deletion_notices,
       actors::feature_keep_alives,
       actors::feature_snapshots,
       actors::feature_successors};

@@ -16,7 +16,7 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
-inline constexpr std::uint64_t scripted_drills = 11;
+inline constexpr std::uint64_t scripted_drills = 12;
 
 /// When the operator finishes an upgrade. The numbers are in scenario files.
 inline constexpr std::uint64_t finish_soon = 0;
@@ -58,6 +58,7 @@ struct cluster_options {
   std::uint64_t part_bytes = 0;                ///< see `replica_setup`
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
+  std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
   std::uint64_t storage_steps = 0;             ///< of the storage drill. 0: there is none
   std::uint64_t core_rounds = 0;               ///< of the core drill. 0: there is none
   std::uint64_t scripted_drill = 0;            ///< see `run_scripted_drill`. 0: there is none

@@ -31,7 +31,10 @@ class replica_observer final : public actors::core_observer {
   /// The log of a second cluster is not compared with the first: clients must not see it.
   void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
-  void on_query(std::function<void()> then) { on_query_ = std::move(then); }
+  /// `then` hears that a machine has done so many queries and tasks.
+  void on_work(std::function<void(std::size_t queries, std::size_t tasks)> then) {
+    on_work_ = std::move(then);
+  }
 
   void started(const raft::status& now) override {
     if (now.self != number_) renumbered_(now.self);
@@ -55,7 +58,10 @@ class replica_observer final : public actors::core_observer {
     if (!is_muted_) checks_.applied_to(number_, now, all);
   }
   void answered_query() override {
-    if (on_query_) on_query_();
+    if (on_work_) on_work_(1, 0);
+  }
+  void applied_tasks(std::size_t count) override {
+    if (on_work_) on_work_(0, count);
   }
   void loaded_snapshot(node_id /*node*/, index_t index) override {
     checks_.loaded_snapshot(number_, index);
@@ -73,7 +79,7 @@ class replica_observer final : public actors::core_observer {
   node_id number_;
   bool is_muted_ = false;
   std::function<void()> on_founding_;
-  std::function<void()> on_query_;
+  std::function<void(std::size_t, std::size_t)> on_work_;
 };
 
 }  // namespace atomix::sim

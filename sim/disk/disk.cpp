@@ -99,6 +99,11 @@ std::uint64_t disk::used_bytes() const {
   return sum;
 }
 
+std::optional<raft::disk_space> disk::space(const std::string& /*directory*/) {
+  if (size_ == 0) return std::nullopt;
+  return raft::disk_space{space_bytes_ - std::min(space_bytes_, used_bytes()), size_};
+}
+
 std::unique_ptr<disk> disk::copy_of_media() const {
   auto copy = std::make_unique<disk>(prng{0});
   copy->directories_ = directories_;

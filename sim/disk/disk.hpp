@@ -61,6 +61,8 @@ class disk final : public raft::file_system {
   void fail_next_write(absl::Status error, std::size_t after = 0);
   /// Files together may take `limit` bytes; writes beyond get resource_exhausted.
   void space_bytes(std::uint64_t limit) { space_bytes_ = limit; }
+  /// The same, and `space` tells of it.
+  void set_size(std::uint64_t bytes) { size_ = space_bytes_ = bytes; }
   [[nodiscard]] std::uint64_t used_bytes() const;
   /// A disk that holds what these media hold for certain, whatever happens: all that was synced.
   [[nodiscard]] std::unique_ptr<disk> copy_of_media() const;
@@ -93,6 +95,7 @@ class disk final : public raft::file_system {
   absl::Status make_directory(const std::string& directory) override;
   absl::Status sync_directory(const std::string& directory) override;
   absl::StatusOr<std::unique_ptr<raft::directory_lock>> lock(const std::string& directory) override;
+  std::optional<raft::disk_space> space(const std::string& directory) override;
 
  private:
   struct inode;
@@ -130,6 +133,7 @@ class disk final : public raft::file_system {
   std::uint64_t media_version_ = 0;
   std::uint64_t life_ = 0;  // which process may use its files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};
+  std::uint64_t size_ = 0;  // 0: not known
   planned_fault sync_fault_;
   planned_fault write_fault_;
   std::set<std::pair<std::string, std::uint64_t>> lost_;  // sectors: file and offset

@@ -43,12 +43,12 @@ void disk_worker::start_next(actors::disk_lane lane) {
   job next = std::move(state.waiting.front());
   state.waiting.pop_front();
   const disk_counts before = disk_.counts();
-  {
+  const sim_duration worked = world_.time_apart([&] {
     std::optional<tiny_limits> limits;
     if (manner_.has_tiny_steps && lane == actors::disk_lane::snapshots) limits.emplace();
     world_.run_for(owner_, next.work);
-  }
-  const sim_duration latency = draw_latency(lane);
+  });
+  const sim_duration latency = worked + draw_latency(lane);
   tell_work(before, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,
   // stops it.
@@ -92,6 +92,7 @@ void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {
 }
 
 sim_duration disk_worker::draw_latency(actors::disk_lane lane) {
+  if (lane == actors::disk_lane::machines) return chance_.between(1, 50) * microsecond;
   sim_duration latency = 50 * microsecond + draw_exponential(chance_, 100 * microsecond);
   if (chance_.chance(1, 300)) latency += 20 * millisecond;
   if (lane != actors::disk_lane::log) latency *= 4;

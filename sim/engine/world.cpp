@@ -3,6 +3,7 @@
 
 #include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
+#include "raft/base/limit.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -154,6 +155,7 @@ void world::run_one_actor(process_id who) {
   ++actor_steps_;
   ++steps_at_this_moment_;
   mix(trace_kind::actor, who, index);
+  static_cast<void>(take_visits());  // of checks
   running_ = who;
   next.runner->resume(next.what);
   running_ = {};
@@ -163,6 +165,17 @@ void world::run_one_actor(process_id who) {
   if (owner.actors.empty()) owner.steps_in_turn = 0;
   if (step_time_ != 0 || spent_ != 0) keep_busy(who);
   if (!interruptions_.empty()) interrupt();
+}
+
+sim_duration world::take_time_of_visits() const {
+  return take_visits() * visit_time_;
+}
+
+sim_duration world::time_apart(const std::function<void()>& work) {
+  const sim_duration before = spent_;
+  static_cast<void>(take_visits());
+  work();
+  return std::exchange(spent_, before) - before + take_time_of_visits();
 }
 
 void world::keep_busy(process_id who) {

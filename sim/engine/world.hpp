@@ -77,6 +77,12 @@ class world {
   void set_step_time(sim_duration each) { step_time_ = each; }
   /// The actor that runs works for so long. Its process does nothing else meanwhile.
   void spend(sim_duration time) { spent_ += time; }
+  /// Of one element that a machine visits: see `note_visits`.
+  void set_visit_time(sim_duration each) { visit_time_ = each; }
+  /// What the visits in this step have taken, since the last call.
+  [[nodiscard]] sim_duration take_time_of_visits() const;
+  /// Runs `work` as another thread of the process would: returns its time, and does not spend it.
+  [[nodiscard]] sim_duration time_apart(const std::function<void()>& work);
   /// `now`, and what the actor that runs has spent.
   [[nodiscard]] sim_time now_for_actor() const { return now_ + spent_; }
   /// Time was spent, and the actors of the process have not come to rest since. Its timers wait for
@@ -199,6 +205,7 @@ class world {
   std::uint64_t seed_;
   sim_duration grain_ = 1;
   sim_duration step_time_ = 0;
+  sim_duration visit_time_ = 0;
   sim_time now_ = 0;
   sim_duration spent_ = 0;  // in this step
   event_queue queue_;

@@ -88,6 +88,7 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::replaced_member, "replaced-member", 20, 4'000},
     {fault_kind::maintenance, "maintenance", 1, 1},
     {fault_kind::late_keep_alive, "late-keep-alive", 1, 1},
+    {fault_kind::greedy_client, "greedy-client", 1, 1},
 };
 
 const known_kind& facts_of_kind(fault_kind kind) {

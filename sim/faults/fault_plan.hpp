@@ -80,6 +80,7 @@ enum class fault_kind : std::uint8_t {
   replaced_member,     ///< a server with another name takes the place of a replica
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
   late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
+  greedy_client,       ///< after the faults: one client sends many slow commands and queries
 };
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
 [[nodiscard]] std::string_view to_string(fault_kind kind);

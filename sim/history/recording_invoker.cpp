@@ -2,6 +2,7 @@
 #include "sim/history/recording_invoker.hpp"
 
 #include "resources/counter/counter.hpp"
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/map/map.hpp"
 #include "resources/value/value.hpp"
 
@@ -122,6 +123,7 @@ const std::shared_ptr<recording_invoker::listener_set>& recording_invoker::hear(
         heard.wanted = of->wants(index);
         to.add_event(*number, std::move(heard));
       });
+  if (!resources::is_deletion_notice(resource, {})) hear(resources::deletion_notices_of(resource));
   return of;
 }
 

@@ -2,6 +2,7 @@
 #include "sim/history/reference_replay.hpp"
 
 #include "resources/access/machine.hpp"
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/machine/state_hash.hpp"
 
 #include "raft/core/configuration.hpp"
@@ -251,10 +252,18 @@ void reference_replay::run(resource& r) {
     c.code = reply.code;
     c.result = std::move(reply.result);
   }
-  for (auto& event : results.events) {
-    if (const auto to = alive_.find(event.to); to != alive_.end() && !to->second.expiring)
-      sessions_[event.to].events.push_back({event.index, r.name, std::move(event.event)});
+  for (auto& event : results.events)
+    publish(event.to, {event.index, r.name, std::move(event.event)});
+  if (r.deleted && features_ && features_->contains("notices of deletions")) {
+    for (const session_id user : r.users)
+      publish(user, {applied_, resources::deletion_notices_of(r.name), {}});
   }
+  r.deleted = r.deleted || r.machine.is_obsolete();
+}
+
+void reference_replay::publish(session_id to, reference_event event) {
+  if (const auto s = alive_.find(to); s != alive_.end() && !s->second.expiring)
+    sessions_[to].events.push_back(std::move(event));
 }
 
 /// Those called `name`, or all; by name.

@@ -125,6 +125,7 @@ class reference_replay {
   [[nodiscard]] resources::query_result list(const std::string& name) const;
   void run_machines();
   void run(resource& r);
+  void publish(session_id to, reference_event event);
   void note(const std::string& name, const specified_machine& machine);
 
   resources::machine_registry registry_;

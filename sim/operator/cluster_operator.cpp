@@ -5,6 +5,7 @@
 #include "sim/operator/drills/scripted_drills.hpp"
 #include "sim/operator/mistakes/older_snapshot.hpp"
 #include "sim/operator/requests/final_failures.hpp"
+#include "sim/operator/requests/greedy_client.hpp"
 #include "sim/operator/requests/late_keep_alive.hpp"
 #include "sim/operator/requests/maintenance.hpp"
 
@@ -43,6 +44,9 @@ void cluster_operator::begin(const fault& f) {
       return;
     case fault_kind::late_keep_alive:
       late_keep_alive_ = f;
+      return;
+    case fault_kind::greedy_client:
+      greedy_client_ = f;
       return;
     case fault_kind::slow_disks:
       has_slowed_disks_ = true;
@@ -107,6 +111,7 @@ void cluster_operator::after_judgement() {
     disk_use_.check_at_rest();
     memory_use_.check_at_rest();
   }
+  if (greedy_client_) play_greedy_client(context_, *greedy_client_);
   if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
   if (disaster_ && !context_.world.halted()) play_disaster();
   run_scripted_drill(context_);

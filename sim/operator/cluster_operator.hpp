@@ -59,6 +59,7 @@ class cluster_operator final : public fault_operator {
   bool monitors_ = false;
   std::optional<fault> maintenance_;
   std::optional<fault> late_keep_alive_;
+  std::optional<fault> greedy_client_;
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;

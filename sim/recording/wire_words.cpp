@@ -98,6 +98,8 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "hands leadership over to " + r.transfer_leadership().to();
     case wire::Request::kFinishUpgrade:
       return "finishes the upgrade";
+    case wire::Request::kSetQuota:
+      return "sets the quota";
     case wire::Request::kRemoveMember:
       return "removes " + r.remove_member().name();
     case wire::Request::kSnapshot:
@@ -155,6 +157,8 @@ std::string response_words(const wire::Response& r) {
       return "pong";
     case wire::Response::kUpgradeFinished:
       return "upgrade finished" + failed(r.upgrade_finished().code());
+    case wire::Response::kQuotaSet:
+      return "quota set" + failed(r.quota_set().code());
     case wire::Response::kMemberRemoved:
       return "member removed" + failed(r.member_removed().code());
     case wire::Response::kLeadershipTransferred:
@@ -201,6 +205,8 @@ std::string frame_words(const net::frame& f, const more_words& more) {
       return "part of a snapshot";
     case net::frame_type::state_hashes:
       return "hashes of a slice of its state";
+    case net::frame_type::room:
+      return "room on its disk";
     case net::frame_type::direct_request:
       return "message to another client";
     case net::frame_type::direct_reply:

@@ -117,7 +117,7 @@ class call_generator {
   // Calls that all handles have:
   void remove();
   void wait_for_events();
-  /// Replaces the handle by a copy that `with` makes.
+  /// Replaces the handle by a copy that `with` makes, and at times `temporary`.
   virtual void change_default_level(prng& chance) = 0;
 
   /// Empty if nobody can listen to a resource of this type.

@@ -39,6 +39,7 @@ void call_monitor::command(const resource_name& resource, std::string operation,
   const bool is_own = !captured_ || step.listener != 0;
   if (captured_) done = capture({resource, std::nullopt, operation}, std::move(done));
   if (auto reply = std::exchange(prepared_, std::nullopt)) return done(*std::move(reply));
+  if (!captured_ && on_reply_) done = show_reply(operation, std::move(done));
   if (is_own) done = track(std::move(step), std::move(done));
   if (is_own && refuses()) return done(busy_client());
   session_->command(resource, std::move(operation), std::move(done));
@@ -79,6 +80,16 @@ completion call_monitor::show_answer(completion done) {
   };
 }
 
+completion call_monitor::show_reply(const std::string& operation, completion done) {
+  return
+      [weak = weak_from_this(), operation, done = std::move(done)](absl::StatusOr<outcome> reply) {
+        const auto self = weak.lock();
+        const auto event = self && reply.ok() ? self->on_reply_(operation, reply->result) : nullptr;
+        if (event != nullptr) self->show_first(reply->index, *event);
+        done(std::move(reply));
+      };
+}
+
 completion call_monitor::track(registration_step step, completion done) {
   ++own_calls_;
   registered_.on_sent(step);
@@ -88,7 +99,7 @@ completion call_monitor::track(registration_step step, completion done) {
     if (!self) return done(std::move(reply));
     --self->own_calls_;
     self->last_own_reply_ = reply.status();
-    self->registered_.on_reply(step, reply.status());
+    self->registered_.on_reply(step, reply.status(), reply.ok() ? reply->index : index_t{});
     done(std::move(reply));
     self->registered_.after_reply(step);
   };
@@ -112,11 +123,14 @@ listener_id call_monitor::listen(const std::string& resource, event_listener lis
 
 void call_monitor::on_event(index_t at, std::string_view event) {
   registered_.on_event(registration_step::of(messages_.events, event));
-  std::erase_if(first_observers_, [](const auto& each) { return each.expired(); });
   const auto decoded = first_observers_.empty() ? nullptr : messages_.events.decode(event);
-  if (decoded == nullptr) return;
+  if (decoded != nullptr) show_first(at, *decoded);
+}
+
+void call_monitor::show_first(index_t at, const any_message& event) {
+  std::erase_if(first_observers_, [](const auto& each) { return each.expired(); });
   for (const auto& each : first_observers_)
-    (*each.lock())(at, *decoded);
+    (*each.lock())(at, event);
 }
 
 listener_id call_monitor::watch_state(state_listener listener) {

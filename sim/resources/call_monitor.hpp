@@ -72,6 +72,12 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
     on_answer_ = std::move(observer);
   }
 
+  /// For waiting calls that end with the reply to a command that the handle makes by itself.
+  /// `observe_first` shows what `decode` makes of that command and its reply, unless it is null.
+  using reply_decoder = std::function<std::unique_ptr<any_message>(
+      std::string_view command, const std::string& reply)>;
+  void treat_replies_as_events(reply_decoder decode) { on_reply_ = std::move(decode); }
+
   [[nodiscard]] const resource_name& resource() const { return resource_; }
   [[nodiscard]] const machine_messages& messages() const { return messages_; }
   [[nodiscard]] registrations& registered() { return registered_; }
@@ -89,9 +95,11 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   /// Adds the call to the capture. Returns the completion for it.
   [[nodiscard]] completion capture(captured_call call, completion done);
   [[nodiscard]] completion show_answer(completion done);
+  [[nodiscard]] completion show_reply(const std::string& operation, completion done);
   [[nodiscard]] completion track(registration_step step, completion done);
   [[nodiscard]] bool refuses() { return is_busy_ && noise_.chance(1, 3); }
   void on_event(index_t at, std::string_view event);
+  void show_first(index_t at, const any_message& event);
 
   std::shared_ptr<invoker> session_;
   resource_name resource_;
@@ -103,6 +111,7 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   std::optional<outcome> prepared_;
   std::vector<std::weak_ptr<event_observer>> first_observers_;
   std::function<void(const outcome&)> on_answer_;
+  reply_decoder on_reply_;
   registrations registered_;
   std::uint64_t calls_ = 0;
   std::uint64_t barrier_ = 0;

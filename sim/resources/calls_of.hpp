@@ -34,6 +34,7 @@ class calls_of : public call_generator {
     events_ = observe_events();
     handle_.emplace(monitor_, parts().resource);
     default_level_ = consistency::atomic;
+    is_temporary_ = false;
   }
   void unbind() override {
     handle_.reset();
@@ -45,6 +46,10 @@ class calls_of : public call_generator {
       default_level_ = draw_level(chance).value_or(consistency::atomic);
       handle_ = it().with(default_level_);
     }
+    if constexpr (requires { it().temporary(); }) {
+      is_temporary_ = is_temporary_ || chance.chance(1, 4);
+      if (is_temporary_) handle_ = it().temporary();
+    }
   }
 
  protected:
@@ -53,7 +58,12 @@ class calls_of : public call_generator {
   [[nodiscard]] const std::shared_ptr<call_monitor>& monitor() const override { return monitor_; }
   [[nodiscard]] bool is_bound() const { return handle_.has_value(); }
   /// One more handle of the same session. Requires: `is_bound`.
-  [[nodiscard]] Handle another() const { return {monitor_, parts().resource}; }
+  [[nodiscard]] Handle another() const {
+    Handle made{monitor_, parts().resource};
+    if constexpr (requires { made.temporary(); }) return is_temporary_ ? made.temporary() : made;
+    return made;
+  }
+  [[nodiscard]] bool is_temporary() const { return is_temporary_; }
   /// For generators that must see each event before the handle does.
   [[nodiscard]] virtual listening observe_events() { return {}; }
 
@@ -101,6 +111,7 @@ class calls_of : public call_generator {
   listening events_;
   std::optional<Handle> handle_;
   consistency default_level_ = consistency::atomic;
+  bool is_temporary_ = false;
 };
 
 }  // namespace atomix::sim

@@ -1,15 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/listener_check.hpp"
 
+#include "resources/handle/deletion_notice.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <utility>
 
 namespace atomix::sim {
 
-// The listener of the handle comes right behind this observer.
 void listener_check::expect(const std::shared_ptr<call_monitor>& monitor, meaning of_event) {
+  expect_several(monitor, [of_event = std::move(of_event)](const any_message& event) {
+    const std::string text = of_event(event);
+    return std::deque<std::string>(text.empty() ? 0 : 1, text);
+  });
+}
+
+// The listener of the handle comes right behind this observer.
+void listener_check::expect_several(
+    const std::shared_ptr<call_monitor>& monitor, meanings of_event) {
   monitor_ = monitor;
+  const auto notice = [weak = weak_from_this()](index_t at, std::string_view) {
+    if (const auto self = weak.lock()) self->on_notice(at);
+  };
+  notices_ = {
+      monitor, monitor->listen(resources::deletion_notices_of(monitor->resource().name), notice)};
   events_ = monitor->observe(
       [weak = weak_from_this(), of_event = std::move(of_event)](index_t at, const any_message& e) {
         const auto self = weak.lock();
@@ -37,6 +52,13 @@ void listener_check::watch(const subscription& made) {
     if (!self->monitor_->registered().is_registered(self->listener_))
       self->report_listener("got on_missed before it was registered again");
   });
+  made.on_deleted([weak] {
+    const auto self = weak.lock();
+    if (!self) return;
+    if (!std::exchange(self->is_deletion_due_, false))
+      self->report_listener("got on_deleted, although its resource is there");
+    self->end();
+  });
   monitor_->registered().when_registered(listener_, [weak] {
     const auto self = weak.lock();
     if (!self || self->has_ended_) return;
@@ -59,7 +81,8 @@ bool listener_check::hear(index_t at, const std::string& text, const absl::Statu
   if (has_ended_) by_.report("events", "event delivered after its subscription ended");
   if (at.is_none() || at < last_) by_.report("events", "events delivered out of order");
   last_ = at;
-  const std::string due = std::exchange(due_, {});
+  const std::string due = due_.empty() ? "" : due_.front();
+  if (!due_.empty()) due_.pop_front();
   if (!status.ok()) report_listener("got an event with the status " + status.ToString());
   if (text != due || at != due_at_) {
     report_listener(absl::StrCat(
@@ -79,12 +102,19 @@ void listener_check::end() {
   check_delivered();
   has_ended_ = true;
   events_.cancel();
+  notices_.cancel();
   states_.cancel();
 }
 
+void listener_check::on_notice(index_t at) {
+  check_delivered();
+  is_deletion_due_ = monitor_->registered().was_registered_before(listener_, at);
+}
+
 void listener_check::check_delivered() {
+  if (is_deletion_due_) report_listener("got no on_deleted");
   if (!due_.empty())
-    report_listener(absl::StrCat("did not get ", due_, " at index ", due_at_.value()));
+    report_listener(absl::StrCat("did not get ", due_.front(), " at index ", due_at_.value()));
 }
 
 void listener_check::report_listener(const std::string& sentence) const {

@@ -68,6 +68,10 @@ class specification_of : public specification {
         operation, [&](const auto& m) { return static_cast<const Self&>(*this).ask(m); });
   }
   [[nodiscard]] bool is_undo(std::string_view operation) const override {
+    // Before its version a command is unknown, and so creates its resource.
+    if constexpr (requires { typename Self::undo_since_1; }) {
+      if (is_one_of(typename Self::undo_since_1{}, operation)) return version() >= 1;
+    }
     return is_one_of(typename Self::undo{}, operation);
   }
 
@@ -182,6 +186,7 @@ class specification_with_listeners : public specification_of<Self, Machine, mode
 
  protected:
   specified_answer apply(session_id from, const Listen& m) {
+    if constexpr (requires { m.temporary(); }) this->make_temporary_if(m.temporary());
     listeners_.emplace(from, m.listener());
     return {};
   }

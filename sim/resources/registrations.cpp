@@ -38,12 +38,14 @@ void registrations::on_sent(const registration_step& command) {
   newest_ = command.listener;
 }
 
-void registrations::on_reply(const registration_step& command, const absl::Status& how) {
+void registrations::on_reply(
+    const registration_step& command, const absl::Status& how, index_t at) {
   const auto found = all_.find(command.listener);
   if (found == all_.end()) return;
   entry& e = found->second;
   if (command.does == registration_step::effect::begins) {
     e.is_registered = e.is_registered || how.ok();
+    if (how.ok()) e.registered_at = at;
     e.is_refused = is_lasting_refusal(how);
     if (is_too_many_at_once(how)) ++e.delays;
   }
@@ -79,6 +81,10 @@ void registrations::when_registered(std::uint64_t listener, std::function<void()
 bool registrations::is_registered(std::uint64_t listener) const {
   const auto found = all_.find(listener);
   return found != all_.end() && found->second.is_registered;
+}
+
+bool registrations::was_registered_before(std::uint64_t listener, index_t index) const {
+  return is_registered(listener) && all_.at(listener).registered_at < index;
 }
 
 std::uint64_t registrations::delays_of(std::uint64_t listener) const {

@@ -5,6 +5,8 @@
 
 #include "sim/resources/machine_messages.hpp"
 
+#include "raft/base/ids.hpp"
+
 #include <absl/status/status.h>
 
 #include <cstdint>
@@ -31,7 +33,7 @@ struct registration_step {
 class registrations {
  public:
   void on_sent(const registration_step& command);
-  void on_reply(const registration_step& command, const absl::Status& how);
+  void on_reply(const registration_step& command, const absl::Status& how, index_t at);
   /// The handle has seen the reply too.
   void after_reply(const registration_step& command);
   void on_event(const registration_step& event);
@@ -43,6 +45,7 @@ class registrations {
   /// Calls `then` each time that `listener` is registered.
   void when_registered(std::uint64_t listener, std::function<void()> then);
   [[nodiscard]] bool is_registered(std::uint64_t listener) const;
+  [[nodiscard]] bool was_registered_before(std::uint64_t listener, index_t index) const;
   /// How often its registration was refused because the client was busy.
   [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const;
   /// The cluster has refused one that is wanted.
@@ -54,6 +57,7 @@ class registrations {
   struct entry {
     bool is_wanted = true;
     bool is_registered = false;
+    index_t registered_at;
     bool is_refused = false;
     std::uint64_t delays = 0;
     std::string key;

@@ -63,6 +63,8 @@ class specification {
   /// Whether this command only takes back what an earlier one did: no resource is made for it.
   [[nodiscard]] virtual bool is_undo(std::string_view operation) const = 0;
   [[nodiscard]] virtual specified_answer query(std::string_view operation) const = 0;
+  /// It is temporary and holds nothing, so it is removed.
+  [[nodiscard]] bool is_obsolete() const { return is_temporary_ && holds_nothing(); }
   /// The first moment at which something ends by itself.
   [[nodiscard]] virtual std::optional<log_time> next_deadline() const { return std::nullopt; }
   /// Queries whose answers show the state.
@@ -100,6 +102,15 @@ class specification {
     return with(reply);
   }
 
+  /// Temporary resources came with version 1 of their types.
+  void make_temporary_if(bool is_asked) { is_temporary_ |= is_asked && version() >= 1; }
+  template <class Answer>
+  [[nodiscard]] specified_answer prune() {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    make_temporary_if(holds_nothing());
+    return yes_or_no<Answer>(holds_nothing());
+  }
+
   /// The earliest `deadline` of `items`. It is a field or a function, and gives an optional time.
   template <class Items, class Deadline>
   [[nodiscard]] static std::optional<log_time> earliest(const Items& items, Deadline deadline) {
@@ -124,12 +135,14 @@ class specification {
   }
 
  private:
+  [[nodiscard]] virtual bool holds_nothing() const { return false; }
   virtual void expire() {}
   virtual void on_upgrade(resources::type_version /*before*/) {}
 
   index_t index_;
   log_time now_;
   resources::type_version version_ = resources::newest_version;
+  bool is_temporary_ = false;
   std::vector<specified_event> events_;
 };
 

@@ -144,6 +144,8 @@ void specified_machine::compare(
 
 void specified_machine::compare_state(resources::clock_mark mark) {
   const std::string when = absl::StrCat(" after index ", mark.index.value());
+  if (is_obsolete() != specification_->is_obsolete())
+    object(absl::StrCat(is_obsolete() ? "is" : "is not", " removed", when));
   for (const std::string& question : specification_->state_queries()) {
     const auto seen = machine_->query({}, mark.time, question);
     compare_answer(true, question, when, {seen.code, seen.result}, specification_->query(question));

@@ -39,6 +39,7 @@ class specified_machine {
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
   /// The version in force.
   [[nodiscard]] resources::type_version version() const { return version_; }
+  [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
   /// In one sentence, where they parted first; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }

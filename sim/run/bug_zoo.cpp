@@ -119,6 +119,11 @@ constexpr zoo_entry zoo_entries[] = {
     {"M109", bug::sender_keeps_old_routes, 2, "sender-keeps-old-routes", "a sender keeps the consumers that it knew before its session expired", "", {}},
     {"M110", bug::snapshot_keeps_members, 3, "snapshot-keeps-members", "a follower keeps its old members when it installs a snapshot", "", {}},
     {"M111", bug::strangers_awaited, 2, "strangers-awaited", "publish_and_wait waits for a client that is slow with the events of another one", "", {}},
+    {"M112", bug::commands_not_paced, 2, "commands-not-paced", "the slow commands of one client hold up heartbeats and all other clients", "", {}},
+    {"M113", bug::dropped_take_goes_on, 2, "dropped-take-goes-on", "a take whose future is gone still gets an element", "", {}},
+    {"M114", bug::deletion_not_told, 1, "deletion-not-told", "a listener does not learn that its resource is deleted", "", {}},
+    {"M115", bug::full_disks_take_data, 2, "full-disks-take-data", "a cluster takes data until its disks are full, and nothing can be deleted", "", {}},
+    {"M116", bug::used_temporary_removed, 2, "used-temporary-removed", "whether a temporary lock is removed depends on how the log is cut into runs", "", {}},
 };
 // clang-format on
 

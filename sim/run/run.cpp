@@ -77,6 +77,7 @@ class simulation {
         injector_(world_, cluster_, faults_, operator_) {
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
+    world_.set_visit_time(what.cluster.step / 5);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
     if (options.trace) world_.trace().read(options.trace);
     if (options.checkpoints) world_.trace().keep_checkpoints();

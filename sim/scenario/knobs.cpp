@@ -109,6 +109,7 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
   if (chance.chance(1, 4)) drawn.core_rounds = 500;
   if (chance.chance(1, 4)) drawn.scripted_drill = chance.between(1, scripted_drills);
+  if (chance.chance(1, 8) && drawn.grain <= fine_grain) drawn.machine_thread = 1;
 }
 
 void draw_comparison(prng chance, cluster_options& drawn) {

@@ -53,6 +53,7 @@ void each_knob(Options& o, Visit visit) {
   visit("finish", o.finish);
   visit("compare_ms", o.compare_ms);
   visit("compared_bytes", o.compared_bytes);
+  visit("machine_thread", o.machine_thread);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

@@ -58,6 +58,8 @@ inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard)
       [](const hand_over& order) { order.done(absl::OkStatus()); },
       [](const snapshot_ready&) {},
       [](const features_wanted&) {},
+      [](const quota_wanted&) {},
+      [](const member_room&) {},
       [](const hashed_slice&) {},
       [](const peer_hashes&) {},
       [](const tick_due&) {},

@@ -24,7 +24,7 @@ PRECOMPILED = (
 # Operations of a machine are Protobuf messages: its author sees Protobuf. Nobody else does.
 FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
-                "testing", "testing_rapidcheck", "command_planner", "versions", "machine_check", "machine_contexts",
+                "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context")
 
 

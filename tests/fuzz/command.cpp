@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A command that is read in place means what Protobuf says, and what Protobuf writes is read so.
-#include "actors/applier/command_view.hpp"
+#include "actors/rules/command_view.hpp"
 
 #include "resources/session.pb.h"
 

@@ -53,6 +53,8 @@ inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uin
       [](const actors::hand_over& order) { order.done(absl::OkStatus()); },
       [](const actors::snapshot_ready&) {},
       [](const actors::features_wanted&) {},
+      [](const actors::quota_wanted&) {},
+      [](const actors::member_room&) {},
       [](const actors::hashed_slice&) {},
       [](const actors::peer_hashes&) {},
       [](const actors::tick_due&) {},

@@ -35,7 +35,8 @@ class Start(unittest.TestCase):
         for number in (signal.SIGTERM, signal.SIGINT):
             server = self.start()
             self.assertIn(str(self.port), server.line_with("listens"))
-            server.line_with("leader is a")
+            if not any("leader is a" in line for line in server.seen):  # another thread logs it
+                server.line_with("leader is a")
             server.signal(number)
             self.assertEqual(server.wait(), 0)
 

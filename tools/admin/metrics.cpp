@@ -167,6 +167,14 @@ void add_disk(exposition& out, const std::string& directory, disk_forecast& fore
       .is(forecast.seconds_left(now.count(), available));
 }
 
+void add_limits(exposition& out, const member_status& s) {
+  out.metric("atomix_quota_bytes", "Limit of the size of the state; 0: none.").is(s.quota_bytes);
+  out.metric("atomix_refuses_data", "Whether this member leads, and refuses more data.")
+      .is(!s.refuses_data.empty());
+  out.metric("atomix_log_lacks_room", "Whether the disk of this member is full.")
+      .is(s.log_lacks_room);
+}
+
 void add_process(exposition& out) {
   long pages = 0;
   std::ifstream statm{"/proc/self/statm"};
@@ -211,6 +219,7 @@ std::string metrics_text(
   out.metric("atomix_snapshot_in_progress", "Whether a snapshot is being taken or fetched.")
       .is(s.snapshot_in_progress);
   add_disk(out, directory, forecast);
+  add_limits(out, s);
   add_process(out);
   return out.text();
 }

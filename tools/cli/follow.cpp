@@ -14,7 +14,17 @@ struct feed {
   bell news;
   std::atomic<std::uint64_t> printed{0};
   std::atomic<bool> over{false};  // the session
+  std::atomic<bool> deleted{false};
 };
+
+subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
+  made.on_missed([] { say("Watching again: changes may have been missed."); });
+  made.on_deleted([shared] {
+    shared->deleted = true;
+    shared->news.ring();
+  });
+  return made;
+}
 
 }  // namespace
 
@@ -31,16 +41,15 @@ int follow(
       shared->over = true;
       shared->news.ring();
     });
-    const subscription listening =
-        subscribe(c, [shared, format = a.output, most = a.count](const record& line) {
-          if (most != 0 && shared->printed >= most) return;
-          print_record(format, line);
-          ++shared->printed;
-          shared->news.ring();
-        });
+    const line_sink print = [shared, format = a.output, most = a.count](const record& line) {
+      if (most != 0 && shared->printed >= most) return;
+      print_record(format, line);
+      ++shared->printed;
+      shared->news.ring();
+    };
+    subscription listening = watched(subscribe(c, print), shared);
     const absl::Status ready = await(listening.ready(), a.timeout);
     if (!ready.ok()) return fail(ready);
-    listening.on_missed([] { say("Watching again: changes may have been missed."); });
     say("watching; Ctrl-C ends it.");
     while (true) {
       if (signals.take()) return static_cast<int>(exit_ok);
@@ -48,6 +57,14 @@ int follow(
       // `check_output` tells one from the other.
       if (is_reader_gone() || has_output_failed()) return static_cast<int>(exit_ok);
       if (shared->over) return fail("The session is over: the cluster was out of reach too long.");
+      if (shared->deleted.exchange(false)) {
+        if (!a.reopen) return fail("The resource was deleted. With --resume, watching goes on.");
+        listening = watched(subscribe(c, print), shared);
+        const absl::Status again = listening.ready().get_for(a.timeout).value_or(absl::OkStatus());
+        if (absl::IsFailedPrecondition(again) || absl::IsPermissionDenied(again))
+          return fail(again);
+        say("The resource was deleted. Watching again: changes may have been missed.");
+      }
       wait_for_any({signals.fd(), shared->news.fd(), reader_gone_fd()});
       shared->news.clear();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix snapshot save FILE`, `inspect FILE` and `restore FILE --data DIR`.
+// `atomix snapshot take`, `save FILE`, `inspect FILE` and `restore FILE --data DIR`.
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/recovery.hpp"
 #include "actors/rules/missing_features.hpp"
@@ -15,6 +15,7 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -22,6 +23,7 @@
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/cli/members.hpp"
 #include "tools/cluster/backup.hpp"
 #include "tools/cluster/start_commands.hpp"
 
@@ -106,6 +108,39 @@ int restore_backup(const restore_options& a) {
   return exit_ok;
 }
 
+// One member after the other: each is slower meanwhile.
+int take_snapshots(const call_arguments& a) {
+  const auto all = of_one_cluster(
+      ask_members(a.servers, std::min(a.timeout, call_arguments{}.timeout), a.tls), a.servers);
+  if (!all.ok()) return fail(all.status());
+  int code = exit_ok;
+  std::vector<record> lines;
+  for (const auto& [endpoint, before] : *all) {
+    const auto index =
+        before.ok() ? client::take_snapshot(endpoint, a.timeout, a.tls) : before.status();
+    const auto after = index.ok() ? client::status_of(endpoint, a.timeout, a.tls) : index.status();
+    if (!after.ok()) {
+      code = fail(absl::StrCat("No snapshot at ", endpoint, ": ", after.status().message()));
+      continue;
+    }
+    lines.push_back({{"name", after->name}, {"index", *index}, {"bytes", after->snapshot_bytes}});
+  }
+  print_table(a.output, {"name", "index", "bytes"}, lines);
+  return code;
+}
+
+void add_take(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<call_arguments>();
+  a->timeout = std::chrono::minutes{1};
+  CLI::App* const verb = noun.add_subcommand(
+      "take",
+      "Free disk space: each member takes a snapshot now, and removes its older snapshot\n"
+      "and the files of the log before it. This makes no backup");
+  add_request_options(*verb, *a, "Give a member this long for it");
+  add_no_header(*verb, a->output);
+  verb->callback([a, &exit_code] { exit_code = check_output(take_snapshots(*a)); });
+}
+
 void add_save(CLI::App& noun, int& exit_code) {
   const auto a = std::make_shared<backup_arguments>();
   a->timeout = std::chrono::minutes{1};
@@ -169,6 +204,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_save(noun, exit_code);
   add_inspect(noun, exit_code);
   add_restore(noun, exit_code);
+  add_take(noun, exit_code);
 }
 
 }  // namespace atomix::tools::snapshot_command

@@ -2,6 +2,9 @@
 // `atomix queue VERB NAME ...`
 #include "resources/queue/queue.hpp"
 
+#include <algorithm>
+#include <csignal>
+
 #include "tools/cli/bench_operation.hpp"
 #include "tools/cli/read_in_parts.hpp"
 #include "tools/resources/resource_verbs.hpp"
@@ -15,41 +18,55 @@ struct arguments : verb_arguments {
   std::optional<std::chrono::milliseconds> wait;
 };
 using strings = queue<>;
+using bytes = std::optional<std::string>;
 
-int show_taken(const arguments& a, const absl::StatusOr<std::string>& taken) {
-  if (!taken.ok()) return show(a, taken.status());
-  return show(a, absl::StatusOr<std::optional<std::string>>{*taken});
-}
-
-// Waits until there is an answer, or a signal: then the session ends, and the request with it.
-int wait_for_element(const future<std::string>& taken, const stop_signals& signals) {
+// Waits until there is an answer, or a signal: then the request is withdrawn.
+int wait_for_element(const future<bytes>& taken, const stop_signals& signals, const arguments& a) {
   const auto news = std::make_shared<bell>();
   taken.then([news](const auto&) { news->ring(); });
+  const auto until =
+      std::chrono::steady_clock::now() + a.wait.value_or(std::chrono::milliseconds{0}) + a.timeout;
   while (!taken.is_ready()) {
-    wait_for_any({signals.fd(), news->fd()});
+    if (a.wait && std::chrono::steady_clock::now() >= until) {
+      taken.cancel();
+      return show(a, no_answer(*a.wait + a.timeout));
+    }
+    wait_for_any(
+        {signals.fd(), news->fd(), reader_gone_fd()},
+        a.wait ? std::optional{std::chrono::milliseconds{100}} : std::nullopt);
     news->clear();
-    if (const auto signal = signals.take()) return 128 + *signal;
+    if (const auto signal = is_reader_gone() ? std::optional{SIGPIPE} : signals.take()) {
+      taken.cancel();
+      // An element may be on its way.
+      static_cast<void>(taken.get_for(std::min(a.timeout, std::chrono::milliseconds{1000})));
+      return 128 + *signal;
+    }
   }
   return exit_ok;
 }
 
-int take_or_stop(const arguments& a) {
+int take(const arguments& a) {
   const stop_signals signals;
-  std::optional<future<std::string>> taken;
+  std::optional<future<bytes>> taken;
   const int code = with_client(a, signals, [&](const client& c) {
-    taken = c.get<strings>(a.name).take();
-    return wait_for_element(*taken, signals);
+    const auto q = c.get<strings>(a.name);
+    taken =
+        a.wait ? q.take(*a.wait)
+               : resources::decoded<bytes>(q.take(), [](const std::string& e) { return bytes{e}; });
+    return wait_for_element(*taken, signals, a);
   });
   // An element may have come at the last moment: it is in no queue any more.
   const bool is_over = taken && taken->is_ready();
-  return is_over && (code == exit_ok || taken->get().ok()) ? show_taken(a, taken->get()) : code;
+  const bool has_element = is_over && taken->get().value_or(bytes{}).has_value();
+  return is_over && (code == exit_ok || has_element) ? check_output(show(a, taken->get()), a.failed)
+                                                     : code;
 }
 
-int take(const arguments& a) {
-  if (!a.wait) return take_or_stop(a);
-  return with_client(a, [&](const client& c) {
-    return show(a, await(c.get<strings>(a.name).take(*a.wait), *a.wait + a.timeout));
-  });
+int offer(const strings& q, const arguments& a) {
+  const absl::Status how = await(q.offer(a.value), a.timeout);
+  const int code = show(a, how);
+  return absl::IsResourceExhausted(how) && certainty_of(how) == certainty::not_done ? exit_no
+                                                                                    : code;
 }
 
 int print_elements(const strings& q, const arguments& a) {
@@ -76,9 +93,10 @@ subscription print_changes(const strings& of, const arguments& /*a*/, const line
 
 void add_writes(resource_verbs<strings, arguments>& verbs) {
   verbs.add(
-      "offer", "Add an element at the end", {takes::value("The element")}, [](auto& q, auto& a) {
-        return finish(a, q.offer(a.value));
-      });
+      "offer",
+      "Add an element at the end; exit code 1 if the queue is full",
+      {takes::value("The element"), takes::no_as_answer},
+      offer);
   verbs.add(
       "poll",
       "Remove and print the first element; exit code 1 if there is none",

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix resource list|delete`: what all types have in common.
+// `atomix resource list|delete|prune`: what all types have in common.
+#include "resources/election/election.hpp"
 #include "resources/handle/handle.hpp"
+#include "resources/lock/lock.hpp"
+#include "resources/topic/topic.hpp"
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
+#include <cstdint>
+#include <vector>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/cli/read_in_parts.hpp"
 #include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::resource_command {
@@ -21,18 +26,53 @@ class any_resource : public handle {
 };
 
 int list(const client& c, const call_arguments& a) {
-  const auto all = await(c.resources(), a.timeout);
+  const auto all =
+      read_in_parts<resource_name>([&](const resource_name* behind, std::size_t count) {
+        return await(c.resources_after(behind == nullptr ? "" : behind->name, count), a.timeout);
+      });
   return show_table(a, all, {"name", "type"}, [](auto& r) { return table_row{r.name, r.type}; });
 }
 
 int remove(const client& c, const call_arguments& a) {
-  const auto all = await(c.resources(), a.timeout);
-  if (!all.ok()) return show(a, all.status());
-  const auto found = std::find_if(
-      all->begin(), all->end(), [&](const resource_name& one) { return one.name == a.name; });
-  if (found != all->end()) return finish(a, any_resource{c, *found}.remove());
+  const auto first = await(c.resources_after("", 1, a.name), a.timeout);
+  if (!first.ok()) return show(a, first.status());
+  if (!first->empty() && first->front().name == a.name)
+    return finish(a, any_resource{c, first->front()}.remove());
   say(absl::StrCat("There is no resource '", a.name, "'; see `atomix resource list`."));
   return exit_no;
+}
+
+std::vector<future<bool>> prune_each(const client& c, const std::vector<resource_name>& all) {
+  std::vector<future<bool>> calls;
+  for (const auto& [name, type] : all) {
+    if (type == lock::type_name) calls.push_back(c.get<lock>(name).prune());
+    if (type == election::type_name) calls.push_back(c.get<election>(name).prune());
+    if (type == topic<>::type_name) calls.push_back(c.get<topic<>>(name).prune());
+  }
+  return calls;
+}
+
+int prune(const client& c, const call_arguments& a) {
+  constexpr std::size_t at_once = 1'000;
+  std::uint64_t removed = 0;
+  const auto give_up = [&](const absl::Status& why) {
+    if (removed != 0)
+      say(absl::StrCat("Removed ", removed, " so far. The command may be repeated."));
+    return show(a, why);
+  };
+  for (std::string after;;) {
+    const auto part = await(c.resources_after(after, at_once, a.name), a.timeout);
+    if (!part.ok()) return give_up(part.status());
+    if (part->empty()) return show(a, absl::StatusOr<std::uint64_t>{removed});
+    for (const future<bool>& call : prune_each(c, *part)) {
+      const absl::StatusOr<bool> is_gone = await(call, a.timeout);
+      // The name may have another type by now.
+      if (!is_gone.ok() && !absl::IsFailedPrecondition(is_gone.status()))
+        return give_up(is_gone.status());
+      removed += is_gone.value_or(false) ? 1U : 0U;
+    }
+    after = part->back().name;
+  }
 }
 
 }  // namespace
@@ -53,6 +93,15 @@ void add_to(CLI::App& app, int& exit_code) {
       "elections are lost to those who hold them",
       *removal);
   on_call<call_arguments>(delete_verb, removal, exit_code, remove);
+  const auto pruning = std::make_shared<call_arguments>();
+  CLI::App& prune_verb = add_question(
+      noun,
+      "prune",
+      "Remove the locks, elections and topics that nobody holds, waits for or listens to;\n"
+      "print how many",
+      *pruning);
+  prune_verb.add_option("PREFIX", pruning->name, "Only names that begin with this");
+  on_call<call_arguments>(prune_verb, pruning, exit_code, prune);
 }
 
 }  // namespace atomix::tools::resource_command

@@ -100,6 +100,11 @@ void add_server_options(CLI::App& command, server_arguments& a) {
       a.options.no_new_cluster,
       "With an empty data directory, wait for the other members; never found a cluster.\n"
       "Set it once the cluster exists");
+  command.add_flag(
+      "--machine-thread",
+      a.options.machine_thread,
+      "Apply calls on a thread of their own, so that one very slow call causes no election.\n"
+      "For collections with millions of elements; it costs throughput");
   command
       .add_option(
           "--address", a.options.address, "Where others reach this member, if not in --cluster")

@@ -119,6 +119,7 @@ void run_callback_drill(operator_context& context, prng /*chance*/) {
   drill_cluster cluster{context};
   if (!cluster.found(1)) return;
   run_expiry_drill(cluster);
+  run_waiting_drill(cluster);
   if (!context.world.halted()) run_delivery_drill(context);
   callback_drill drill{cluster};
   drill.throw_in_continuation();

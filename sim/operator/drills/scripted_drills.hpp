@@ -25,6 +25,7 @@ void run_status_drill(operator_context& context, prng chance);
 void run_upgrade_drill(operator_context& context, prng chance);
 void run_difference_drill(operator_context& context, prng chance);
 void run_callback_drill(operator_context& context, prng chance);
+void run_space_drill(operator_context& context, prng chance);
 /// A share of the runs of `run_request_drill`.
 void run_peer_drill(operator_context& context, prng chance);
 // Parts of the drills of handles, machines, status, upgrades and differences.
@@ -35,6 +36,7 @@ void run_migration_drill(operator_context& context);
 void run_copied_state_drill(operator_context& context);
 // Parts of `run_callback_drill`.
 void run_worker_drill(drill_cluster& cluster);
+void run_waiting_drill(drill_cluster& cluster);
 void run_expiry_drill(drill_cluster& cluster);
 void run_delivery_drill(operator_context& context);
 

@@ -84,6 +84,7 @@ const FAULT_WORDS = {
   'replaced-member': 'a server with another name takes the place of one member',
   'maintenance': 'transfers, removals and replacements while no fault prevents them',
   'late-keep-alive': 'a keep-alive arrives when its session is just overdue',
+  'greedy-client': 'one client sends many slow calls',
   'left-out': 'the others must do without it from now on',
 };
 // Each resource may have an order of its calls that explains them, and all of them together none.
@@ -232,6 +233,8 @@ const CHECK_WORDS = {
     'A request that succeeds did what it says, and an error has its reason.'],
   'maintenance succeeds': ['A transfer, removal or replacement failed in a healthy cluster.', 'They succeed when nothing prevents them.'],
   'changes of members end': ['The replicas did not become the voters of the cluster after the faults.', 'A change of members that has begun is completed.'],
+  'fairness': ['The slow calls of one client caused an election, ended a session, or held up another client.',
+    'Look at how long the leader was busy, and at the commands that were in its log meanwhile.'],
   'overdue sessions': ['An overdue session was closed although its client was back, or stayed open although it was silent.',
     'Changes of the leader extend a silent session only once.'],
   'clusters stay apart': ['A member accepted a server or client of another cluster.', 'Members refuse callers that name another cluster.'],

@@ -102,7 +102,7 @@ class contended_election final : public election_calls {
     candidate_ = true;
     resigned_ = false;
     run_ = ++runs_;
-    const auto entry = command<election_proto::Run>(parts().client)
+    const auto entry = command<election_proto::Run>(parts().client, false)
                            .checked(it().run(parts().client, [this, run = run_](index_t epoch) {
                              elected(epoch, run);
                            }));
@@ -189,6 +189,8 @@ class shared_election final : public election_calls {
     const std::uint64_t some = chance.below(200);
     const index_t epoch{some < 50 ? 0 : some};  // none, as who does not lead may keep it
     const freshness level = draw_level(chance);
+    if (chance.chance(1, 16))
+      return command<election_proto::Prune, election_proto::Answer>().from(it().prune());
     switch (chance.below(6)) {
       case 0:
         return run(another(), false);
@@ -229,7 +231,7 @@ class shared_election final : public election_calls {
       if (check->hear(e.index, as_text(e.leader)))
         static_cast<void>(it().leader(consistency::sequential));
     };
-    return command<election_proto::Listen>().made(it().on_change(listener));
+    return command<election_proto::Listen>(is_temporary()).made(it().on_change(listener));
   }
 
  private:
@@ -247,7 +249,7 @@ class shared_election final : public election_calls {
       told_ = entry;
       candidate_ = is_own_handle ? std::optional{entry.text} : std::nullopt;
     };
-    command<election_proto::Run>(entry.text)
+    command<election_proto::Run>(entry.text, is_temporary())
         .from(with.run(entry.text, [entry](index_t) { *entry.is_elected = true; }), entered);
   }
 

@@ -52,7 +52,7 @@ class election_specification final : public specification_with_listeners<
       return {call_outcome::ok, std::to_string(got.epoch())};
     }
     const bool said_yes = parsed<election_proto::Answer>(answer).yes();
-    if (f == "resign") return {done_if(said_yes), {}};
+    if (f == "resign" || f == "prune") return {done_if(said_yes), {}};
     if (f == "is-leader") return {call_outcome::ok, said_yes ? "true" : "false"};
     const auto leader = parsed<election_proto::Leader>(answer);
     return {call_outcome::ok, leader.session() == 0 ? "nil" : edn_of_bytes(leader.candidate())};
@@ -72,6 +72,7 @@ class election_specification final : public specification_with_listeners<
   friend specification_of;
   using specification_with_listeners::apply;
   using undo = resources::op_list<election_proto::Resign, election_proto::Unlisten>;
+  using undo_since_1 = resources::op_list<election_proto::Prune>;
   static constexpr auto yes = yes_or_no<election_proto::Answer>;
 
   // In the words of the model `election`. What is resigned may be a leadership or a candidacy: who
@@ -92,6 +93,7 @@ class election_specification final : public specification_with_listeners<
   };
 
   specified_answer apply(session_id from, const election_proto::Run& m) {
+    make_temporary_if(m.temporary());
     if (place_of(from) != race_.end()) return refused(absl::StatusCode::kFailedPrecondition);
     race_.push_back({from, m.candidate(), m.handle(), index()});
     election_proto::Entered reply;
@@ -116,6 +118,9 @@ class election_specification final : public specification_with_listeners<
     if (led) elect_next();
     return yes(true);
   }
+  specified_answer apply(session_id, const election_proto::Prune&) {
+    return prune<election_proto::Answer>();
+  }
 
   [[nodiscard]] specified_answer ask(const election_proto::GetLeader&) const {
     return with(leader());
@@ -133,6 +138,7 @@ class election_specification final : public specification_with_listeners<
     return with(reply);
   }
 
+  [[nodiscard]] bool holds_nothing() const override { return race_.empty() && listeners().empty(); }
   // The first candidate leads.
   void elect_next() {
     if (!race_.empty()) {

@@ -58,7 +58,7 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
 
   /// Without a limit it waits for ever.
   [[nodiscard]] expected_call request(std::optional<patience> limit) const {
-    return command<lock_proto::Acquire>(limit.value_or(patience{}), !limit)
+    return command<lock_proto::Acquire>(limit.value_or(patience{}), !limit, is_temporary())
         .gives<lock_proto::Asked>(granted_at_once)
         .or_ends_with(granted_later);
   }
@@ -189,6 +189,8 @@ class shared_lock final : public lock_calls {
 
   void call(prng& chance) override {
     if (chance.chance(1, 8)) return read_state(draw_level(chance));
+    if (chance.chance(1, 16))
+      return command<lock_proto::Prune, lock_proto::Answer>().from(it().prune());
     if (hold_) return end_hold(chance.chance(1, 2));
     if (may_hold_) return release(chance.chance(1, 4) ? another() : it());
     if (chance.chance(1, 3)) return ask_and_withdraw(chance);
@@ -230,7 +232,8 @@ class shared_lock final : public lock_calls {
         by().report("lock", "refused for no reason: " + got.status().ToString());
       if (got.ok() && makes_hold) make_hold(*got, limit);
     };
-    request(limit).from(with.try_acquire(limit), inspect);
+    asked_ = request(limit).checked(with.try_acquire(limit));
+    wait_for(*asked_, inspect);
   }
 
   // `hold` blocks, so it gets at once the answer for which `try_acquire` has waited.
@@ -271,8 +274,9 @@ class shared_lock final : public lock_calls {
   void ask_and_withdraw(prng& chance) {
     ask(it(), patience{2'000}, false);
     by().after(chance.below(800) * millisecond, [this] {
-      if (is_asking_ && is_bound())
-        command<lock_proto::Withdraw, lock_proto::Answer>().from(it().cancel());
+      if (!is_asking_ || !is_bound()) return;
+      if (noise().chance(1, 2)) return asked_->cancel();
+      command<lock_proto::Withdraw, lock_proto::Answer>(0).from(it().cancel());
     });
   }
 
@@ -283,6 +287,7 @@ class shared_lock final : public lock_calls {
     });
   }
 
+  std::optional<future<optional_grant>> asked_;  // last
   bool is_asking_ = false;
   bool may_hold_ = false;
   std::uint64_t generation_ = 0;  // of the session

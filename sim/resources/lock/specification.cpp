@@ -52,7 +52,7 @@ class lock_specification final
       return {call_outcome::ok, std::to_string(got.token())};
     }
     const bool said_yes = parsed<lock_proto::Answer>(answer).yes();
-    if (f == "release" || f == "withdraw") return {done_if(said_yes), {}};
+    if (f == "release" || f == "withdraw" || f == "prune") return {done_if(said_yes), {}};
     if (f == "check") return {call_outcome::ok, said_yes ? "true" : "false"};
     const auto state = parsed<lock_proto::State>(answer);
     return {
@@ -73,6 +73,7 @@ class lock_specification final
  private:
   friend specification_of;
   using undo = resources::op_list<lock_proto::Release, lock_proto::Withdraw>;
+  using undo_since_1 = resources::op_list<lock_proto::Prune>;
   static constexpr auto yes = yes_or_no<lock_proto::Answer>;
 
   // In the words of the model `lock`.
@@ -96,6 +97,7 @@ class lock_specification final
   };
 
   specified_answer apply(session_id from, const lock_proto::Acquire& m) {
+    make_temporary_if(m.temporary());
     const bool waits = std::any_of(
         line_.begin(), line_.end(), [&](const request& r) { return r.session == from; });
     if (waits || holds(from)) return refused(absl::StatusCode::kFailedPrecondition);
@@ -123,9 +125,10 @@ class lock_specification final
     go_on();
     return yes(true);
   }
-  specified_answer apply(session_id from, const lock_proto::Withdraw&) {
+  specified_answer apply(session_id from, const lock_proto::Withdraw& m) {
     for (auto r = line_.begin(); r != line_.end(); ++r) {
-      if (r->session != from) continue;
+      const bool is_other = version() >= 1 && m.request() != 0 && m.request() != r->asked.value();
+      if (r->session != from || is_other) continue;
       lock_proto::Withdrawn event;
       event.set_request(r->asked.value());
       tell(from, event);
@@ -133,6 +136,9 @@ class lock_specification final
       return yes(true);
     }
     return yes(false);
+  }
+  specified_answer apply(session_id, const lock_proto::Prune&) {
+    return prune<lock_proto::Answer>();
   }
 
   [[nodiscard]] specified_answer ask(const lock_proto::GetState&) const {
@@ -148,6 +154,7 @@ class lock_specification final
     return yes(holder_ && token_.value() == m.token());
   }
 
+  [[nodiscard]] bool holds_nothing() const override { return !holder_; }
   void expire() override {
     for (const request& r : due(line_, &request::patience)) {
       lock_proto::TimedOut event;

@@ -30,6 +30,16 @@ std::string multimap_change_of(const any_message& event) {
   return text_of_all(cleared, std::nullopt, false);
 }
 
+std::deque<std::string> multimap_changes_of(const any_message& event) {
+  const auto* const many = message_as<multimap_proto::RemovedMany>(event);
+  if (many == nullptr) return {multimap_change_of(event)};
+  std::deque<std::string> all;
+  for (const std::string& key : many->keys())
+    for (const std::string& value : many->values())
+      all.push_back(text_of_all(multimap_change::removed, std::pair{key, value}, false));
+  return all;
+}
+
 class multimap_calls final : public calls_of<text_multimap, resources::multimap::machine> {
  public:
   using calls_of::calls_of;
@@ -65,12 +75,12 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
 
   [[nodiscard]] subscription listen(
       prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
-    check->expect(monitor(), multimap_change_of);
+    check->expect_several(monitor(), multimap_changes_of);
     const auto listener = [this, check](const text_multimap::event& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.entry, e.expired), e.status))
         static_cast<void>(it().entries({}, 0, consistency::sequential));
     };
-    return command<multimap_proto::Listen>().made(it().on_change(listener));
+    return command<multimap_proto::Listen>(true).made(it().on_change(listener));
   }
 
  private:

@@ -43,6 +43,11 @@ class multimap_specification final : public specification_with_listeners<
   using entries = std::vector<entry>;  // in the order of insertion
 
   // --- Commands
+  specified_answer apply(session_id from, const multimap_proto::Listen& m) {
+    if (!listening_sessions().contains(from)) bulk_readers_.erase(from);
+    if (m.reads_bulk() && version() >= 1) bulk_readers_.insert(from);
+    return specification_with_listeners::apply(from, m);
+  }
   specified_answer apply(session_id, const multimap_proto::Put& m) {
     const auto at = find(m.key(), m.value());
     const bool is_new = at == entries_.size();
@@ -61,8 +66,10 @@ class multimap_specification final : public specification_with_listeners<
   }
   specified_answer apply(session_id, const multimap_proto::RemoveKey& m) {
     const multimap_proto::Values all = values_of(m.key());
-    for (const std::string& value : all.values())
-      take_out(m.key(), value, false);
+    multimap_proto::RemovedMany gone;
+    gone.add_keys(m.key());
+    *gone.mutable_values() = all.values();
+    take_out_all(gone);
     return with(all);
   }
   specified_answer apply(session_id, const multimap_proto::RemoveEntry& m) {
@@ -74,8 +81,10 @@ class multimap_specification final : public specification_with_listeners<
     std::set<std::string> had_it;
     for (const entry& e : entries_)
       if (e.value == m.value()) had_it.insert(e.key);
-    for (const std::string& key : had_it)
-      take_out(key, m.value(), false);
+    multimap_proto::RemovedMany gone;
+    *gone.mutable_keys() = {had_it.begin(), had_it.end()};
+    gone.add_values(m.value());
+    take_out_all(gone);
     return count(had_it.size());
   }
   specified_answer apply(session_id, const multimap_proto::Clear&) {
@@ -155,13 +164,27 @@ class multimap_specification final : public specification_with_listeners<
       all.add_values(value);
     return all;
   }
-  void take_out(const std::string& key, const std::string& value, bool expired) {
+  void take_out(
+      const std::string& key,
+      const std::string& value,
+      bool expired,
+      const std::set<session_id>& told = {}) {
     entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(find(key, value)));
     multimap_proto::Removed event;
     event.set_key(key);
     event.set_value(value);
     event.set_expired(expired);
-    tell_listeners(event);
+    for (const session_id to : listening_sessions())
+      if (!told.contains(to)) tell(to, event);
+  }
+  // Parts for older listeners begin at sizes that no run reaches.
+  void take_out_all(const multimap_proto::RemovedMany& gone) {
+    if (gone.keys().empty() || gone.values().empty()) return;
+    for (const session_id to : listening_sessions())
+      if (bulk_readers_.contains(to)) tell(to, gone);
+    for (const std::string& key : gone.keys())
+      for (const std::string& value : gone.values())
+        take_out(key, value, false, bulk_readers_);
   }
   static specified_answer count(std::size_t entries) {
     multimap_proto::Size reply;
@@ -170,6 +193,7 @@ class multimap_specification final : public specification_with_listeners<
   }
 
   entries entries_;
+  std::set<session_id> bulk_readers_;
   std::uint64_t writes_ = 0;
   std::optional<multimap_proto::Order> order_;
 };

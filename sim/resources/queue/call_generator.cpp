@@ -29,7 +29,17 @@ std::string taken_at_once(const queue_proto::Taken& reply) {
   return reply.has_value() ? as_text(reply.value()) : "nil";
 }
 
+std::unique_ptr<any_message> acceptance(std::string_view command, const std::string& reply) {
+  if (!resources::decode_as<resources::queue::machine::commands, queue_proto::Accept>(command))
+    return nullptr;
+  return std::make_unique<queue_proto::Accepted>(parsed<queue_proto::Accepted>(reply));
+}
+
 std::string taken_later(std::uint64_t request, const any_message& event) {
+  if (const auto* e = message_as<queue_proto::Accepted>(event); e && e->request() == request) {
+    if (e->has_value()) return as_text(e->value());
+    return e->waits() ? "" : "nil";
+  }
   if (const auto* e = message_as<queue_proto::Given>(event); e && e->request() == request)
     return as_text(e->value());
   if (const auto* e = message_as<queue_proto::TimedOut>(event); e && e->request() == request)
@@ -53,12 +63,17 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
  public:
   using calls_of::calls_of;
 
+  void bind(const std::shared_ptr<invoker>& session) override {
+    calls_of::bind(session);
+    monitor()->treat_replies_as_events(acceptance);
+  }
+
   // For the model of queues each element is added once, so that it is known which one came back.
   void call(prng& chance) override {
     const std::string element =
         has_everything() ? draw_text(chance) : absl::StrCat(parts().client, " ", ++offered_);
     const auto patience = draw_patience(chance, 500);
-    switch (chance.below(has_everything() ? 14 : 4)) {
+    switch (chance.below(has_everything() ? 15 : 4)) {
       case 0:
         return command<queue_proto::Poll, queue_proto::Found>().from(it().poll());
       case 1:
@@ -73,6 +88,8 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
         return command<queue_proto::Clear>().from(it().clear());
       case 7:
         return configure(chance.chance(1, 8) ? 1'000'001 : chance.below(20));
+      case 14:
+        return take_and_give_up(patience, chance.below(300) * millisecond);
       case 8:
       case 9:
       case 10:
@@ -102,7 +119,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   }
 
   void take(const text_queue& with, std::chrono::milliseconds patience) {
-    command<queue_proto::Take>(patience, false)
+    command<queue_proto::Take>(patience, false, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(taken_later)
         .from(with.take(patience));
@@ -111,11 +128,23 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   // The same client offers elements until the wait has ended.
   void take_without_limit() {
     const auto is_waiting = std::make_shared<bool>(true);
-    command<queue_proto::Take>(0, true)
+    command<queue_proto::Take>(0, true, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(taken_later)
         .from(it().take(), [is_waiting](const auto&) { *is_waiting = false; });
     offer_later(is_waiting);
+  }
+
+  // The future is cancelled or dropped, at any step of the call.
+  void take_and_give_up(std::chrono::milliseconds patience, sim_duration delay) {
+    auto taken = std::make_shared<future<std::optional<std::string>>>(
+        command<queue_proto::Take>(patience, false, true).made(it().take(patience)));
+    const bool cancels = noise().chance(1, 2);
+    if (cancels) wait_for(*taken);
+    by().after(delay, [taken = std::move(taken), cancels] {
+      if (cancels) taken->cancel();
+    });
+    offer("given up");
   }
 
   void offer_later(const std::shared_ptr<bool>& is_waiting) {

@@ -24,6 +24,7 @@ class queue_specification final : public specification_with_listeners<
   void end_sessions(const std::set<session_id>& sessions) override {
     specification_with_listeners::end_sessions(sessions);
     std::erase_if(requests_, [&](const request& r) { return sessions.contains(r.session); });
+    serve();
   }
   void remove() override {
     for (const request& r : requests_) {
@@ -44,8 +45,14 @@ class queue_specification final : public specification_with_listeners<
       bool is_query, std::string_view operation, std::string_view answer) const override {
     if (describe_call(is_query, operation).f != "dequeue")
       return specification_with_listeners::describe_answer(is_query, operation, answer);
+    if (resources::decode_as<queue_machine::commands, queue_proto::Accept>(operation)) {
+      const auto got = parsed<queue_proto::Accepted>(answer);
+      if (!got.has_value()) return {call_outcome::fail, {}};
+      return {call_outcome::ok, edn_value(got)};
+    }
     // `Found` has the same first field.
     const auto got = parsed<queue_proto::Taken>(answer);
+    if (got.accepts()) return {call_outcome::fail, {}};  // `Accept` takes the element
     return {call_outcome::ok, edn_value(got), got.request()};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
@@ -64,6 +71,7 @@ class queue_specification final : public specification_with_listeners<
   friend specification_of;
   using specification_with_listeners::apply;
   using undo = resources::op_list<queue_proto::Unlisten>;
+  using undo_since_1 = resources::op_list<queue_proto::Accept, queue_proto::Withdraw>;
   static constexpr auto yes = yes_or_no<queue_proto::Answer>;
 
   struct element {
@@ -74,6 +82,9 @@ class queue_specification final : public specification_with_listeners<
     session_id session;
     index_t asked;
     std::optional<log_time> patience;  // none: for ever
+    bool accepts = false;
+    bool is_ready = false;  // it was told of an element
+    bool is_over = false;   // and does not wait again
   };
 
   // In the words of the model `queue`, which knows only how elements come and go.
@@ -86,21 +97,22 @@ class queue_specification final : public specification_with_listeners<
   static void describe(described_call& said, const queue_proto::Take&) {
     said = {{}, "queue", "dequeue", {}};
   }
+  static void describe(described_call& said, const queue_proto::Accept&) {
+    said = {{}, "queue", "dequeue", {}};
+  }
   static void describe(described_call&, const google::protobuf::Message&) {}
 
   specified_answer apply(session_id, const queue_proto::Offer& m) {
     if (elements_.size() >= elements_max_.value_or(resources::backlog_items_max))
       return refused(absl::StatusCode::kResourceExhausted);
-    queue_proto::Added event;
-    event.set_value(m.value());
-    tell_listeners(event);
-    elements_.push_back({index(), m.value()});
-    if (requests_.empty()) return {};
-    queue_proto::Given given;
-    given.set_request(requests_.front().asked.value());
-    given.set_value(take_out(0));
-    tell(requests_.front().session, given);
-    requests_.erase(requests_.begin());
+    add({index(), m.value()});
+    return {};
+  }
+  specified_answer apply(session_id, const queue_proto::GiveBack& m) {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    const index_t place{m.place()};
+    const bool is_taken = std::ranges::count(elements_, place, &element::place) != 0;
+    add({place.is_none() || place >= index() || is_taken ? index() : place, m.value()});
     return {};
   }
   specified_answer apply(session_id, const queue_proto::Poll&) {
@@ -110,14 +122,41 @@ class queue_specification final : public specification_with_listeners<
   }
   specified_answer apply(session_id from, const queue_proto::Take& m) {
     queue_proto::Taken reply;
-    if (!elements_.empty()) {
+    const bool accepts = m.accepts() && version() >= 1;
+    const bool may_wait = m.wait_forever() || m.wait_ms() != 0;
+    if (!elements_.empty() && !accepts) {
       reply.set_value(take_out(0));
-    } else if (m.wait_forever() || m.wait_ms() != 0) {
-      requests_.push_back({from, index(), std::nullopt});
-      if (!m.wait_forever()) requests_.back().patience = later(now(), m.wait_ms());
+    } else if (!elements_.empty() || may_wait) {
+      request r{from, index(), std::nullopt, accepts, has_spare_element() || !may_wait, !may_wait};
+      if (may_wait && !m.wait_forever()) r.patience = later(now(), m.wait_ms());
+      requests_.push_back(r);
       reply.set_request(index().value());
+      reply.set_accepts(accepts);
+      reply.set_is_ready(r.is_ready);
     }
     return with(reply);
+  }
+  specified_answer apply(session_id from, const queue_proto::Accept& m) {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    queue_proto::Accepted reply;
+    reply.set_request(m.request());
+    const auto r = request_of(from, m.request());
+    if (r == requests_.end() || !r->is_ready || (elements_.empty() && !r->is_over)) {
+      if (r != requests_.end()) r->is_ready = false;
+      reply.set_waits(true);
+      return with(reply);
+    }
+    requests_.erase(r);
+    if (elements_.empty()) return with(reply);
+    reply.set_place(elements_.front().place.value());
+    reply.set_value(take_out(0));
+    return with(reply);
+  }
+  specified_answer apply(session_id from, const queue_proto::Withdraw& m) {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    if (const auto r = request_of(from, m.request()); r != requests_.end()) requests_.erase(r);
+    serve();
+    return {};
   }
   specified_answer apply(session_id, const queue_proto::Remove& m) {
     const std::size_t at = place_of(m.value());
@@ -169,11 +208,55 @@ class queue_specification final : public specification_with_listeners<
 
   void expire() override {
     for (const request& r : due(requests_, &request::patience)) {
+      if (r.is_ready || (r.accepts && !elements_.empty())) {
+        request& late = *request_of(r.session, r.asked.value());
+        if (!late.is_ready) make_ready(late);
+        late.is_over = true;
+        late.patience.reset();
+        continue;
+      }
       queue_proto::TimedOut event;
       event.set_request(r.asked.value());
       tell(r.session, event);
       std::erase_if(requests_, [&](const request& each) { return each.asked == r.asked; });
     }
+  }
+  void add(const element& e) {
+    queue_proto::Added event;
+    event.set_value(e.value);
+    tell_listeners(event);
+    elements_.insert(std::ranges::upper_bound(elements_, e.place, {}, &element::place), e);
+    serve();
+  }
+  [[nodiscard]] bool has_spare_element() const {
+    return std::ssize(elements_) > std::ranges::count(requests_, true, &request::is_ready);
+  }
+  void make_ready(request& r) {
+    r.is_ready = true;
+    queue_proto::Ready event;
+    event.set_request(r.asked.value());
+    tell(r.session, event);
+  }
+  void serve() {
+    while (has_spare_element()) {
+      const auto next = std::ranges::find(requests_, false, &request::is_ready);
+      if (next == requests_.end()) return;
+      if (next->accepts) {
+        make_ready(*next);
+        continue;
+      }
+      queue_proto::Given given;
+      given.set_request(next->asked.value());
+      given.set_value(take_out(0));
+      tell(next->session, given);
+      requests_.erase(next);
+    }
+  }
+  /// Among those that accept.
+  [[nodiscard]] std::vector<request>::iterator request_of(session_id from, std::uint64_t asked) {
+    return std::ranges::find_if(requests_, [&](const request& r) {
+      return r.accepts && r.session == from && r.asked.value() == asked;
+    });
   }
   /// The number of elements if there is none.
   [[nodiscard]] std::size_t place_of(const std::string& value) const {

@@ -16,6 +16,8 @@ class topic_calls final : public calls_of<topic<std::string>, resources::topic::
 
   void call(prng& chance) override {
     const std::string text = draw_text(chance);
+    if (chance.chance(1, 16))
+      return command<topic_proto::Prune, topic_proto::Answer>().from(it().prune());
     switch (chance.below(4)) {
       case 0:
         return count_subscribers(draw_level(chance));
@@ -35,12 +37,12 @@ class topic_calls final : public calls_of<topic<std::string>, resources::topic::
       if (check->hear(m.number, as_text(m.content)))
         static_cast<void>(it().subscribers(consistency::sequential));
     };
-    return command<topic_proto::Listen>().made(it().subscribe(listener));
+    return command<topic_proto::Listen>(is_temporary()).made(it().subscribe(listener));
   }
 
  private:
   [[nodiscard]] expected_call publication(const std::string& text) const {
-    return command<topic_proto::Publish, topic_proto::Subscribers>(text);
+    return command<topic_proto::Publish, topic_proto::Subscribers>(text, is_temporary());
   }
 
   void count_subscribers(freshness level) {

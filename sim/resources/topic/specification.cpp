@@ -27,13 +27,19 @@ class topic_specification final : public specification_with_listeners<
   friend specification_of;
   using specification_with_listeners::apply;
   using undo = resources::op_list<topic_proto::Unlisten>;
+  using undo_since_1 = resources::op_list<topic_proto::Prune>;
 
   specified_answer apply(session_id, const topic_proto::Publish& m) {
+    make_temporary_if(m.temporary());
     topic_proto::Message event;
     event.set_content(m.content());
     tell_listeners(event);
     return ask({});
   }
+  specified_answer apply(session_id, const topic_proto::Prune&) {
+    return prune<topic_proto::Answer>();
+  }
+  [[nodiscard]] bool holds_nothing() const override { return listeners().empty(); }
   [[nodiscard]] specified_answer ask(const topic_proto::GetSubscribers&) const {
     topic_proto::Subscribers reply;
     reply.set_sessions(listening_sessions().size());

@@ -35,7 +35,7 @@ TEST(applier_phases, a_pause_returns_to_the_phase_that_it_interrupted) {
 TEST(resource_tables, a_deleted_resource_sees_no_later_entry_and_leaves_no_deadline_or_hash) {
   resource_table table;
   for (const resource_number number : {1U, 2U, 3U})
-    table.add(number, "r", resources::make_machine_host("counter"));
+    table.add(number, resources::make_machine_host("counter"));
   table.update(2, log_time{20}, 7);
   table.update(3, log_time{21}, 8);
   const std::uint64_t hash = table.hash();
@@ -78,11 +78,21 @@ struct applied_log : testing::Test, log_builder {
   log_applier state{resources::builtin_machines()};
 };
 
+TEST_F(applied_log, a_run_has_few_commands_of_a_kind_whose_cost_is_unknown) {
+  plan({addition("a"), addition("a"), addition("a"), addition("a"), addition("a")});
+  EXPECT_TRUE(state.run_may_be_slow());
+  EXPECT_EQ(finish().replies.size(), 2U);
+  state.plan_run();
+  EXPECT_FALSE(state.run_may_be_slow());
+  EXPECT_EQ(finish().replies.size(), 3U);
+}
+
 TEST_F(applied_log, replies_of_several_resources_are_joined_in_log_order) {
+  apply({addition("a")});  // now the others fit into one run
   numbers sequences;
   for (const session_reply& r : apply({addition("a"), addition("b"), addition("a")}).replies)
     sequences.push_back(r.reply.sequence);
-  EXPECT_EQ(sequences, (numbers{1, 2, 3}));
+  EXPECT_EQ(sequences, (numbers{2, 3, 4}));
 }
 
 TEST_F(applied_log, the_view_lists_holders_and_members_by_age) {

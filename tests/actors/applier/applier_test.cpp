@@ -132,8 +132,10 @@ TEST_F(applier_test, takes_what_several_sessions_have_seen_from_one_entry) {
 
 // A new leader has a backlog, which contains the acknowledgements of healthy sessions.
 TEST_F(applier_test, reports_no_full_session_while_it_has_a_backlog) {
-  commit({addition(), addition(), addition()});
-  commit({acknowledgement(3)});  // comes while the first run is under way
+  commit({addition()});
+  run();
+  commit({addition(), addition()});
+  commit({acknowledgement(3)});  // comes while that run is under way
   run();
   EXPECT_EQ(heard, (words{"event 1", "event 2", "event 3", "session 1 is asked to acknowledge"}));
 }

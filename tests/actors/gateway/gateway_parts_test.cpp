@@ -21,7 +21,7 @@ TEST(attachments_test, a_gap_is_reported_once_and_a_reply_frees_the_bytes_of_its
   attachment& a = *all.find(session_id{5}, first_client);
   EXPECT_EQ(a.classify(5), attachment::order::after_new_gap);
   EXPECT_EQ(a.classify(6), attachment::order::after_reported_gap);
-  a.add_command(8);
+  a.add_command(shared_bytes{std::string(8, 'x')});
   EXPECT_EQ(a.classify(4), attachment::order::repeated);
   EXPECT_TRUE(absl::IsResourceExhausted(a.check_command(3, ten_bytes)));
   all.disconnect(first_client);

@@ -66,7 +66,7 @@ struct log_writer_test : testing::Test {
   log_writer_actor subject;
 
   log_writer_test() {
-    subject = life.system().spawn(log_writer, &disk, log, std::uint64_t{1'000});
+    subject = life.system().spawn(log_writer, &disk, log, std::uint64_t{1'000}, log_sink{});
     replica_refs others;
     others.node = life.system().spawn(hearing_node, &heard);
     tell(std::move(others));

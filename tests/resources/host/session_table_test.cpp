@@ -32,7 +32,7 @@ class session_table_test : public testing::Test {
   std::vector<std::string> events_after(std::uint64_t number) {
     std::vector<std::string> texts;
     for (const auto& event : table.events_after(client, number))
-      texts.push_back(event.event);
+      texts.emplace_back(event.event.view());
     return texts;
   }
 

@@ -65,7 +65,9 @@ TYPED_TEST(every_machine, takes_nothing_back_from_a_fresh_resource) {
     RC_ASSERT(done.replies.size() == 1U);
     RC_ASSERT(done.events.empty());
     RC_ASSERT(!done.next_deadline);
-    RC_ASSERT(host.state_hash() == typed_machine_host<TypeParam>{}.state_hash());
+    // An obsolete resource is removed.
+    RC_ASSERT(
+        host.is_obsolete() || host.state_hash() == typed_machine_host<TypeParam>{}.state_hash());
   }));
 }
 

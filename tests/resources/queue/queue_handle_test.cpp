@@ -113,5 +113,40 @@ TEST_F(queue_handle, tells_what_came_and_went) {
   EXPECT_EQ(heard, (std::vector<std::string>{"+1", "+2", "-1", "-all", "+3", "-3"}));
 }
 
+TEST_F(queue_handle, loses_no_element_to_a_take_that_is_cancelled_or_dropped) {
+  const future<int> cancelled = here.take();
+  static_cast<void>(here.take());
+  std::optional<future<int>> unread = here.take();
+  cancelled.cancel();
+  EXPECT_TRUE(absl::IsCancelled(cancelled.get().status()));
+  EXPECT_EQ(certainty_of(cancelled.get().status()), certainty::not_done);
+  fill({1, 2});
+  EXPECT_EQ(ok(there.peek()), maybe{2});
+  unread.reset();
+  EXPECT_EQ(ok(there.poll()), maybe{1}) << "it is back in its place";
+  EXPECT_EQ(ok(there.size()), 1U);
+}
+
+TEST_F(queue_handle, keeps_an_element_that_came_before_the_cancellation) {
+  const future<int> taken = here.take();
+  fill({1});
+  taken.cancel();
+  EXPECT_EQ(ok(taken), 1);
+  EXPECT_TRUE(ok(there.is_empty()));
+}
+
+TEST_F(queue_handle, ends_a_subscription_when_it_is_deleted) {
+  int heard = 0;
+  int deletions = 0;
+  const subscription first = here.on_add([&heard](const auto&) { ++heard; });
+  first.on_deleted([&deletions] { ++deletions; });
+  ok(there.remove());
+  EXPECT_EQ(deletions, 1);
+  EXPECT_FALSE(first.is_active());
+  const subscription second = here.on_add([&heard](const auto&) { heard += 10; });
+  fill({1});
+  EXPECT_EQ(heard, 10);
+}
+
 }  // namespace
 }  // namespace atomix

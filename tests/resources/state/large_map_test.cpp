@@ -116,5 +116,27 @@ TEST(large_maps, load_what_a_standard_map_saved_and_need_no_pause) {
   EXPECT_TRUE(slices_of(large).has_value());
 }
 
+TEST(large_maps, inside_large_maps_are_saved_in_slices_as_they_were_frozen) {
+  prng random{3};
+  large_map<int, large_texts> large;
+  std::map<int, plain_texts> plain;
+  const auto change = [&] {
+    const auto key = static_cast<int>(random.below(4));
+    if (!random.chance(1, 300)) return change_both(large[key], plain[key], random);
+    EXPECT_EQ(large.erase(key), plain.erase(key));
+  };
+  for (int round = 0; round < 300; ++round) {
+    change();
+    const std::string expected = saved(plain);
+    sliced_state slices = slices_of(large).value();
+    while (!slices.is_complete()) {
+      for (auto changes = random.below(10); changes > 0; --changes)
+        change();
+      slices.encode_some(random.below(1000));
+    }
+    ASSERT_EQ(absl::StrJoin(slices.take(), ""), expected) << "round " << round;
+  }
+}
+
 }  // namespace
 }  // namespace atomix::resources

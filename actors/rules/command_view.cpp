@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/applier/command_view.hpp"
+#include "actors/rules/command_view.hpp"
 
 #include "net/varint.hpp"
 #include "resources/session.pb.h"

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How the applier answers queries between runs, and reports what machines throw.
+#pragma once
+
+#include "actors/applier/applier.hpp"
+
+#include <vector>
+
+namespace atomix::actors {
+
+/// Answers those that are ready, for one slice of time. With a thread for the machines it begins
+/// one, and the applier is not idle until `finish_query`.
+void answer_queries(applier_self self);
+void finish_query(applier_self self, query_answer answer);
+void report_failures(applier_state& s, const std::vector<resources::machine_failure>& failures);
+
+}  // namespace atomix::actors

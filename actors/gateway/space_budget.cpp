@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/gateway/space_budget.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+namespace atomix::actors {
+
+space_budget::limit space_budget::limit_of(data_room room, std::uint64_t in_flight) const {
+  return {room, spent_ - std::min(spent_, in_flight) + room.bytes};
+}
+
+// Members that are down, or run an older program, are not counted on.
+void space_budget::note_disk(
+    node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms) {
+  constexpr std::uint64_t valid_ms = 5'000;
+  members_[member] = limit_of(room, in_flight);
+  members_[member].heard_ms = now_ms;
+  std::erase_if(members_, [&](const auto& each) {
+    return !voters_.contains(each.first) || each.second.heard_ms + valid_ms < now_ms;
+  });
+  std::vector<limit> all;
+  all.reserve(members_.size());
+  for (const auto& [id, each] : members_)
+    all.push_back(each);
+  // Among those without room, the ones that make some come first.
+  std::ranges::stable_sort(all, std::greater{}, [](const limit& each) {
+    return std::pair{each.room.bytes, each.room.may_grow};
+  });
+  disks_ = all.empty() ? limit{} : all[std::min(voters_.size() / 2, all.size() - 1)];
+}
+
+space_budget::verdict space_budget::judge(std::uint64_t bytes) const {
+  if (spent_ + bytes <= std::min(disks_.spent_max, quota_.spent_max)) return verdict::fits;
+  const auto is_exceeded = [bytes](const limit& by) {
+    return bytes > by.room.bytes && !by.room.may_grow;
+  };
+  if (is_exceeded(quota_)) return verdict::above_quota;
+  return is_exceeded(disks_) ? verdict::disks_are_full : verdict::must_wait;
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the log writer is told.
+#pragma once
+
+#include "raft/core/step.hpp"
+
+#include <absl/status/status.h>
+
+#include <cstddef>
+#include <vector>
+
+namespace atomix::actors {
+
+struct save_order {
+  raft::save_batch batch;
+};
+struct load_order {
+  raft::load_request what;
+};
+/// From the disk worker: the write of `orders` orders has ended.
+struct write_done {
+  std::size_t orders = 0;
+  raft::entry_id last;
+  absl::Status result;
+};
+/// The disk has no room for these batches. Nothing was written.
+struct write_postponed {
+  std::size_t orders = 0;
+  std::vector<raft::save_batch> batches;
+  absl::Status why;
+};
+struct write_due {};
+struct prepare_done {
+  absl::Status result;
+};
+
+}  // namespace atomix::actors

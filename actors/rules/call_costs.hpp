@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How long commands take to apply, by type and operation, as last measured. The applier ends
+/// its runs by this, and the gateway paces sessions. No result depends on it.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace atomix::actors {
+
+/// A hash of a type, and the position of an operation in its list.
+using call_kind = std::uint64_t;
+[[nodiscard]] call_kind kind_of_call(std::string_view type, std::string_view operation);
+
+struct call_cost {
+  call_kind kind = 0;
+  std::chrono::nanoseconds each{0};
+};
+/// Each kind once.
+using measured_costs = std::vector<call_cost>;
+/// Adds `cost`, or raises that of its kind to it.
+void note_cost(measured_costs& all, call_cost cost);
+
+class call_costs {
+ public:
+  /// None if it was not measured lately: resources grow.
+  [[nodiscard]] std::optional<std::chrono::nanoseconds> of(
+      call_kind kind, std::uint64_t now_ms) const;
+  void record(call_cost cost, std::uint64_t now_ms);
+
+ private:
+  struct measurement {
+    std::chrono::nanoseconds each{0};
+    std::uint64_t at_ms = 0;
+  };
+  std::map<call_kind, measurement> by_kind_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/snapshots/keeper_space.hpp"
+
+#include "actors/base/on_disk.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/storage/reserve.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace atomix::actors {
+namespace {
+
+void act_on_space(snapshots_self self, const space_measured& disk, const applier_view& applier) {
+  auto& s = self->state;
+  if (!s.bytes_in_newest && applier.applied >= s.parts.newest.index)
+    s.bytes_in_newest = applier.bytes_applied;
+  const std::uint64_t covered = s.bytes_in_newest.value_or(applier.bytes_applied);
+  s.is_disk_full = disk.free_bytes.value_or(data_room::unlimited) < s.parts.margin_bytes / 2;
+  space_watch::situation now;
+  now.facts = {
+      planted(bug::full_disks_take_data) ? data_room::unlimited
+                                         : disk.free_bytes.value_or(data_room::unlimited),
+      s.parts.margin_bytes,
+      s.quota_bytes,
+      s.parts.newest_bytes,
+      applier.bytes_applied - std::min(covered, applier.bytes_applied)};
+  now.has_changed = applier.changed > s.parts.newest.index;
+  now.can_snapshot = s.snapshots_are_on && !s.is_unsavable;
+  now.is_taking = s.taking != snapshot_keeper_state::stage::idle;
+  now.is_sending = s.sender->is_sending_to_member();
+  now.can_trim = s.trimmed_to < s.parts.newest.index && !s.sender->is_newest_damaged();
+  const space_watch::decision next = s.space.decide(now, self->clock().now());
+  if (next.trims) remove_old_files(self, s.parts.newest, nullptr);
+  if (next.takes_snapshot) request_snapshot(self, index_t{});
+  self->send(s.actors.node, member_room{s.parts.self, next.on_disk, next.in_quota});
+  self->delayed_send(snapshots_actor{self}, next.next_look, space_due{++s.looks});
+}
+
+}  // namespace
+
+void measure_space(snapshots_self self) {
+  const auto& s = self->state;
+  const auto look = [files = s.world.files, parts = s.parts] {
+    const auto space = files->space(parts.directory);
+    if (!space) return space_measured{};
+    const std::uint64_t reserve = raft::reserve_bytes(*space);
+    if (space->free_bytes < parts.margin_bytes) raft::release_reserve(*files, parts.directory);
+    if (space->free_bytes > 2 * (parts.newest_bytes + parts.margin_bytes + reserve))
+      raft::keep_reserve(*files, parts.directory, reserve);
+    return space_measured{files->space(parts.directory).value_or(*space).free_bytes};
+  };
+  // Behind the files that a cut of the log removes.
+  on_disk(*s.world.disk, disk_lane::background, snapshots_actor{self}, look);
+}
+
+void on_space(snapshots_self self, const space_measured& disk) {
+  // The applier fails to answer only if the replica stops.
+  self->request(self->state.actors.applier, caf::infinite, view_request{})
+      .then(
+          [self, disk](const applier_view& applier) { act_on_space(self, disk, applier); },
+          [](const caf::error&) {});
+}
+
+}  // namespace atomix::actors

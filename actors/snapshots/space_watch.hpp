@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file When the keeper of snapshots takes one to make room, and what it tells the leader. Pure.
+#pragma once
+
+#include "actors/rules/space_rules.hpp"
+
+#include <chrono>
+
+namespace atomix::actors {
+
+class space_watch {
+ public:
+  using time_point = std::chrono::steady_clock::time_point;
+
+  struct situation {
+    space_facts facts;
+    bool has_changed = false;   ///< a resource, since the newest snapshot
+    bool can_snapshot = false;  ///< the cluster and all its machines have snapshots
+    bool is_taking = false;     ///< a snapshot is being taken
+    bool is_sending = false;    ///< another member fetches one, and then needs the log behind it
+    bool can_trim = false;      ///< there is an older snapshot, or log before the newest one
+  };
+  struct decision {
+    data_room on_disk;
+    data_room in_quota;
+    bool takes_snapshot = false;
+    bool trims = false;
+    std::chrono::milliseconds next_look{0};
+  };
+
+  [[nodiscard]] decision decide(situation now, time_point at);
+  /// A snapshot has ended, whoever asked for it.
+  void on_snapshot(bool is_taken, time_point at);
+  [[nodiscard]] bool is_disk_short() const { return is_disk_short_; }
+
+ private:
+  bool is_disk_short_ = false;
+  bool is_checking_ = false;  // whether deletions have made room; commands do not wait for that
+  time_point began_;          // of the last snapshot that this has asked for
+  time_point check_after_changes_;
+  time_point check_anyway_;
+  time_point retry_at_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The file `reserve` of a data directory. It holds no data: it keeps room for the entries
+/// and the snapshot by which an operator gets out of a full disk.
+#pragma once
+
+#include "raft/storage/file_system.hpp"
+
+#include <cstdint>
+#include <string>
+
+namespace atomix::raft {
+
+/// A sixteenth of the disk, and at most 16 MiB.
+[[nodiscard]] std::uint64_t reserve_bytes(const disk_space& space);
+/// Creates it, unless it is there. If that fails there is none.
+void keep_reserve(file_system& files, const std::string& directory, std::uint64_t bytes);
+/// False: there was none.
+bool release_reserve(file_system& files, const std::string& directory);
+
+}  // namespace atomix::raft

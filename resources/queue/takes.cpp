@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/queue/takes.hpp"
+
+#include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
+#include "resources/queue/machine.hpp"
+
+#include "raft/base/planted.hpp"
+
+#include <cstdint>
+#include <mutex>
+#include <utility>
+
+namespace atomix::resources::queue {
+
+/// Thread-safe: users give it up on their own threads.
+class takes::call {
+ public:
+  enum class wish : std::uint8_t { element, cancelled, abandoned };
+
+  call(
+      const std::shared_ptr<invoker>& by,
+      const std::shared_ptr<takes>& owner,
+      const std::string& queue)
+      : result_(by->callbacks()),
+        session_(by),
+        owner_(owner),
+        queue_{queue, std::string{machine::type_name}} {}
+
+  [[nodiscard]] const promise<element>& result() const { return result_; }
+
+  void give_up(wish how) {
+    std::unique_lock lock{mutex_};
+    wish_ = std::max(wish_, how);
+    follow_wish(lock);
+  }
+  /// The request can be withdrawn from now on.
+  void begin_waiting(index_t request) {
+    std::unique_lock lock{mutex_};
+    withdrawable_ = request;
+    follow_wish(lock);
+  }
+  /// False: it is withdrawn.
+  [[nodiscard]] bool end_waiting() {
+    const std::lock_guard lock{mutex_};
+    withdrawable_ = {};
+    return !is_withdrawn_;
+  }
+  void deliver(const proto::Accepted& accepted) {
+    std::unique_lock lock{mutex_};
+    unread_.emplace().set_place(accepted.place());
+    unread_->set_value(accepted.value());
+    follow_wish(lock);
+    result_.set(element{accepted.value()});
+  }
+
+ private:
+  // Releases the lock.
+  void follow_wish(std::unique_lock<std::mutex>& lock) {
+    const index_t request = wish_ == wish::element ? index_t{} : std::exchange(withdrawable_, {});
+    const auto unread = wish_ == wish::abandoned ? std::exchange(unread_, {}) : std::nullopt;
+    is_withdrawn_ = is_withdrawn_ || !request.is_none();
+    lock.unlock();
+    if (unread) send(encode_op<machine::commands>(*unread), ignore_reply);
+    if (request.is_none()) return;
+    proto::Withdraw op;
+    op.set_request(request.value());
+    const absl::Status cancelled = absl::CancelledError("The wait for an element was cancelled.");
+    send(encode_op<machine::commands>(op), [owner = owner_, request, cancelled](const auto& reply) {
+      // An error may come on the user's thread. The session is about to end then.
+      if (const auto all = owner.lock(); all && reply.ok()) all->end(request, cancelled);
+    });
+    result_.set(cancelled);
+  }
+  void send(const std::string& operation, const completion& done) const {
+    if (const auto by = session_.lock()) command_with_retry(by, queue_, operation, done);
+  }
+
+  const promise<element> result_;
+  const std::weak_ptr<invoker> session_;
+  const std::weak_ptr<takes> owner_;
+  const resource_name queue_;
+  std::mutex mutex_;  // guards what is below
+  wish wish_ = wish::element;
+  index_t withdrawable_;
+  bool is_withdrawn_ = false;
+  std::optional<proto::GiveBack> unread_;
+};
+
+future<takes::element> takes::ask(const std::shared_ptr<invoker>& by, std::string operation) {
+  const auto self = std::static_pointer_cast<takes>(shared_from_this());
+  const auto one = std::make_shared<call>(by, self, name());
+  by->command(
+      {name(), std::string{machine::type_name}},
+      std::move(operation),
+      [self, one](const absl::StatusOr<outcome>& reply) { self->on_asked(one, reply); });
+  const auto cancel = [one] {
+    one->give_up(call::wish::cancelled);
+  };
+  const auto abandon = [one] {
+    if (!planted(bug::dropped_take_goes_on)) one->give_up(call::wish::abandoned);
+  };
+  return one->result().get_future().controlled_by(std::make_shared<call_control>(cancel, abandon));
+}
+
+void takes::on_asked(const std::shared_ptr<call>& one, const absl::StatusOr<outcome>& reply) {
+  const absl::StatusOr<proto::Taken> answer = parse_reply<proto::Taken>(reply);
+  if (!answer.ok()) return one->result().set(answer.status());
+  const index_t request{answer->request()};
+  if (request.is_none())
+    return one->result().set(answer->has_value() ? element{answer->value()} : std::nullopt);
+  if (open_.empty()) pin();
+  open_.emplace(request, one);
+  if (answer->accepts()) one->begin_waiting(request);
+  if (answer->is_ready()) accept(request);
+}
+
+void takes::accept(index_t request) {
+  const auto found = open_.find(request);
+  if (found == open_.end() || !found->second->end_waiting()) return;
+  proto::Accept op;
+  op.set_request(request.value());
+  send_with_retry(
+      encode_op<machine::commands>(op),
+      [this, request](const absl::StatusOr<outcome>& reply) { on_accepted(request, reply); },
+      [this, request] { return open_.contains(request); });
+}
+
+void takes::on_accepted(index_t request, const absl::StatusOr<outcome>& reply) {
+  const absl::StatusOr<proto::Accepted> answer = parse_reply<proto::Accepted>(reply);
+  if (!open_.contains(request)) return;
+  if (!answer.ok()) {
+    // Any other error precedes the end of the session, or the event of a deletion.
+    const bool is_final = reply.ok() || absl::IsPermissionDenied(reply.status());
+    if (!is_final) return;
+    const std::shared_ptr<call> one = open_.at(request);
+    one->result().set(answer.status());
+    one->give_up(call::wish::cancelled);
+    return one->begin_waiting(request);
+  }
+  if (const std::shared_ptr<call> one = open_.at(request); answer->waits())
+    return one->begin_waiting(request);
+  if (!answer->has_value() || planted(bug::take_drops_element)) return end(request, element{});
+  remove(request)->deliver(*answer);
+}
+
+void takes::on_event(index_t /*at*/, std::string_view event) {
+  if (const auto e = decode_as<machine::events, proto::Ready>(event)) accept(index_t{e->request()});
+  if (const auto e = decode_as<machine::events, proto::Given>(event))
+    end(index_t{e->request()}, element{e->value()});
+  if (const auto e = decode_as<machine::events, proto::TimedOut>(event))
+    end(index_t{e->request()}, element{});
+  if (const auto e = decode_as<machine::events, proto::Deleted>(event)) {
+    end(index_t{e->request()},
+        absl::AbortedError("The queue was deleted while this request waited for an element."));
+  }
+}
+
+void takes::on_state(session_state state) {
+  if (state != session_state::expired && state != session_state::closed) return;
+  unpin();
+  // A continuation may ask again.
+  for (const auto& [request, one] : std::exchange(open_, {})) {
+    static_cast<void>(one->end_waiting());
+    one->result().set(unknown_outcome(absl::AbortedError(
+        "The session ended (" + std::string(to_string(state)) + ") before the answer came.")));
+  }
+}
+
+void takes::end(index_t request, absl::StatusOr<element> result) {
+  if (const auto one = remove(request)) one->result().set(std::move(result));
+}
+
+std::shared_ptr<takes::call> takes::remove(index_t request) {
+  const auto found = open_.extract(request);
+  if (found.empty()) return nullptr;
+  if (open_.empty()) unpin();
+  static_cast<void>(found.mapped()->end_waiting());
+  return found.mapped();
+}
+
+}  // namespace atomix::resources::queue

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The `take` calls of one handle and its copies. Each asks, is told that an element is
+/// ready, and accepts it:
+///
+///   asking --> waiting <--> accepting --> has the element
+///
+/// One that is given up is withdrawn; if it has accepted an element that nobody reads, it gives
+/// that back. Before version 1 of the queue the element comes unasked, and nothing is withdrawn.
+#pragma once
+
+#include "resources/handle/future.hpp"
+#include "resources/handle/resource_observer.hpp"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace atomix::resources::queue {
+
+class takes final : public resource_observer {
+ public:
+  using element = std::optional<std::string>;
+
+  /// Sends the encoded `Take`. Any thread may call it.
+  [[nodiscard]] future<element> ask(const std::shared_ptr<invoker>& by, std::string operation);
+
+ private:
+  class call;
+
+  void on_asked(const std::shared_ptr<call>& one, const absl::StatusOr<outcome>& reply);
+  void accept(index_t request);
+  void on_accepted(index_t request, const absl::StatusOr<outcome>& reply);
+  void on_event(index_t at, std::string_view event) override;
+  void on_state(session_state state) override;
+  /// Ignores the requests of other handles.
+  void end(index_t request, absl::StatusOr<element> result);
+  [[nodiscard]] std::shared_ptr<call> remove(index_t request);
+
+  std::map<index_t, std::shared_ptr<call>> open_;  // by request
+};
+
+}  // namespace atomix::resources::queue

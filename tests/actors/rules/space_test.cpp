@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// How much room a member reports, and what the leader accepts by these reports.
+#include "actors/gateway/space_budget.hpp"
+#include "actors/rules/space_rules.hpp"
+
+#include <gtest/gtest.h>
+
+namespace atomix::actors {
+namespace {
+
+using room_verdict = space_budget::verdict;
+
+TEST(space_rules, the_disk_must_hold_the_log_and_the_next_snapshot) {
+  const space_verdict found = judge_space(
+      {.free_bytes = 1'000, .margin_bytes = 100, .snapshot_bytes = 300, .grown_bytes = 200});
+  EXPECT_EQ(found.on_disk.bytes, 200U);
+  EXPECT_TRUE(found.is_disk_short);
+  EXPECT_TRUE(found.needs_snapshot);
+  EXPECT_EQ(found.in_quota.bytes, data_room::unlimited);
+}
+
+TEST(space_rules, a_state_just_below_its_quota_can_be_overwritten) {
+  EXPECT_EQ(judge_space({.quota_bytes = 1'600, .snapshot_bytes = 1'600}).in_quota.bytes, 100U);
+  EXPECT_EQ(judge_space({.quota_bytes = 1'600, .snapshot_bytes = 1'601}).in_quota.bytes, 0U);
+}
+
+TEST(space_budgets, go_by_a_majority_of_the_members_that_report) {
+  space_budget budget;
+  budget.use_voters({node_id{1}, node_id{2}, node_id{3}});
+  budget.note_disk(node_id{1}, {0}, 0, 0);
+  budget.note_disk(node_id{2}, {100}, 0, 0);
+  budget.note_disk(node_id{3}, {900}, 0, 0);
+  EXPECT_EQ(budget.judge(100), room_verdict::fits);
+  EXPECT_EQ(budget.judge(101), room_verdict::disks_are_full);
+  budget.spend(60);
+  EXPECT_EQ(budget.judge(60), room_verdict::must_wait) << "until the next report";
+  budget.note_disk(node_id{1}, {0}, 0, 6'000);
+  EXPECT_EQ(budget.judge(1), room_verdict::disks_are_full) << "the others are silent";
+}
+
+}  // namespace
+}  // namespace atomix::actors
