@@ -64,9 +64,10 @@ void finish(resource_self self, batch_done done) {
 void run(resource_self self, resource_work& work) {
   auto& s = self->state;
   count_commands(s, work.batch.tasks);
-  if (!work.uses_thread)
+  if (!work.uses_thread) {
     return finish(
         self, run_machine(*s.host, work.batch, s.parts.name, s.parts.observer, self->clock()));
+  }
   on_disk(
       *s.parts.threads,
       disk_lane::machines,

@@ -53,6 +53,23 @@ encoded_event multimap_event_of(index_t index, std::string_view event) {
       absl::InternalError("The event could not be read.")};
 }
 
+// An exception for one entry must not cost the listener the others.
+template <class Listener>
+void report_removals(
+    const multimap_proto::RemovedMany& all,
+    index_t index,
+    const callback_site& whose,
+    const Listener& listener) {
+  for (const std::string& key : all.keys()) {
+    for (const std::string& value : all.values()) {
+      const auto report = [&] {
+        listener({multimap_change::removed, index, {{key, value}}, false, {}});
+      };
+      resources::run_callback(whose, report);
+    }
+  }
+}
+
 }  // namespace
 
 multimap_base::multimap_base(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -161,13 +178,7 @@ subscription multimap_base::listen(std::function<void(const encoded_event&)> lis
           index_t index, std::string_view event) {
         const auto many = decode_as<multimap_machine::events, multimap_proto::RemovedMany>(event);
         if (!many) return listener(multimap_event_of(index, event));
-        for (const std::string& key : many->keys()) {
-          for (const std::string& value : many->values()) {
-            resources::run_callback({"A listener", name, log.get()}, [&] {
-              listener({multimap_change::removed, index, {{key, value}}, false, {}});
-            });
-          }
-        }
+        report_removals(*many, index, {"A listener", name, log.get()}, listener);
       });
 }
 

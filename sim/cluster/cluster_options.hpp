@@ -16,7 +16,7 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
-inline constexpr std::uint64_t scripted_drills = 12;
+inline constexpr std::uint64_t scripted_drills = 11;
 
 /// When the operator finishes an upgrade. The numbers are in scenario files.
 inline constexpr std::uint64_t finish_soon = 0;

@@ -41,13 +41,13 @@ set_tests_properties(sim.other_build PROPERTIES LABELS "sim;slow" TIMEOUT 3600 P
 # they look for is nothing that a bug of the protocol would change.
 set(found_bugs M01,M02,M03,M04,M05,M06,M07,M08,M09,M10,M12,M13,M14,M15,M16,M17,M19,M20,M21,M22,M23,M24,M25,M26,M27,M28,M29,M30,M31,M32,M33,M35,M36,M37,M38,M39,M40,M41,M42,M43,M44,M45,M46,M47,M48,M49,M50,M51,M52,M53,M54,M55,M56,M57,M58,M59,M60,M61,M62,M63,M64,M65,M66,M67,M68,M69,M70,M71,M72,M73,M74,M75,M76,M78,M79,M80,M81,M82,M83,M84,M85,M86,M87)
 string(APPEND found_bugs ,M88,M89,M90,M91,M92,M93,M94,M95,M96,M97,M98,M99,M103,M104,M105,M106,M107,M108,M109,M110,M111)
-string(APPEND found_bugs ,M112,M113,M114,M115,M116)
+string(APPEND found_bugs ,M34,M112,M113,M114,M115,M116)
 set(hunt "${PROJECT_SOURCE_DIR}/tools/bug_zoo" --binary "$<TARGET_FILE:atomix>")
 add_test(NAME sim.bug_zoo COMMAND ${hunt} --only ${found_bugs} --seeds 250)
 set_tests_properties(sim.bug_zoo PROPERTIES LABELS "sim;slow" TIMEOUT 1200 PROCESSORS 2)
 if(NOT ATOMIX_SANITIZER AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   # If the timing of the protocol changes, the search just takes longer.
-  add_test(NAME sim.bug_zoo_rare COMMAND ${hunt} --only M11,M34,M77,M100,M101,M102 --seeds 1000)
+  add_test(NAME sim.bug_zoo_rare COMMAND ${hunt} --only M11,M77,M100,M101,M102 --seeds 1000)
   set_tests_properties(sim.bug_zoo_rare PROPERTIES LABELS "sim;slow" TIMEOUT 1200 PROCESSORS 2)
 endif()
 add_subdirectory(testing)

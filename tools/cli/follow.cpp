@@ -26,6 +26,14 @@ subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
   return made;
 }
 
+// After an outage it registers by itself.
+absl::Status await_resumption(const subscription& made, const follow_arguments& a) {
+  absl::Status how = made.ready().get_for(a.timeout).value_or(absl::OkStatus());
+  if (absl::IsFailedPrecondition(how) || absl::IsPermissionDenied(how)) return how;
+  say("The resource was deleted. Watching again: changes may have been missed.");
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 int follow(
@@ -57,14 +65,13 @@ int follow(
       // `check_output` tells one from the other.
       if (is_reader_gone() || has_output_failed()) return static_cast<int>(exit_ok);
       if (shared->over) return fail("The session is over: the cluster was out of reach too long.");
-      if (shared->deleted.exchange(false)) {
-        if (!a.reopen) return fail("The resource was deleted. With --resume, watching goes on.");
-        listening = watched(subscribe(c, print), shared);
-        const absl::Status again = listening.ready().get_for(a.timeout).value_or(absl::OkStatus());
-        if (absl::IsFailedPrecondition(again) || absl::IsPermissionDenied(again))
-          return fail(again);
-        say("The resource was deleted. Watching again: changes may have been missed.");
-      }
+      const bool is_deleted = shared->deleted.exchange(false);
+      if (is_deleted && !a.reopen)
+        return fail("The resource was deleted. With --resume, watching goes on.");
+      if (is_deleted) listening = watched(subscribe(c, print), shared);
+      if (const auto why = is_deleted ? await_resumption(listening, a) : absl::OkStatus();
+          !why.ok())
+        return fail(why);
       wait_for_any({signals.fd(), shared->news.fd(), reader_gone_fd()});
       shared->news.clear();
     }

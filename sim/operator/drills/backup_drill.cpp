@@ -206,6 +206,7 @@ class closing_drill {
 }  // namespace
 
 void run_backup_drill(operator_context& context, prng chance) {
+  run_space_drill(context, chance);
   const auto with_small_slices = [](actors::replica_setup& setup) {
     setup.slice_bytes = 64;
   };

@@ -16,6 +16,7 @@
 #include "raft/core/configuration.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -121,6 +122,26 @@ class peer_drill {
     ends_with_removal ? remove_by_the_log() : prove_loss_during_a_save();
   }
 
+  /// As after a change of leader: the follower gets the entries while it waits for the snapshot.
+  void overtake_a_snapshot() {
+    if (!follower().start_or_report()) return;
+    cluster_.expect_soon("the follower calls its leader", [this] { return peer_.is_called(); });
+    call();
+    let_follower_ask();
+    raft::entry_id last = follower().view().raft.last;
+    while (last.index <= start_.id.index)
+      last = append(last, raft::entry_kind::time);
+    cluster_.expect_soon("it takes entries", [&] { return peer_.acknowledged() == last.index; });
+    send_whole_snapshot();
+    cluster_.expect_logged(follower(), "received snapshot");
+    cluster_.context().wait(200 * millisecond);
+    cluster_.expect(
+        "a snapshot that is older than the log is not installed",
+        !absl::StrContains(follower().log(), "installed snapshot"));
+    last = append(last, raft::entry_kind::time);
+    cluster_.expect_soon("it goes on", [&] { return peer_.acknowledged() == last.index; });
+  }
+
  private:
   [[nodiscard]] extra_server& follower() const { return cluster_.member(1); }
   [[nodiscard]] term_t term() const { return start_.id.term; }
@@ -172,12 +193,16 @@ class peer_drill {
   /// It answers the first request with data, and names no size of parts.
   void send_snapshot_as_older_program() {
     let_follower_ask();
+    send_whole_snapshot();
+    cluster_.expect_logged(
+        follower(), absl::StrCat("installed snapshot ", start_.id.index.value()));
+  }
+  void send_whole_snapshot() {
     wire::SnapshotPart part;
     part.set_index(start_.id.index.value());
     part.set_size(file_.size());
     part.set_data(file_);
     peer_.send(net::frame_type::snapshot_part, part);
-    cluster_.expect_logged(follower(), absl::StrCat("installed snapshot ", part.index()));
   }
 
   /// The entry arrives before any member refuses the follower.
@@ -229,9 +254,7 @@ void call_as_removed_newcomer(const drill_cluster& cluster, const raft::configur
   cluster.expect_error("its call", peer.refusal(), absl::StatusCode::kAborted, "t9 was removed");
 }
 
-}  // namespace
-
-void run_peer_drill(operator_context& context, prng chance) {
+void with_scripted_leader(operator_context& context, const std::function<void(peer_drill&)>& play) {
   drill_cluster cluster{context};
   if (!cluster.found(3)) return;
   cluster.member(1).end(ending::killed);
@@ -243,7 +266,15 @@ void run_peer_drill(operator_context& context, prng chance) {
   call_as_removed_newcomer(cluster, facts->start.members);
   cluster.leader().end(ending::killed);
   cluster.member(2).end(ending::killed);
-  peer_drill{cluster, facts->start, whole.data()}.play(chance.chance(1, 2));
+  peer_drill drill{cluster, facts->start, whole.data()};
+  play(drill);
+}
+
+}  // namespace
+
+void run_peer_drill(operator_context& context, prng chance) {
+  with_scripted_leader(context, [&](peer_drill& drill) { drill.play(chance.chance(1, 2)); });
+  with_scripted_leader(context, [](peer_drill& drill) { drill.overtake_a_snapshot(); });
 }
 
 }  // namespace atomix::sim

@@ -20,8 +20,7 @@ void run_scripted_drill(operator_context& context) {
       run_status_drill,
       run_upgrade_drill,
       run_difference_drill,
-      run_callback_drill,
-      run_space_drill};
+      run_callback_drill};
   static_assert(std::size(drills) == scripted_drills);
   cluster& c = context.cluster;
   const std::uint64_t number = c.options().scripted_drill;

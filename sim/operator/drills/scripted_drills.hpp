@@ -25,13 +25,13 @@ void run_status_drill(operator_context& context, prng chance);
 void run_upgrade_drill(operator_context& context, prng chance);
 void run_difference_drill(operator_context& context, prng chance);
 void run_callback_drill(operator_context& context, prng chance);
-void run_space_drill(operator_context& context, prng chance);
 /// A share of the runs of `run_request_drill`.
 void run_peer_drill(operator_context& context, prng chance);
-// Parts of the drills of handles, machines, status, upgrades and differences.
+// Parts of the drills of handles, machines, status, backups, upgrades and differences.
 void run_messaging_drill(operator_context& context);
 void run_embedding_drill(operator_context& context);
 void run_greedy_drill(operator_context& context, prng chance);
+void run_space_drill(operator_context& context, prng chance);
 void run_migration_drill(operator_context& context);
 void run_copied_state_drill(operator_context& context);
 // Parts of `run_callback_drill`.

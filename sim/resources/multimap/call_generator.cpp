@@ -34,9 +34,10 @@ std::deque<std::string> multimap_changes_of(const any_message& event) {
   const auto* const many = message_as<multimap_proto::RemovedMany>(event);
   if (many == nullptr) return {multimap_change_of(event)};
   std::deque<std::string> all;
-  for (const std::string& key : many->keys())
+  for (const std::string& key : many->keys()) {
     for (const std::string& value : many->values())
       all.push_back(text_of_all(multimap_change::removed, std::pair{key, value}, false));
+  }
   return all;
 }
 

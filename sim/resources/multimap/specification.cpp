@@ -182,9 +182,10 @@ class multimap_specification final : public specification_with_listeners<
     if (gone.keys().empty() || gone.values().empty()) return;
     for (const session_id to : listening_sessions())
       if (bulk_readers_.contains(to)) tell(to, gone);
-    for (const std::string& key : gone.keys())
+    for (const std::string& key : gone.keys()) {
       for (const std::string& value : gone.values())
         take_out(key, value, false, bulk_readers_);
+    }
   }
   static specified_answer count(std::size_t entries) {
     multimap_proto::Size reply;
