@@ -36,10 +36,10 @@ const shared_bytes* attachment::next_waiting() const {
   return proposed_ < commands_.size() ? &commands_[proposed_].entry : nullptr;
 }
 
-void attachment::mark_proposed(std::chrono::nanoseconds work, std::uint64_t bytes) {
+void attachment::mark_proposed(call_cost cost, std::uint64_t bytes) {
   command& c = commands_.at(proposed_++);
-  c = {c.size, {}, work, bytes};
-  work_ += work;
+  c = {c.size, {}, cost.each, bytes, bit_of(cost.kind)};
+  work_ += cost.each;
   log_bytes_ += bytes;
 }
 
@@ -48,6 +48,7 @@ void attachment::complete_upto(std::uint64_t sequence) {
     bytes_ -= commands_.front().size;
     work_ -= commands_.front().work;
     log_bytes_ -= commands_.front().log_bytes;
+    tried_kinds_ |= commands_.front().kind_bit;
     if (proposed_ != 0) --proposed_;
     commands_.pop_front();
   }

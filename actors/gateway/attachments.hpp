@@ -41,8 +41,10 @@ class attachment {
 
   /// Null if no command waits.
   [[nodiscard]] const shared_bytes* next_waiting() const;
-  /// That command takes about `work` to apply, and `bytes` of the log.
-  void mark_proposed(std::chrono::nanoseconds work, std::uint64_t bytes);
+  /// That command takes about `cost` to apply, and `bytes` of the log.
+  void mark_proposed(call_cost cost, std::uint64_t bytes);
+  /// A command of this kind has been applied; rarely it was another kind.
+  [[nodiscard]] bool has_tried(call_kind kind) const { return (tried_kinds_ & bit_of(kind)) != 0; }
   [[nodiscard]] shared_bytes take_closing() { return std::exchange(closing_, {}); }
   [[nodiscard]] bool has_proposed() const { return proposed_ != 0; }
   [[nodiscard]] bool has_waiting() const {
@@ -72,7 +74,11 @@ class attachment {
     shared_bytes entry;  // until it is proposed; then:
     std::chrono::nanoseconds work{0};
     std::uint64_t log_bytes = 0;
+    std::uint64_t kind_bit = 0;
   };
+  [[nodiscard]] static std::uint64_t bit_of(call_kind kind) {
+    return std::uint64_t{1} << ((kind + (kind >> 8U)) % 64);
+  }
   void complete_upto(std::uint64_t sequence);
 
   net::connection_id connection_;
@@ -85,6 +91,7 @@ class attachment {
   std::size_t proposed_ = 0;      // the first so many; with these sums:
   std::chrono::nanoseconds work_{0};
   std::uint64_t log_bytes_ = 0;
+  std::uint64_t tried_kinds_ = 0;
   shared_bytes closing_;
   bool is_gap_reported_ = false;
   bool is_resumed_ = false;          // only with a connection

@@ -23,6 +23,7 @@ using fit = space_budget::verdict;
 constexpr std::chrono::nanoseconds work_in_flight_max = std::chrono::milliseconds{50};
 
 struct command_facts {
+  call_kind kind = 0;
   std::chrono::nanoseconds cost{0};
   fit space = fit::fits;
   std::optional<std::string> reduced = {};  // the operation to propose if it does not fit
@@ -35,14 +36,16 @@ command_facts examine(gateway_self self, const shared_bytes& entry, std::uint64_
   if (!c) parsed = parse<log::Entry>(entry.view());
   if (parsed && parsed->has_command()) c = command_view::of(parsed->command());
   if (!c) return {};
-  const auto cost = s.costs.of(kind_of_call(c->type, c->operation.view()), now);
+  const call_kind kind = kind_of_call(c->type, c->operation.view());
+  const auto cost = s.costs.of(kind, now);
   command_facts found{
+      kind,
       cost.value_or(work_in_flight_max / 2),
       s.space.judge(space_budget::bytes_in_log(entry.size()))};
   if (found.space == fit::fits) return found;
   const std::string_view operation = c->operation.view();
   const resources::machine_host* const sample = s.features.sample(s.setup.registry, c->type);
-  if (operation.empty() || sample == nullptr) return {found.cost};
+  if (operation.empty() || sample == nullptr) return {kind, found.cost};
   found.reduced = sample->without_data(operation);
   if (!found.reduced && sample->only_frees(operation)) found.space = fit::fits;
   return found;
@@ -73,14 +76,15 @@ void propose_waiting(gateway_self self, session_id session, attachment& a) {
       s.waiting_for_room.insert(session);
       return;
     }
-    // Refusals take room, too.
+    // Refusals take room, too. And what is fast for others may be slow on this session's resource.
     const bool fits = facts.space == fit::fits;
-    const auto cost = fits ? facts.cost : std::max(facts.cost, work_in_flight_max / 16);
+    const auto cost =
+        fits && a.has_tried(facts.kind) ? facts.cost : std::max(facts.cost, work_in_flight_max / 8);
     const bool is_paced = a.has_proposed() && a.work_in_flight() + cost > work_in_flight_max;
     if (is_paced && !planted(bug::commands_not_paced)) return;
     shared_bytes entry = fits ? *next : replacement_of(*next, facts);
     s.space.spend(space_budget::bytes_in_log(entry.size()));
-    a.mark_proposed(cost, space_budget::bytes_in_log(entry.size()));
+    a.mark_proposed({facts.kind, cost}, space_budget::bytes_in_log(entry.size()));
     if (s.proposal.received == caf::actor_clock::time_point{})
       s.proposal.received = self->clock().now();
     propose(self, std::move(entry));

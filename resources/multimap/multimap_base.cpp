@@ -60,13 +60,14 @@ void report_removals(
     index_t index,
     const callback_site& whose,
     const Listener& listener) {
+  const auto report = [&](const std::string& key, const std::string& value) {
+    resources::run_callback(whose, [&] {
+      listener({multimap_change::removed, index, {{key, value}}, false, {}});
+    });
+  };
   for (const std::string& key : all.keys()) {
-    for (const std::string& value : all.values()) {
-      const auto report = [&] {
-        listener({multimap_change::removed, index, {{key, value}}, false, {}});
-      };
-      resources::run_callback(whose, report);
-    }
+    for (const std::string& value : all.values())
+      report(key, value);
   }
 }
 

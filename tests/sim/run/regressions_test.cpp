@@ -290,5 +290,11 @@ TEST(regression, a_tiny_limit_of_the_log_is_for_one_write) {
   clean_run_of_seed(1070);
 }
 
+// Removals from a queue had just been fast, so a hundred slow ones of a new session went into the
+// log at once.
+TEST(regression, a_kind_of_command_that_is_fast_for_others_is_paced_at_first) {
+  clean_run_of_seed(955);
+}
+
 }  // namespace
 }  // namespace atomix::sim
