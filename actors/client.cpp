@@ -89,6 +89,7 @@ absl::StatusOr<actors::session_options> translate(const client_options& options)
   }
   out.outstanding_max = options.outstanding_max;
   out.ends_if_rejected = true;
+  out.ends_if_refused = options.end_if_refused;
   out.reopen = options.reopen_session;
   out.new_thread = actors::new_handler_thread;
   out.time_of_day = actors::time_of_day;
@@ -181,6 +182,9 @@ std::shared_ptr<invoker> client::session() const {
 }
 session_state client::state() const {
   return parts_->session->state();
+}
+absl::Status client::last_refusal() const {
+  return parts_->session->last_refusal();
 }
 void client::on_state_change(state_listener listener) const {
   const auto notifier =

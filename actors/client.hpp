@@ -44,6 +44,9 @@ struct client_options {
   /// Closing stops the client's workers, and waits this long for the tasks that they are doing.
   /// Then those tasks go back, and their tries do not count.
   std::chrono::milliseconds task_grace{10'000};
+  /// Close as soon as the cluster refuses this client: see `client::last_refusal`. False: it goes
+  /// on trying, as a certificate may be renewed and a rule added.
+  bool end_if_refused = false;
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
@@ -56,7 +59,7 @@ class client {
  public:
   /// Connects and opens a session.
   /// Errors: invalid_argument – an address that is none, with what is expected;
-  ///         failed_precondition – every server refuses us (another cluster's, TLS), at once;
+  ///         failed_precondition – the servers refuse us (another cluster, TLS, no rule), at once;
   ///         unavailable – no session in time; each with every server's own reason.
   [[nodiscard]] static absl::StatusOr<client> connect(const client_options& options);
   /// Same, with defaults: `connect("127.0.0.1:5001,127.0.0.1:5002")`.
@@ -161,6 +164,10 @@ class client {
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
 
   [[nodiscard]] session_state state() const;
+  /// Why the cluster refuses this client; ok if it has not since the client was last connected.
+  /// unauthenticated: TLS fails with the leader or with most servers; permission_denied: it has no
+  /// access rule. Calls that wait for the next session fail with this error.
+  [[nodiscard]] absl::Status last_refusal() const;
   /// Calls `listener` with the state now, at once, and at each change; never behind a callback that
   /// works.
   void on_state_change(state_listener listener) const;

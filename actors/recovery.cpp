@@ -102,7 +102,8 @@ absl::StatusOr<std::uint64_t> restore(const restore_options& options) {
       options.address,
       random_uuid(),
       random_uuid(),
-      actors::first_index_above(std::max(found->start.id.index.value(), options.above))};
+      actors::first_index_above(std::max(found->start.id.index.value(), options.above)),
+      options.drop_rules};
   const auto files = raft::posix_file_system();
   if (auto s = actors::restore_snapshot(*backups, options.backup, *files, as); !s.ok()) return s;
   return as.begins_behind.value();

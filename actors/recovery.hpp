@@ -62,6 +62,7 @@ struct restore_options {
   /// Loads every resource first, which takes as much memory as a replica. False: another program
   /// will run the member, so only the checksums are checked.
   bool check_machines = true;
+  bool drop_rules = false;  ///< the new cluster has no access rules
 };
 
 /// Makes the data directory of the only member of a new cluster. Call it on one machine only; the

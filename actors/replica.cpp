@@ -14,10 +14,12 @@
 #include "net/tcp_lookup.hpp"
 #include "resources/handle/callback_guard.hpp"
 
+#include "raft/base/permanent_error.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <mutex>
 #include <thread>
@@ -90,6 +92,24 @@ std::vector<net::address> servers_for_own_session(
   return servers;
 }
 
+std::string own_host(const actors::replica_setup& setup) {
+  if (const auto told = net::parse_address(setup.address); told.ok()) return told->host;
+  for (const actors::member& m : setup.members)
+    if (m.name == setup.name) return m.address.host;
+  return setup.listen.host;
+}
+
+absl::StatusOr<std::shared_ptr<net::tls_credentials>> credentials_of(
+    const replica_options& options, const actors::replica_setup& setup) {
+  auto tls = net::tls_credentials::open(options.tls);
+  if (!tls.ok() || !*tls) return tls;
+  const auto warnings = (*tls)->use_for_member(options.name, own_host(setup));
+  if (!warnings.ok()) return warnings.status();
+  for (const std::string& warning : *warnings)
+    sink_of(options)(actors::severity::warning, warning);
+  return tls;
+}
+
 // It binds without an error, and nobody else ever comes.
 void warn_of_loopback(
     const actors::replica_setup& setup, const net::address& bound, const actors::log_sink& log) {
@@ -139,10 +159,10 @@ actors::reachability_check::parts replica::parts::what_to_watch(
 
 absl::StatusOr<replica> replica::start(const replica_options& options) {
   auto setup = actors::setup_from(options);
-  if (!setup.ok()) return setup.status();
+  if (!setup.ok()) return permanent(setup.status());
   auto p = std::make_unique<parts>();
   p->options = options;
-  auto tls = net::tls_credentials::open(options.tls, options.name);
+  auto tls = credentials_of(options, *setup);
   if (!tls.ok()) return tls.status();
   p->tls = *std::move(tls);
   setup->on_failure = [over = p->over](const absl::Status& why) {
@@ -239,10 +259,11 @@ absl::StatusOr<member_status> replica::status(
   auto result = answer.get_future().get_for(patience).value_or(
       absl::UnavailableError("this member does not answer"));
   if (!result.ok() || !parts_->tls) return result;
-  const auto files = parts_->tls->current();
-  result->local.certificate_expires_s = files.expires_s;
-  result->local.ca_expires_s = files.ca_expires_s;
-  result->local.tls_reload_failed = files.is_stale;
+  const auto own = parts_->tls->identity();
+  result->local.certificate_expires_s = net::first_expiry_s(own->chain);
+  result->local.ca_expires_s = net::first_expiry_s(own->authorities);
+  result->local.tls_reload_failed = std::ranges::any_of(
+      parts_->tls->last_reloads(), [](const auto& reload) { return !reload.outcome.ok(); });
   return result;
 }
 

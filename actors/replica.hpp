@@ -49,7 +49,7 @@ struct replica_options {
   /// With `join`: takes the place of this member, which must be away.
   std::string replace;
   std::string address;  ///< "host:port" where others reach it; empty: as `members` say, or `listen`
-  tls_options tls = {};                         ///< the certificate's common name must be `name`
+  tls_options tls = {};                         ///< the certificate must have the name `name`
   std::chrono::milliseconds slow_request{250};  ///< requests that take longer are logged; 0: none
   /// With an empty directory, never founds a cluster: waits until the other members take it in. Set
   /// it once the cluster exists. Otherwise members that lose their disks may found a second one.

@@ -97,6 +97,9 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
   if (options.machines != nullptr) setup.registry = *options.machines;
   setup.registry = resources::access::with_rules(std::move(setup.registry));
   if (options.tls.is_on()) setup.tls = options.tls.mode.value_or(tls_mode::require);
+  setup.shared_name = options.tls.shared_name;
+  if (!setup.tls && !setup.shared_name.empty())
+    return absl::InvalidArgumentError("--tls-shared-name needs --tls-cert, --tls-key and --tls-ca");
   if (!options.compare_states) setup.withheld.insert(feature_compares);
   setup.machine_thread = options.machine_thread;
   setup.slow_request = options.slow_request;

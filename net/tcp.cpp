@@ -59,6 +59,14 @@ class tcp_transport final : public transport {
     const auto found = all_->find(connection);
     return found && found->tls() != nullptr ? peer_name(*found->tls()) : std::string{};
   }
+  [[nodiscard]] std::vector<std::string> member_defects(
+      connection_id connection, const std::string& host) const override {
+    const auto found = all_->find(connection);
+    if (!found || found->tls() == nullptr) return {};
+    const certificates chain = verified_chain(*found->tls());
+    if (chain.empty()) return {"it has not been verified"};
+    return defects_for_member(chain, host);
+  }
   [[nodiscard]] std::vector<queue_level> queues() const override { return all_->queues(); }
 
  private:

@@ -37,7 +37,8 @@ struct tcp_options {
   /// What all accepted connections together may hold of frames that are not complete. If it is
   /// more, the connection whose frame began first is given up.
   std::size_t unfinished_bytes_max = 256U << 20U;
-  /// Null: plain TCP. Its files are watched; connections with revoked certificates are closed.
+  /// Null: plain TCP. Its files are watched; a connection is closed when the other side's
+  /// certificate is revoked or expires.
   std::shared_ptr<tls_credentials> tls = nullptr;
   /// Hears that the files were read again, or why they cannot be used. May be null.
   std::function<void(const absl::Status&)> on_reload = nullptr;

@@ -99,6 +99,7 @@ void tcp_connection::open(tcp::socket socket) {
 }
 
 void tcp_connection::begin_handshake() {
+  all_->options.tls->refresh();
   stream_ = tls_to(*all_->options.tls, dialled_.host);
   is_handshaking_ = true;
   timer_.expires_after(all_->options.connect_timeout);
@@ -116,9 +117,18 @@ void tcp_connection::end_handshake() {
 }
 
 void tcp_connection::close_if_revoked() {
-  if (tls() == nullptr || !all_->options.tls->has_revoked(*tls())) return;
+  if (tls() == nullptr || !all_->options.tls->has_revoked(verified_chain(*tls()))) return;
   finish(absl::UnauthenticatedError(
       absl::StrCat("the certificate of '", peer_name(*tls()), "' was revoked.")));
+}
+
+void tcp_connection::close_if_expired(std::int64_t now_s) {
+  if (tls() == nullptr || !has_frames_) return;
+  if (!expires_s_) expires_s_ = first_expiry_s(verified_chain(*tls()));
+  if (now_s <= *expires_s_) return;
+  // Not a refusal: the other side may have a new certificate for the next connection.
+  finish(absl::UnavailableError(
+      absl::StrCat("the certificate of '", peer_name(*tls()), "' has expired.")));
 }
 
 std::size_t tcp_connection::waiting_bytes() const {

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -55,12 +56,14 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
   void flush_all();
   void reload_credentials();
   void check_revocations();
+  void check_expiries();
 
   std::unordered_map<connection_id, std::shared_ptr<tcp_connection>> open_;
   std::vector<std::weak_ptr<tcp_connection>> dirty_;
   std::vector<std::weak_ptr<tcp_connection>> flushing_;
   connection_id last_;
   asio::steady_timer reload_;
+  tls_credentials::reloads reported_;
   std::vector<connection_id> unchecked_;  // against new revocation lists
 };
 
@@ -89,6 +92,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   void abandon();
   void flush();
   void close_if_revoked();
+  void close_if_expired(std::int64_t now_s);
   [[nodiscard]] const SSL* tls() const { return stream_->tls(); }
   [[nodiscard]] std::size_t waiting_bytes() const;
 
@@ -124,14 +128,15 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   frame_parser parser_;
   bool is_accepted_ = false;
   bool has_frames_ = false;
-  std::string writing_;      // being written: up to `written_` the kernel has it
-  std::size_t written_ = 0;  // at most writing_.size()
-  send_queue pending_;       // comes after `writing_`
-  absl::Status doom_;        // not ok: will be reported soon, nothing is sent any more
-  bool dirty_ = false;       // a flush is on its way
-  bool blocked_ = false;     // waits until the socket is writable
-  bool expecting_ = false;   // will look whether what was written has arrived
-  bool silent_ = false;      // the last look found no answer of the other machine
+  std::optional<std::int64_t> expires_s_;  // of the other side's certificate chain, since 1970
+  std::string writing_;                    // being written: up to `written_` the kernel has it
+  std::size_t written_ = 0;                // at most writing_.size()
+  send_queue pending_;                     // comes after `writing_`
+  absl::Status doom_;       // not ok: will be reported soon, nothing is sent any more
+  bool dirty_ = false;      // a flush is on its way
+  bool blocked_ = false;    // waits until the socket is writable
+  bool expecting_ = false;  // will look whether what was written has arrived
+  bool silent_ = false;     // the last look found no answer of the other machine
   bool gone_ = false;
 };
 

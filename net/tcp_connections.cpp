@@ -4,6 +4,7 @@
 
 #include <asio/post.hpp>
 
+#include <ctime>
 #include <utility>
 
 namespace atomix::net {
@@ -18,7 +19,8 @@ tcp_connections::tcp_connections(asio::io_context& loop_, const tcp_options& opt
       options(options_),
       read_buffer(read_buffer_bytes),
       unfinished(options_.unfinished_bytes_max),
-      reload_(loop_) {}
+      reload_(loop_),
+      reported_(options_.tls ? options_.tls->last_reloads() : tls_credentials::reloads{}) {}
 
 std::shared_ptr<tcp_connection> tcp_connections::add(
     connection_handler& handler, std::string remote) {
@@ -64,18 +66,34 @@ void tcp_connections::watch_credentials() {
     const auto self = weak.lock();
     if (!self || error) return;
     self->reload_credentials();
+    self->check_expiries();
     self->watch_credentials();
   });
 }
 
 void tcp_connections::reload_credentials() {
-  const auto has_changed = options.tls->refresh();
-  if (has_changed.ok() && !*has_changed) return;
-  if (options.on_reload) options.on_reload(has_changed.status());
-  if (!has_changed.ok()) return;
+  options.tls->refresh();
+  const tls_credentials::reloads before = std::exchange(reported_, options.tls->last_reloads());
+  bool has_changed = false;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    if (reported_[i].number == before[i].number) continue;
+    const bool is_repeated = reported_[i].outcome.ok() && std::exchange(has_changed, true);
+    if (options.on_reload && !is_repeated) options.on_reload(reported_[i].outcome);
+  }
+  if (!has_changed) return;
   for (const auto& [id, connection] : open_)
     unchecked_.push_back(id);
   check_revocations();
+}
+
+void tcp_connections::check_expiries() {
+  std::vector<std::shared_ptr<tcp_connection>> all;
+  all.reserve(open_.size());
+  for (const auto& [id, connection] : open_)
+    all.push_back(connection);
+  const std::int64_t now_s = std::time(nullptr);
+  for (const auto& connection : all)
+    connection->close_if_expired(now_s);
 }
 
 // One at a time: a check verifies signatures, and heartbeats must not wait for thousands of them.

@@ -2,59 +2,71 @@
 /// \file Certificate, key, authorities and revocation lists of one process, kept up to date.
 #pragma once
 
+#include "net/revocation_lists.hpp"
+#include "net/tls_identity.hpp"
 #include "net/tls_options.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 #include <openssl/types.h>
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 namespace atomix::net {
 
-/// Thread-safe.
+/// The revocation lists and the other three files change independently: an unusable certificate
+/// delays no revocation. Thread-safe. Outlives the connections that it makes.
 class tls_credentials {
  public:
-  /// One version of the files.
-  struct loaded {
-    std::shared_ptr<SSL_CTX> context;
-    std::string name;               ///< the certificate's common name
-    std::int64_t expires_s = 0;     ///< since 1970
-    std::int64_t ca_expires_s = 0;  ///< of the authority that expires first
-    bool is_stale = false;          ///< the files have changed, and cannot be used
+  /// The last attempt to read changed files. If it failed, the old ones are in use.
+  struct reload {
+    std::uint64_t number = 0;
+    absl::Status outcome;
   };
+  using reloads = std::array<reload, 2>;  ///< of the identity, and of the lists
 
-  /// Null if TLS is off. The certificate must have `name`, unless that is empty.
+  /// Null if TLS is off; `options.loaded`, if that is set.
   /// Errors: invalid_argument – which file is wrong, and why.
   [[nodiscard]] static absl::StatusOr<std::shared_ptr<tls_credentials>> open(
-      const tls_options& options, const std::string& name = {});
+      const tls_options& options);
+
+  /// From now on these belong to the member `name` at `host`. Returns warnings.
+  /// Errors: invalid_argument – the certificate has another name, or its chain is not valid.
+  [[nodiscard]] absl::StatusOr<std::vector<std::string>> use_for_member(
+      const std::string& name, const std::string& host);
 
   [[nodiscard]] tls_mode mode() const { return options_.mode.value_or(tls_mode::require); }
-  [[nodiscard]] loaded current() const;
-  /// Reads the files if they have changed; false if they have not.
-  /// Errors: as `open`, once for each change. The old files stay in use.
-  [[nodiscard]] absl::StatusOr<bool> refresh();
-  /// Whether the present lists revoke the certificate of the other side.
-  [[nodiscard]] bool has_revoked(const SSL& connection) const;
-  /// Makes the context of an HTTPS server follow these files. Client certificates are checked, but
-  /// optional. Requires: this object outlives `server`.
-  void serve(SSL_CTX& server);
+  [[nodiscard]] std::shared_ptr<const tls_identity> identity() const;
+  [[nodiscard]] reloads last_reloads() const;
+  /// Reads the files that have changed.
+  void refresh();
+  /// Whether the present lists revoke a certificate of this verified chain.
+  [[nodiscard]] bool has_revoked(const certificates& chain) const;
 
  private:
   tls_credentials() = default;
 
+  [[nodiscard]] absl::Status load_identity();
+  [[nodiscard]] absl::Status load_lists();
+
   tls_options options_;
-  mutable std::mutex mutex_;
-  loaded current_;
-  std::string stamp_;  // of the files when they were read last
+  mutable std::mutex mutex_;  // guards what is below
+  std::string host_;          // of a member; empty for a client
+  std::shared_ptr<const tls_identity> identity_;
+  revocation_lists lists_;
+  reloads reloads_;
+  std::string identity_stamp_;  // of the files when they were read last
+  std::string lists_stamp_;
+  std::int64_t tried_s_ = 0;  // when the identity was read last
 };
 
-/// The common name of the other side's verified certificate; empty if there is none.
-[[nodiscard]] std::string peer_name(const SSL& connection);
-/// Takes OpenSSL's errors of this thread, and returns the first one in words.
-[[nodiscard]] std::string take_tls_error();
+/// `options` with the files read once, for all connections that are made with the result. Files
+/// that become unusable later then do no harm. Errors: as `tls_credentials::open`.
+[[nodiscard]] absl::StatusOr<tls_options> with_files_loaded(tls_options options);
 
 }  // namespace atomix::net

@@ -3,10 +3,15 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
 namespace atomix {
+
+namespace net {
+class tls_credentials;
+}  // namespace net
 
 enum class tls_mode : std::uint8_t {
   require,  ///< connections without TLS are refused
@@ -15,11 +20,15 @@ enum class tls_mode : std::uint8_t {
 
 /// Paths of PEM files. They are read again within a second after a change. All empty: no TLS.
 struct tls_options {
-  std::string certificate = {};  ///< with its chain; its common name is this process's name
+  std::string certificate = {};  ///< with its chain; it gives this process its name
   std::string key = {};          ///< without a passphrase
   std::string ca = {};           ///< the authorities that the other side is checked against
   std::string crl = {};          ///< revocation lists; optional
   std::optional<tls_mode> mode = std::nullopt;  ///< not set: `require`, if there are files
+  /// For replicas: a certificate with this name is good for any member. Empty: each needs its own.
+  std::string shared_name = {};
+  /// Internal: the files, if they have been read already.
+  std::shared_ptr<net::tls_credentials> loaded = nullptr;
 
   [[nodiscard]] bool is_on() const {
     return mode || !certificate.empty() || !key.empty() || !ca.empty() || !crl.empty();

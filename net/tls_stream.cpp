@@ -18,7 +18,7 @@ class tls_stream final : public byte_stream {
  public:
   /// A server if `host` is null.
   tls_stream(const tls_credentials& own, const std::string* host)
-      : ssl_(SSL_new(own.current().context.get()), SSL_free) {
+      : ssl_(SSL_new(own.identity()->context.get()), SSL_free) {
     BIO* const buffers = BIO_new(buffer_method());
     ATOMIX_CHECK(ssl_ != nullptr && buffers != nullptr, "There is memory for a TLS connection.");
     BIO_set_data(buffers, this);
@@ -31,6 +31,11 @@ class tls_stream final : public byte_stream {
     // The common name is a principal, not a host.
     SSL_set_hostflags(ssl_.get(), X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
     has_failed_ = SSL_set1_host(ssl_.get(), host->c_str()) != 1;
+    // For proxies that route by name. RFC 6066 allows no IP address here.
+    if (!is_ip_address(*host)) {
+      std::string name = *host;
+      SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
+    }
     if (!has_failed_) SSL_connect(ssl_.get());
   }
 
@@ -55,7 +60,8 @@ class tls_stream final : public byte_stream {
       return absl::OkStatus();
     bytes = {};
     has_failed_ = true;
-    return absl::UnauthenticatedError("its certificate needs exactly one common name (CN).");
+    return absl::UnauthenticatedError(
+        "its certificate needs exactly one common name (CN), or none and a URI or DNS name.");
   }
 
   void encode(std::string& frames, std::string& output) override {

@@ -83,6 +83,12 @@ class transport {
   virtual void resume_accepting() {}
   /// The name in the other side's certificate, once a frame has come; empty without TLS.
   [[nodiscard]] virtual std::string principal(connection_id /*connection*/) const { return {}; }
+  /// Why the other side's certificate is not that of a member at `host`. Empty if it is one, or
+  /// without TLS. With an empty `host`, only the purposes of the certificate count.
+  [[nodiscard]] virtual std::vector<std::string> member_defects(
+      connection_id /*connection*/, const std::string& /*host*/) const {
+    return {};
+  }
   [[nodiscard]] virtual std::vector<queue_level> queues() const { return {}; }
 };
 

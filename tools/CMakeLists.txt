@@ -8,6 +8,7 @@ add_library(
   os/open_files.cpp
   cli/output.cpp
   cli/quantities.cpp
+  server/config_file.cpp
   server/server_config.cpp
   server/service_notices.cpp
   os/stop_signals.cpp
@@ -16,7 +17,7 @@ target_include_directories(atomix_command_line PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_command_line PRIVATE ATOMIX_COMMON)
 target_link_libraries(
   atomix_command_line PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json absl::status absl::statusor absl::str_format absl::time
-  PRIVATE atomix_options)
+  PRIVATE atomix_options tomlplusplus::tomlplusplus)
 atomix_compile_as(atomix_command_line program)
 
 # Servers and calls, for both programs: each links them with its own kind of the libraries.
@@ -27,9 +28,11 @@ add_library(
   atomix_serving OBJECT
   admin/admin_server.cpp
   admin/background_health.cpp
+  admin/http_port.cpp
   admin/metrics.cpp
   admin/overview.cpp
   admin/readiness.cpp
+  admin/timed_socket.cpp
   cli/call.cpp
   cli/health_watch.cpp
   cli/local_cluster.cpp

@@ -27,7 +27,7 @@ ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/bounds/",
-             "operator/disaster/", "operator/drills/", "operator/", "workload/", "scenario/", "run/", "testing/")
+             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "scenario/", "run/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),

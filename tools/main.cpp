@@ -2,6 +2,8 @@
 // The program `atomix`: servers, clients and tools in one.
 #include "actors/base/version.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -35,6 +37,9 @@ int run_program(int argc, char** argv) {
   app.set_version_flag("--version", std::string("atomix ") + version);
   app.require_subcommand(1);
   app.get_formatter()->column_width(36);
+  app.failure_message([](const CLI::App* /*app*/, const CLI::Error& error) {
+    return visible(error.what()) + "\nRun with --help for more information.\n";
+  });
   int exit_code = exit_ok;
 #define ATOMIX_ADD_COMMAND(noun) noun##_command::add_to(app, exit_code);
   ATOMIX_FOR_EACH_COMMAND(ATOMIX_ADD_COMMAND)

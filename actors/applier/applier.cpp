@@ -57,10 +57,12 @@ void publish_access(applier_self self) {
       number ? resources::access::machine_in(*s.log.table().slots().at(*number).host) : nullptr;
   // During a replay the rules may be missing, although access control is on.
   const term_t term = s.log.has_caught_up(s.role) ? s.log.reached().id.term : term_t{};
-  const std::pair now{term, rules == nullptr ? index_t{} : rules->changed()};
+  const bool is_in_log_order = s.log.rules().is_active();
+  const std::tuple now{term, rules == nullptr ? index_t{} : rules->changed(), is_in_log_order};
   if (std::exchange(s.published_access, now) == now) return;
   access_guard guard;
   guard.term = term;
+  guard.checks_events = !is_in_log_order;
   if (rules != nullptr) guard.rules = rules->current();
   self->send(s.actors.peers, guard);
   if (s.role.leads && guard.rules.are_on()) {

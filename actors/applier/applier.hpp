@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -47,7 +48,7 @@ struct applier_state {
   std::shared_ptr<decoded_snapshot> begins_with;  // until the other actors are known
   bool has_tls = false;
   std::uint64_t machine_exceptions = 0;
-  std::pair<term_t, index_t> published_access;  // term, and last change of the rules
+  std::tuple<term_t, index_t, bool> published_access;  // term, last change of the rules, version 1
 };
 
 /// What a replica's applier is made of; see `replica_setup`.

@@ -97,6 +97,8 @@ bool log_applier::needs_next_run(const raft::entry& entry) const {
   if (!table_.may_remove_any() || entry.kind != raft::entry_kind::command) return false;
   if (planted(bug::used_temporary_removed)) return false;
   const auto e = parse<log::Entry>(entry.data.view());
+  // A revocation may concern any resource.
+  if (e && e->command().resource() == resources::access::system_name) return rules_.is_active();
   const auto number = e ? directory().find(e->command().resource()) : std::nullopt;
   return number && table_.may_remove(*number);
 }
@@ -143,11 +145,18 @@ void log_applier::plan_command(command_view c, clock_mark at) {
     return output_.replies.push_back({c.session, *admitted.reply});
   // Pending: the reply follows. Forgotten: the client has it. Gap: the client sends again.
   if (admitted.verdict != resources::admission::fresh) return;
+  const access_level level = rules_.level(sessions, c);
+  if (deny_command(c, level, at.index)) return;
+  const bool is_writer = level >= access_level::write || planted(bug::reader_claims_name);
+  if (is_writer && directory.has_provisional()) claim_name(c, at.index);
   resources::command_plan plan = planner_.plan(
       directory,
       {c.resource, c.type},
       {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
       at.time);
+  if (plan.created != nullptr && !is_writer) directory.set_provisional(plan.resource, true);
+  if (plan.resource != 0 && c.type == resources::access::system_name && c.resource == c.type)
+    follow_rules(plan.work.operation.view(), at.index);
   if (plan.created != nullptr) table_.add(plan.resource, std::move(plan.created));
   if (plan.work.kind == resources::task_kind::deleted) {
     if (!tells_of_deletions_) plan.users.clear();
@@ -179,6 +188,7 @@ void log_applier::plan_close(const log::CloseSession& c, index_t index) {
   const bool by_client = !sessions().is_overdue(session);
   if (!c.let_expire() && tables_->sessions.close(session))
     return end_session({session, by_client}, index);
+  rules_.note_expiry(sessions(), session, index);
   if (c.let_expire() && tables_->sessions.let_expire(session)) sometimes(probe::session_let_go);
   output_.gone.push_back({session, false});
 }
@@ -187,8 +197,11 @@ void log_applier::end_session(gone_session gone, index_t index) {
   output_.gone.push_back(gone);
   const auto used = tables_->directory.end_session(gone.session);
   if (used.size() > 1) sometimes(probe::session_end_concerns_many);
-  for (const resource_number number : used)
+  for (const resource_number number : used) {
     table_.add_task(number, {resources::task_kind::session_closed, index, gone.session, 0, {}});
+    const auto& entry = directory().at(number);
+    if (entry.is_provisional() && entry.users.size() == 1) delete_provisional(number, index);
+  }
 }
 
 void log_applier::plan_configuration(const raft::entry& entry) {
@@ -211,6 +224,7 @@ void log_applier::use_configuration(const raft::configuration& c, index_t index)
     if (planner_.use_version(type, in_force) && !index.is_none()) upgrade(type, in_force, index);
   }
   planner_.enable_only(std::move(enabled));
+  rules_.use_version(version_in_force(c, resources::access::system_name), index);
   if (format_1::is_in_use(c)) return;
   tells_of_deletions_ = c.features.contains(feature_deletion_notices);
   snapshots_are_on_ = c.features.contains(feature_snapshots);
@@ -235,6 +249,7 @@ void log_applier::add_results(resource_results results) {
   table_.update(results.resource, results.results.next_deadline, results.state_hash);
   std::ranges::move(results.results.failures, std::back_inserter(failures_));
   budget_.measured(results.costs);
+  apply_rules_to_events(results);
   if (const auto gone = deletions_.find(results.resource); gone != deletions_.end()) {
     const index_t at = table_.busy().at(results.resource).deleted_at;
     for (const session_id user : gone->second.told)
@@ -250,6 +265,7 @@ finished_run log_applier::finish_run(const replica_role& role) {
   if (!results_.empty()) changed_ = reached_.id.index;
   results_.clear();
   commands_.clear();
+  rules_.end_run();
   finished_run done{std::exchange(output_, {}), table_.end_run(), std::exchange(failures_, {})};
   for (const resource_number number : done.deleted)
     if (!deletions_.contains(number)) tables_->directory.remove(number);
@@ -291,6 +307,9 @@ void log_applier::publish_events(const replica_role& role) {
     // Machines publish shared bytes, unless a user has written their host.
     if (e.event == resources::deletion_mark) {
       name = resources::deletion_notices_of(name);
+    } else if (rules_.is_active() && e.event.starts_with(resources::denial_mark)) {
+      name = resources::denial_notices_of(name);
+      e.shared = shared_bytes{e.event.substr(resources::denial_mark.size())};
     } else if (!e.event.empty()) {
       e.shared = shared_bytes{std::move(e.event)};
     }
@@ -334,6 +353,7 @@ void log_applier::load(decoded_snapshot& from, bool with_hashes) {
     table_.add(number, host);
     table_.update(number, host->next_deadline(), with_hashes ? host->state_hash() : 0);
   }
+  load_rules();
 }
 
 applied_output log_applier::missed_by(const resume_session& r) const {

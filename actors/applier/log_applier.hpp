@@ -7,6 +7,7 @@
 #pragma once
 
 #include "actors/applier/resource_table.hpp"
+#include "actors/applier/rule_enforcer.hpp"
 #include "actors/applier/run_budget.hpp"
 #include "actors/base/world.hpp"
 #include "actors/messages/messages.hpp"
@@ -104,6 +105,7 @@ class log_applier {
   [[nodiscard]] const std::string& name_of(resource_number number) const;
   [[nodiscard]] const resource_table& table() const { return table_; }
   [[nodiscard]] const resources::command_planner& planner() const { return planner_; }
+  [[nodiscard]] const rule_enforcer& rules() const { return rules_; }
 
  private:
   using clock_mark = resources::clock_mark;
@@ -131,7 +133,18 @@ class log_applier {
   void publish_events(const replica_role& role);
   [[nodiscard]] session_id author_of(resource_number resource, index_t event) const;
 
+  // In log_applier_rules.cpp.
+  /// Answers the command if `level` does not permit it.
+  [[nodiscard]] bool deny_command(const command_view& c, access_level level, index_t index);
+  /// For the command of a writer: a provisional resource becomes a real one, or gives way.
+  void claim_name(const command_view& c, index_t index);
+  void delete_provisional(resource_number number, index_t index);
+  void follow_rules(std::string_view operation, index_t index);
+  void apply_rules_to_events(resource_results& results);
+  void load_rules();
+
   resources::command_planner planner_;
+  rule_enforcer rules_;
   std::shared_ptr<replica_tables> tables_ = std::make_shared<replica_tables>();
   resource_table table_;
   raft::entry_id last_at_start_;
@@ -147,6 +160,7 @@ class log_applier {
   // Of the current run.
   std::vector<clock_mark> clock_;
   std::map<resource_number, deletion> deletions_;
+  std::map<resource_number, std::vector<resources::task_event>> denials_;
   std::vector<planned_command> commands_;
   std::vector<resource_results> results_;
   applied_output output_;

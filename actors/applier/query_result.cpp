@@ -29,6 +29,7 @@ resources::query_result list_resources(const resources::directory& all, const qu
   for (auto i = first; i != last && i->first.starts_with(part.prefix()); ++i) {
     if (part.limit() != 0 && std::cmp_equal(catalog.resources_size(), part.limit())) break;
     const auto& [name, type, users] = all.at(i->second);
+    if (all.at(i->second).is_provisional()) continue;
     if (type == resources::access::system_name || (q.is_visible && !q.is_visible(name))) continue;
     auto* r = catalog.add_resources();
     r->set_name(name);
@@ -46,6 +47,10 @@ query_plan plan_query(const log_applier& state, const query_order& q) {
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are answered between runs");
   if (q.type.empty() && q.operation == until_events_are_handled) return resources::query_result{};
   if (q.type.empty()) return list_resources(state.directory(), q);
+  // The gateway has checked it against earlier rules.
+  if (const absl::Status denied = state.rules().check_query(state.sessions(), q.session, q.name);
+      !denied.ok())
+    return resources::query_result{denied.code(), std::string(denied.message()), {}};
   return state.planner().plan_query(
       state.directory(), {q.name, q.type}, q.session, state.reached().time, q.operation);
 }

@@ -13,6 +13,7 @@
 #include "actors/rules/replica_start.hpp"
 #include "actors/snapshots/snapshot_keeper.hpp"
 
+#include "raft/base/permanent_error.hpp"
 #include "raft/core/message_check.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/reserve.hpp"
@@ -45,8 +46,8 @@ absl::Status check_list_is_given(
     const replica_setup& setup, const raft::opened_log& found, const log_of_members& known) {
   if (!format_1::has_created(found.made_in) || known.first || !setup.members.empty())
     return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "the list of members is empty, and ", setup.directory, " does not know them yet"));
+  return permanent(absl::InvalidArgumentError(absl::StrCat(
+      "the list of members is empty, and ", setup.directory, " does not know them yet")));
 }
 
 // The log is cut by whole segments, so a small disk needs small ones.

@@ -4,6 +4,8 @@
 #include "actors/rules/replica_setup.hpp"
 #include "actors/rules/replica_state.hpp"
 
+#include "resources/access/machine.hpp"
+
 #include "raft/base/planted.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/restored_directory.hpp"
@@ -40,20 +42,57 @@ raft::log_options log_options_of(const restored_member& as) {
   return options;
 }
 
-absl::Status copy_parts(raft::snapshot_reader& from, raft::snapshot_writer& to) {
-  for (;;) {
-    const auto part = from.next();
+using rules_host = resources::typed_machine_host<resources::access::machine>;
+
+// A machine's state follows its label. Parts are counted from the one with the shape of the tables.
+bool is_label_of_rules(
+    std::uint64_t position, const std::string& part, const resources::directory& names) {
+  if (position < 2 || position % 2 != 0) return false;
+  const std::optional<machine_label> label = decode_label(part);
+  return label && names.has(label->number)
+         && names.at(label->number).type == resources::access::system_name;
+}
+
+absl::StatusOr<resources::access::rules> read_rules(
+    raft::file_system& files, const std::string& path, const resources::directory& names) {
+  if (!names.find(resources::access::system_name)) return resources::access::rules{};
+  const auto from = raft::snapshot_reader::open(files, path);
+  if (!from.ok()) return from.status();
+  bool are_next = false;
+  for (std::uint64_t position = 0;; ++position) {
+    const auto part = (*from)->next();
+    if (!part.ok()) return part.status();
+    if (!part->has_value()) return resources::access::rules{};
+    if (rules_host host; are_next && host.load(**part)) return host.machine().current();
+    are_next = is_label_of_rules(position, **part, names);
+  }
+}
+
+// `without_rules_of` is the directory of the snapshot if its rules are to be left out; else null.
+absl::Status copy_parts(
+    raft::snapshot_reader& from,
+    raft::snapshot_writer& to,
+    const resources::directory* without_rules_of) {
+  bool are_next = false;
+  for (std::uint64_t position = 0;; ++position) {
+    auto part = from.next();
     if (!part.ok()) return part.status();
     if (!part->has_value()) return to.finish();
+    if (are_next) *part = rules_host{}.save();
     if (auto s = to.add(**part); !s.ok()) return s;
+    are_next =
+        without_rules_of != nullptr && is_label_of_rules(position, **part, *without_rules_of);
   }
 }
 
 absl::Status write_first_snapshot(
-    raft::file_system& files, raft::snapshot_reader& from, const restored_member& as) {
+    raft::file_system& files,
+    raft::snapshot_reader& from,
+    const restored_member& as,
+    const resources::directory* without_rules_of = nullptr) {
   const std::string draft = absl::StrCat(as.directory, "/restored.snapshot.new");
   const auto to = raft::snapshot_writer::create(files, draft, beginning_of(from.start(), as), true);
-  if (auto s = to.ok() ? copy_parts(from, **to) : to.status(); !s.ok()) {
+  if (auto s = to.ok() ? copy_parts(from, **to, without_rules_of) : to.status(); !s.ok()) {
     files.remove(draft).IgnoreError();  // the disk may be full
     return s;
   }
@@ -100,7 +139,10 @@ absl::StatusOr<snapshot_summary> inspect_snapshot(
   if (!tables.ok()) return tables.status();
   // The machines' states are read for their checksums only.
   if (auto whole = raft::check_snapshot(files, path); !whole.ok()) return whole.status();
+  auto rules = read_rules(files, path, (*tables)->directory);
+  if (!rules.ok()) return rules.status();
   snapshot_summary found;
+  found.rules = *std::move(rules);
   found.start = std::move((*tables)->start);
   found.bytes = (*tables)->bytes;
   found.sessions = (*tables)->sessions.size();
@@ -127,8 +169,11 @@ absl::Status restore_snapshot(
         "the log must begin behind entry ", (*from)->start().id.index.value(), ", the last one"));
   }
   if (planted(bug::unfinished_restore_starts)) return restore_identity_first(files, **from, as);
+  const auto tables =
+      as.drops_rules ? load_tables(backups, path) : std::shared_ptr<decoded_snapshot>{};
+  if (!tables.ok()) return tables.status();
   return raft::restore_directory(files, log_options_of(as), as.begins_behind, [&] {
-    return write_first_snapshot(files, **from, as);
+    return write_first_snapshot(files, **from, as, *tables ? &(*tables)->directory : nullptr);
   });
 }
 

@@ -2,6 +2,8 @@
 /// \file Snapshots outside of a cluster: what is in a file, and a new cluster that begins with it.
 #pragma once
 
+#include "resources/access/rules.hpp"
+
 #include "raft/core/entry.hpp"
 #include "raft/storage/file_system.hpp"
 
@@ -19,6 +21,7 @@ struct snapshot_summary {
   std::uint64_t bytes = 0;
   std::uint64_t sessions = 0;
   std::map<std::string, std::uint64_t> resources;  ///< how many, by type
+  resources::access::rules rules;
 };
 /// Reads all of it. Errors: data_loss – cut off or altered, with the place; failed_precondition –
 /// of another program.
@@ -47,6 +50,7 @@ struct restored_member {
   std::string cluster_uuid;  ///< of the new cluster: clients and members of the old one are refused
   /// Where its log begins: higher than any number that the old cluster has given out.
   index_t begins_behind;
+  bool drops_rules = false;
 };
 /// Makes the data directory of the only member of a new cluster, which others may join.
 /// Uses no clock and no randomness.

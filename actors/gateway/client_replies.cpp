@@ -7,6 +7,7 @@
 #include "actors/rules/session_token.hpp"
 
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/handle/denial_notice.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -44,13 +45,28 @@ void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
   if (!r.reply.result.empty()) reply->set_result(std::move(r.reply.result));
 }
 
-// Events are never skipped: a session that may not read one ends.
+// The session must end if the event may be neither delivered nor skipped.
+bool must_end_at(gateway_state& s, const attachment& a, const resources::session_event& e) {
+  if (!s.access.guard().checks_events) {
+    if (!e.resource.starts_with(resources::denial_mark)) return false;
+    return !s.clients.at(a.connection()).hears_denials
+           || resources::denial_notice::decode(e.event.view()).ends_session;
+  }
+  // A notice goes only to sessions that have used the resource, and has no content.
+  if (!s.access.guard().rules.are_on() || resources::is_deletion_notice(e.resource, e.event.view()))
+    return false;
+  return !s.access.authorize_event(s.clients.at(a.connection()).principal, e.resource);
+}
+
 void expire_denied_reader(gateway_self self, const event_for& e, const std::string& principal) {
-  const std::string resource = escaped(e.event.resource);
+  std::string_view resource = e.event.resource;
+  if (resource.starts_with(resources::denial_mark))
+    resource.remove_prefix(resources::denial_mark.size());
   expire_session(
       self,
       e.session,
-      absl::StrCat(" ends: '", escaped(principal), "' may not read '", resource, "' any more."));
+      absl::StrCat(
+          " ends: '", escaped(principal), "' may not use '", escaped(resource), "' any more."));
 }
 
 // Many large answers at once would close the connection, and delay the session's keep-alives. The
@@ -66,14 +82,9 @@ void deliver_event(gateway_self self, event_for& e) {
   auto& s = self->state;
   attachment* const a = s.sessions.find(e.session);
   if (a == nullptr || !a->receives_events()) return;
-  // A notice goes only to sessions that have used the resource, and has no content.
-  if (s.access.guard().rules.are_on()
-      && !resources::is_deletion_notice(e.event.resource, e.event.event.view())) {
-    const std::string& principal = s.clients.at(a->connection()).principal;
-    if (!s.access.authorize_event(principal, e.event.resource)) {
-      a->suspend();
-      return expire_denied_reader(self, e, principal);
-    }
+  if (must_end_at(s, *a, e.event)) {
+    a->suspend();
+    return expire_denied_reader(self, e, s.clients.at(a->connection()).principal);
   }
   wire::Event event;
   event.set_session(e.session.value());

@@ -47,6 +47,7 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
         s.setup.name, " belongs to another cluster now, which does not know this session"));
   }
   client.has_hello = true;
+  client.hears_denials = hello->hears_denials();
   send_hello(self, client.id);
   return absl::OkStatus();
 }
@@ -235,6 +236,9 @@ absl::Status query(gateway_self self, const client_connection& client, const wir
   absl::Status verdict = read_query(r, order);
   if (verdict.ok()) verdict = s.access.authorize_query(client.principal, order);
   if (!verdict.ok()) {
+    // First, so that a client whose session has ended does not take this for a missing rule.
+    if (!s.access.guard().owns({client.principal, session_id{r.session()}}))
+      respond(self, client.id).mutable_session_gone()->set_session(r.session());
     refuse_query(self, order, verdict);
     return absl::OkStatus();
   }

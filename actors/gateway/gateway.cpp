@@ -66,7 +66,14 @@ void detach_foreign_sessions(gateway_self self) {
 
 void on_access(gateway_self self, access_guard& now) {
   auto& s = self->state;
-  if (s.access.update(std::move(now))) detach_foreign_sessions(self);
+  const bool are_new = s.access.update(std::move(now));
+  if (are_new) detach_foreign_sessions(self);
+  if (are_new && !s.setup.tls) {
+    s.world.log(
+        severity::warning,
+        "the cluster has access rules and this member has no TLS, so it admits no client. Start it "
+        "with --tls-cert, --tls-key and --tls-ca, or restore the backup with --drop-rules.");
+  }
   if (s.announced.leader != s.elected.leader) on_leadership(self, s.elected);
 }
 

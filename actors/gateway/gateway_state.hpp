@@ -21,6 +21,7 @@ struct client_connection {
   std::string remote;
   std::string principal;  ///< empty without TLS
   bool has_hello = false;
+  bool hears_denials = false;
   unsigned status_requests = 0;  ///< without an answer
 };
 

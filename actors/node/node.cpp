@@ -9,6 +9,7 @@
 #include "net/wire.pb.h"
 
 #include "raft/base/fault_point.hpp"
+#include "raft/base/permanent_error.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/core/message_check.hpp"
 
@@ -323,7 +324,7 @@ node_actor::behavior_type node(
       [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
       [=](peer_greeted& p) { after_ticks(self, [&] { on_peer_hello(self, std::move(p)); }); },
       [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },
-      [=](const expelled& e) { fail(self, absl::FailedPreconditionError(e.why)); },
+      [=](const expelled& e) { fail(self, permanent(absl::FailedPreconditionError(e.why))); },
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },
       [=](snapshot_ready& ready) { after_ticks(self, [&] { use_snapshot(self, ready); }); },

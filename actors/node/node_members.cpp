@@ -6,6 +6,7 @@
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
+#include "raft/base/permanent_error.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
@@ -145,7 +146,7 @@ bool may_go_on(node_self self) {
   const raft::configuration& c = s.core->members();
   const bool is_member = s.core->is_member();
   if (s.is_member && !is_member && s.core->is_settled()) {
-    fail(self, absl::FailedPreconditionError(expelled{}.why));
+    fail(self, permanent(absl::FailedPreconditionError(expelled{}.why)));
     return false;
   }
   s.is_member = s.is_member || is_member;

@@ -38,7 +38,12 @@ absl::Status check_identity(
     const peers_state& s, net::connection_id connection, const peer_hello& hello) {
   const auto principal = certified_name(s.setup, *s.world.network, connection);
   if (!principal) return absl::OkStatus();
-  if (auto ok = check_caller_name(*principal, hello, s.roster); !ok.ok()) return ok;
+  const bool is_shared = is_shared_name(s.setup, *principal);
+  absl::Status ok = is_shared ? absl::OkStatus() : check_caller_name(*principal, hello, s.roster);
+  if (ok.ok())
+    ok = check_caller_certificate(s.setup, *s.world.network, connection, hello, s.roster);
+  // With the shared certificate, a caller could greet as any member anyway.
+  if (!ok.ok() || is_shared) return ok;
   if (was_removed(s.roster, hello)) return absl::OkStatus();  // it is refused with that reason
   if (counts_as_member(s, connection, hello)) return absl::OkStatus();
   return check_non_member(hello, s.access, s.setup.name);

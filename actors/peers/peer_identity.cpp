@@ -3,9 +3,23 @@
 
 #include "actors/base/escaped_text.hpp"
 
+#include "raft/base/planted.hpp"
+
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
 
 namespace atomix::actors {
+namespace {
+
+// Empty if the address names no host.
+std::string host_of(const std::string& address) {
+  std::string host = net::parse_address(address).value_or(net::address{}).host;
+  return host == "0.0.0.0" || host == "::" ? std::string{} : host;
+}
+
+}  // namespace
 
 std::optional<std::string> certified_name(
     const replica_setup& setup, const net::transport& network, net::connection_id connection) {
@@ -15,8 +29,16 @@ std::optional<std::string> certified_name(
   return principal;
 }
 
-absl::Status check_dialled(const std::optional<std::string>& principal, const std::string& name) {
-  if (!principal || name.empty() || *principal == name) return absl::OkStatus();
+bool is_shared_name(const replica_setup& setup, const std::string& principal) {
+  return !principal.empty() && principal == setup.shared_name;
+}
+
+absl::Status check_dialled(
+    const replica_setup& setup,
+    const std::optional<std::string>& principal,
+    const std::string& name) {
+  if (!principal || name.empty() || *principal == name || is_shared_name(setup, *principal))
+    return absl::OkStatus();
   return absl::PermissionDeniedError(
       absl::StrCat("the certificate there is that of '", escaped(*principal), "'"));
 }
@@ -33,6 +55,34 @@ absl::Status check_caller_name(
       "' cannot greet as member '",
       escaped(claimed),
       "'"));
+}
+
+absl::Status check_caller_certificate(
+    const replica_setup& setup,
+    const net::transport& network,
+    net::connection_id connection,
+    const peer_hello& hello,
+    const roster& roster) {
+  if (planted(bug::client_certificate_joins)) return absl::OkStatus();
+  // A member may be reached at another address than the one that it knows, as behind NAT.
+  std::vector<std::string> hosts{host_of(hello.address)};
+  for (const known_member& m : roster.members)
+    if (m.id == hello.id) hosts.push_back(host_of(m.address));
+  for (const member& m : setup.members)
+    if (m.name == hello.name) hosts.push_back(m.address.host);
+  std::erase(hosts, "");
+  if (hosts.empty()) hosts.emplace_back();
+  const auto fits = [&](const std::string& host) {
+    return network.member_defects(connection, host).empty();
+  };
+  if (std::ranges::any_of(hosts, fits)) return absl::OkStatus();
+  return absl::PermissionDeniedError(absl::StrCat(
+      "the certificate of '",
+      escaped(hello.name),
+      "' is not that of a member: ",
+      escaped(
+          absl::StrJoin(network.member_defects(connection, hosts.front()), ", and "),
+          sentence_bytes_max)));
 }
 
 absl::Status check_non_member(

@@ -179,7 +179,8 @@ link_effects peer_links::on_opened(net::connection_id connection, time_point now
   link* const l = find(connection);
   if (l == nullptr) return {};
   const auto principal = certified_name(setup_, *world_.network, connection);
-  if (auto ok = check_dialled(principal, l->name); !ok.ok()) return close(connection, ok, now);
+  if (auto ok = check_dialled(setup_, principal, l->name); !ok.ok())
+    return close(connection, ok, now);
   l->up_since = now;
   send_hello(*l);
   return {};

@@ -39,8 +39,7 @@ absl::Status check_command(
   if (level >= (deletes ? access_level::own : access_level::write)) return absl::OkStatus();
   const auto host = machines.make(c.type());
   const bool reads = host != nullptr && host->only_reads(c.operation());
-  if (reads && (level == access_level::read || host->undoes(c.operation())))
-    return absl::OkStatus();
+  if (resources::access::permits(level, host.get(), c.operation())) return absl::OkStatus();
   const char* const verb = reads ? "read" : "write";
   return denial(
       principal,
@@ -95,10 +94,16 @@ access_guard::verdict access_guard::authorize(
     return verdict::denied;
   }
   if (c.type() != system_name) return verdict::allowed;
-  auto change = resources::decode_as<rule_commands, resources::access::proto::Set>(c.operation());
-  if (!change) return verdict::forged;
-  change->set_by(signs ? from.principal : "");
-  c.set_operation(resources::encode_op<rule_commands>(*change));
+  namespace proto = resources::access::proto;
+  if (auto change = resources::decode_as<rule_commands, proto::Set>(c.operation())) {
+    change->set_by(signs ? from.principal : "");
+    c.set_operation(resources::encode_op<rule_commands>(*change));
+  } else if (auto clear = resources::decode_as<rule_commands, proto::Clear>(c.operation())) {
+    clear->set_by(from.principal);
+    c.set_operation(resources::encode_op<rule_commands>(*clear));
+  } else {
+    return verdict::forged;
+  }
   entry = e.SerializeAsString();
   return verdict::allowed;
 }

@@ -31,6 +31,7 @@ struct access_guard {
   /// Of the last applied entry. None: the log is not applied as far as it was before the start,
   /// so there may be rules that are not known here.
   term_t term;
+  bool checks_events = true;  ///< false: the applier has done that, in log order
 
   [[nodiscard]] bool owns(const request_origin& from) const;
   /// Errors of all three: permission_denied.

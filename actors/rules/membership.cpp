@@ -125,7 +125,8 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   drop_needless_successors(core, next);
   if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : greeted_) {
-    if (!g.is_new || core.members().members.contains(id) || !can_reach(g)) continue;
+    if (!g.is_new || core.members().members.contains(id)) continue;
+    if (!who_cannot_reach(core, g).empty()) continue;
     if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
     raft::configuration with_it = next;
     if (!admit(g, with_it).ok()) continue;

@@ -91,7 +91,7 @@ class membership {
   [[nodiscard]] raft::configuration first_configuration() const;
   [[nodiscard]] bool is_wanted_without(const std::string& name) const;
   [[nodiscard]] absl::Status admit(const peer_hello& g, raft::configuration& c) const;
-  [[nodiscard]] bool can_reach(const peer_hello& g) const;
+  [[nodiscard]] std::string who_cannot_reach(const raft::core& core, const peer_hello& g) const;
   [[nodiscard]] bool is_running(const raft::core& core, node_id member) const;
   [[nodiscard]] absl::Status check_name(const raft::core& core, const peer_hello& g) const;
   void drop_needless_successors(const raft::core& core, raft::configuration& c) const;

@@ -82,10 +82,22 @@ bool membership::is_newcomer(node_id peer) const {
   return found != greeted_.end() && found->second.is_new;
 }
 
-/// A member that the leader cannot dial would never get an entry. Older programs do not say.
-bool membership::can_reach(const peer_hello& g) const {
-  return !g.features.contains(feature_successors) || g.is_new->reached_by.contains(own_.self)
-         || planted(bug::unreachable_newcomer_admitted);
+/// The name of a member that must have dialled the newcomer and has not; else empty. One that the
+/// leader cannot dial would never get an entry. One that replaces a voter must serve the next
+/// leader too. Older programs do not say who has dialled them.
+std::string membership::who_cannot_reach(const raft::core& core, const peer_hello& g) const {
+  if (!g.features.contains(feature_successors) || planted(bug::unreachable_newcomer_admitted))
+    return {};
+  const std::set<node_id>& callers = g.is_new->reached_by;
+  if (!callers.contains(own_.self)) return own_.name;
+  const raft::configuration& c = core.members();
+  const node_id replaced = voter_of(c, holders_of(c, place_wanted_by(g, c)));
+  if (replaced.is_none()) return {};
+  for (const node_id id : c.voters) {
+    if (id == replaced || callers.contains(id) || !is_running(core, id)) continue;
+    if (offers_of(c, id).contains(feature_successors)) return c.members.at(id).name;
+  }
+  return {};
 }
 
 /// Connected, and has answered this leader lately.
@@ -127,11 +139,12 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
   }
   raft::configuration next = core.members();
   if (absl::Status taken = admit(g, next); !taken.ok()) return taken;
-  if (!can_reach(g) && now >= later(since, time_to_reach_ms)) {
+  const std::string without_connection = who_cannot_reach(core, g);
+  if (!without_connection.empty() && now >= later(since, time_to_reach_ms)) {
     return absl::UnavailableError(absl::StrCat(
         g.name,
         " is not taken in, because ",
-        own_.name,
+        without_connection,
         " cannot reach it at ",
         g.address,
         ": correct its --address, or let connections to that address through"));

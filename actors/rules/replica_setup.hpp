@@ -70,6 +70,7 @@ struct replica_setup {
   std::size_t slice_bytes = 0;  ///< of a snapshot, encoded at once; 0: follows `snapshot_bytes`
   std::size_t part_bytes = 0;   ///< of a snapshot, in one frame; 0: follows `frame_bytes_max`
   std::optional<tls_mode> tls;  ///< of the transport; none: it has no TLS
+  std::string shared_name;      ///< see `tls_options`
   std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
   /// How often a leader has the members compare a slice of their states.
   std::chrono::milliseconds compare_every{1'000};

@@ -4,6 +4,7 @@
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/space_rules.hpp"
 
+#include "raft/base/permanent_error.hpp"
 #include "raft/base/prng.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/identity.hpp"
@@ -52,7 +53,7 @@ absl::Status check_address(const membership_setup& m, bool is_recorded, const lo
       " at ",
       m.address,
       ". Give the address where they can with --address HOST:PORT; --listen may stay as it is.");
-  if (m.joins && !is_recorded) return absl::InvalidArgumentError(text);
+  if (m.joins && !is_recorded) return permanent(absl::InvalidArgumentError(text));
   log(severity::warning, text);
   return absl::OkStatus();
 }
@@ -107,13 +108,13 @@ absl::Status check_no_duplicate(
   const auto original = notes.read(note::copy);
   if (!original.ok()) return original.status();
   if (known.last && original->contains(known.last->cluster))
-    return absl::FailedPreconditionError(copy_text(setup.name, notes) + ".");
+    return permanent(absl::FailedPreconditionError(copy_text(setup.name, notes) + "."));
   const auto other = notes.read(note::duplicate);
   if (!other.ok()) return other.status();
   // A recovery makes it a cluster of its own.
   if (other->empty() || !known.last || !known.last->restored_at.is_none()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      second_cluster_text(setup.name, *other->begin(), notes) + ".");
+  return permanent(
+      absl::FailedPreconditionError(second_cluster_text(setup.name, *other->begin(), notes) + "."));
 }
 
 }  // namespace
@@ -122,11 +123,12 @@ absl::Status check_members(const replica_setup& setup) {
   std::set<std::string> names;
   for (const auto& m : setup.members) {
     if (!names.insert(m.name).second)
-      return absl::InvalidArgumentError(absl::StrCat("member '", m.name, "' is listed twice"));
+      return permanent(
+          absl::InvalidArgumentError(absl::StrCat("member '", m.name, "' is listed twice")));
   }
   if (names.empty() || names.contains(setup.name)) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("'", setup.name, "' is not in the list of members: it must name itself there"));
+  return permanent(absl::InvalidArgumentError(
+      absl::StrCat("'", setup.name, "' is not in the list of members: it must name itself there")));
 }
 
 absl::Status check_start(const world& world, const replica_setup& setup) {
@@ -135,10 +137,10 @@ absl::Status check_start(const world& world, const replica_setup& setup) {
   if (!known.ok()) return known.status();
   if (known->has_value()) return absl::OkStatus();
   if (auto s = raft::check_no_restore_began(*world.files, setup.directory); !s.ok()) return s;
-  return absl::InvalidArgumentError(absl::StrCat(
+  return permanent(absl::InvalidArgumentError(absl::StrCat(
       "the list of members is empty, and ",
       setup.directory,
-      " is no data directory yet: a new member needs the list, or members to join"));
+      " is no data directory yet: a new member needs the list, or members to join")));
 }
 
 std::string fresh_uuid(std::uint64_t seed) {

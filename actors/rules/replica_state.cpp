@@ -43,15 +43,6 @@ absl::Status malformed(const std::string& path) {
       absl::StrCat(path, ": the blocks of the snapshot are whole, but not what a replica writes"));
 }
 
-std::optional<machine_label> decode_label(const std::string& bytes) {
-  machine_label label;
-  auto usual = std::tie(label.number, label.shape);
-  if (resources::load_from(bytes, usual)) return label;
-  label = {};
-  auto longer = std::tie(label.number, label.shape, label.stayed_at.emplace());
-  return resources::load_from(bytes, longer) ? std::optional{label} : std::nullopt;
-}
-
 class state_loader {
  public:
   state_loader(
@@ -141,6 +132,15 @@ class state_loader {
 std::string encode_label(const machine_label& label) {
   std::string bytes = resources::saved(std::tie(label.number, label.shape));
   return label.stayed_at ? bytes + resources::saved(*label.stayed_at) : bytes;
+}
+
+std::optional<machine_label> decode_label(const std::string& bytes) {
+  machine_label label;
+  auto usual = std::tie(label.number, label.shape);
+  if (resources::load_from(bytes, usual)) return label;
+  label = {};
+  auto longer = std::tie(label.number, label.shape, label.stayed_at.emplace());
+  return resources::load_from(bytes, longer) ? std::optional{label} : std::nullopt;
 }
 
 std::string shape_of_tables() {

@@ -13,12 +13,12 @@
 #include "raft/storage/file_system.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
+#include <absl/container/btree_map.h>
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,7 +27,8 @@
 
 namespace atomix::actors {
 
-using machine_map = std::map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
+using machine_map =
+    absl::btree_map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
 
 /// Precedes a machine's state.
 struct machine_label {
@@ -36,6 +37,7 @@ struct machine_label {
   std::optional<resources::type_version> stayed_at = {};  ///< see `machine_host::stayed_at`
 };
 [[nodiscard]] std::string encode_label(const machine_label& label);
+[[nodiscard]] std::optional<machine_label> decode_label(const std::string& bytes);
 /// Precedes sessions and directory.
 [[nodiscard]] std::string shape_of_tables();
 

@@ -3,7 +3,7 @@
 ///
 ///     token = "principal:" principal %x00 token-of-the-client
 ///
-/// Replicas only compare tokens, so logs and snapshots keep their meaning.
+/// So logs and snapshots keep their format.
 #pragma once
 
 #include <string>
@@ -21,6 +21,11 @@ struct session_token {
     return {
         std::string(token.substr(mark.size(), end - mark.size())),
         std::string(token.substr(end + 1))};
+  }
+  [[nodiscard]] static std::string_view principal_in(std::string_view token) {
+    const std::size_t end = token.find('\0');
+    if (!token.starts_with(mark) || end == std::string_view::npos) return {};
+    return token.substr(mark.size(), end - mark.size());
   }
   [[nodiscard]] std::string encode() const { return std::string(mark) + principal + '\0' + chosen; }
 

@@ -7,6 +7,8 @@
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
 
+#include <absl/strings/strip.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -88,6 +90,7 @@ void leader_link::on_opened(std::uint64_t now) {
   enter(link_phase::awaiting_hello, now);
   wire::ClientHello hello;
   hello.set_cluster(options_.cluster);
+  hello.set_hears_denials(true);
   at_.names_cluster = search_.has_session();
   if (at_.names_cluster) hello.set_cluster_uuid(search_.cluster());
   std::string bytes;
@@ -121,16 +124,23 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   return false;
 }
 
-bool leader_link::on_closed(const absl::Status& why, std::uint64_t now) {
+leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64_t now) {
   const bool is_rejected = absl::IsUnauthenticated(why) || absl::IsPermissionDenied(why);
+  // Only a leader denies a session, and it knows the rules.
+  const bool is_refused = absl::IsUnauthenticated(why) ? search_.on_rejection(at_.server)
+                                                       : is_rejected && !search_.has_session();
+  const std::string text = escaped(std::string(why.message()), sentence_bytes_max);
+  if (is_refused) mailbox_.record_refusal({why.code(), absl::StripSuffix(text, ".")});
+  const bool is_opening = !search_.has_session() && !at_.names_cluster;
   // Retrying does not help with a server of another cluster.
   const bool is_final = absl::IsFailedPrecondition(why) || (is_rejected && ends_if_rejected_);
-  if (is_final && !search_.has_session() && !at_.names_cluster && search_.on_refusal(at_.server)) {
-    mailbox_.record_error(at_.server, escaped(std::string(why.message()), sentence_bytes_max));
-    return false;
+  const bool ends = is_refused && (options_.ends_if_refused || (is_opening && ends_if_rejected_));
+  if (ends || (is_final && is_opening && search_.on_refusal(at_.server))) {
+    mailbox_.record_error(at_.server, text);
+    return outcome::ended;
   }
   abandon(std::string(why.message()), now);
-  return true;
+  return is_refused ? outcome::refused : outcome::goes_on;
 }
 
 void leader_link::on_session_expired(std::uint64_t now) {

@@ -39,8 +39,12 @@ class leader_link {
   /// Both follow the leader. True if the connected server leads, and the session must attach.
   [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
   [[nodiscard]] bool on_leadership(const wire::Leadership& reported, std::uint64_t now);
-  /// Tries the next server. False if all servers refuse to open a session.
-  [[nodiscard]] bool on_closed(const absl::Status& why, std::uint64_t now);
+  enum class outcome : std::uint8_t {
+    goes_on,  ///< with the next server
+    refused,  ///< the same, but the cluster refuses this client: see `last_refusal` of the mailbox
+    ended,    ///< no server is tried any more
+  };
+  [[nodiscard]] outcome on_closed(const absl::Status& why, std::uint64_t now);
   void on_session_confirmed() { search_.on_session_confirmed(); }
   /// Connects again: what is still on its way belongs to the old session.
   void on_session_expired(std::uint64_t now);

@@ -98,7 +98,19 @@ bool leader_search::on_refusal(const net::address& server) {
   return std::ranges::all_of(servers_, [this](const auto& at) { return refused_by_.contains(at); });
 }
 
+bool leader_search::on_rejection(const net::address& server) {
+  rejected_by_.insert(server);
+  const auto leader = members_.find(leader_);
+  if (leader != members_.end() && leader->second == server) return true;
+  const auto rejecting =
+      std::ranges::count_if(servers_, [this](const auto& at) { return rejected_by_.contains(at); });
+  // Given servers may be few of many.
+  return 2 * static_cast<std::size_t>(rejecting) > servers_.size()
+         && 2 * rejected_by_.size() > members_.size();
+}
+
 void leader_search::on_session_confirmed() {
+  rejected_by_.clear();
   has_session_ = true;
   failures_ = 0;
 }

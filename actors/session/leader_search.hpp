@@ -38,11 +38,16 @@ class leader_search {
 
   /// Avoids a silent server until it answers or leads a later term, for a second at most.
   void suspect(const net::address& server, std::uint64_t now);
-  void on_answer(const net::address& server) { suspects_.erase(server); }
+  void on_answer(const net::address& server) {
+    suspects_.erase(server);
+    rejected_by_.erase(server);
+  }
   /// Returns the pause before the next dial, which grows with the failures in a row.
   [[nodiscard]] std::uint64_t on_failure(const net::address& server);
   /// `server` will never open a session for us. True if all the given servers have said so.
   [[nodiscard]] bool on_refusal(const net::address& server);
+  /// TLS with `server` has failed. True if it leads, or most of the given servers fail like that.
+  [[nodiscard]] bool on_rejection(const net::address& server);
   void on_session_confirmed();
   void on_session_expired();
 
@@ -65,6 +70,7 @@ class leader_search {
   std::map<node_id, net::address> members_;
   std::map<net::address, suspicion> suspects_;
   std::set<net::address> refused_by_;
+  std::set<net::address> rejected_by_;
 };
 
 }  // namespace atomix::actors

@@ -213,6 +213,7 @@ class session_proxy final : public session {
   [[nodiscard]] session_id id() const override { return mailbox_->id(); }
   [[nodiscard]] session_state state() const override { return mailbox_->state(); }
   [[nodiscard]] std::string server_errors() const override { return mailbox_->server_errors(); }
+  [[nodiscard]] absl::Status last_refusal() const override { return mailbox_->last_refusal(); }
 
  private:
   void add(session_call&& call) {

@@ -32,6 +32,8 @@ class session : public invoker {
   [[nodiscard]] virtual session_state state() const = 0;
   /// Why each server that was tried could not be used, one sentence; empty if none failed.
   [[nodiscard]] virtual std::string server_errors() const = 0;
+  /// See `client::last_refusal`.
+  [[nodiscard]] virtual absl::Status last_refusal() const = 0;
 };
 
 /// A session that is closed already: every call fails.

@@ -14,6 +14,17 @@
 #include <utility>
 
 namespace atomix::actors {
+namespace {
+
+std::string why_ended(session_state how, const absl::Status& refusal) {
+  if (!refusal.ok())
+    return "the session ended before the answer came: " + std::string(refusal.message());
+  if (how == session_state::closed) return "the session was closed before the answer came";
+  return "the session expired before the answer came: the cluster and this client were out of "
+         "touch for the session timeout, or its events were not taken";
+}
+
+}  // namespace
 
 session_lifecycle::session_lifecycle(
     net::transport& network,
@@ -77,7 +88,14 @@ void session_lifecycle::on_responses(
 
 void session_lifecycle::on_closed(
     net::connection_id connection, const absl::Status& why, std::uint64_t now) {
-  if (link_.uses(connection) && !link_.on_closed(why, now)) stop(session_state::closed);
+  if (!link_.uses(connection)) return;
+  const leader_link::outcome next = link_.on_closed(why, now);
+  if (next == leader_link::outcome::ended) {
+    if (live_) end_calls(session_state::expired);  // what it holds is lost, and not given up
+    return stop(session_state::closed);
+  }
+  if (next == leader_link::outcome::refused && is_reopening_)
+    mailbox_.take_unsent().fail(mailbox_.last_refusal());
 }
 
 void session_lifecycle::on_tick(std::uint64_t now) {
@@ -197,12 +215,9 @@ void session_lifecycle::end_calls(session_state how) {
   // Before the state: a handle that got an answer after the end would wait for events for ever.
   if (last) last->complete_held();
   const auto unsent = mailbox_.take_unsent();
+  const absl::Status refusal = mailbox_.last_refusal();
   mailbox_.set_state(how, last ? last->id() : session_id{});
-  const absl::Status why = absl::AbortedError(
-      how == session_state::closed
-          ? "the session was closed before the answer came"
-          : "the session expired before the answer came: the cluster and this client were out of "
-            "touch for the session timeout, or its events were not taken");
+  const absl::Status why = absl::AbortedError(why_ended(how, refusal));
   if (last) last->fail_unanswered(why);
   unsent.fail(why);
 }

@@ -47,8 +47,11 @@ void session_mailbox::add(session_call&& call, waker wake) {
                     && (calls_.empty() || bytes <= options_.outstanding_bytes_max);
   const bool ends = is_over_locked() || is_closing_;
   if (ends || !fits) {
+    // Not with the code of the refusal: handles repeat calls that have failed with that.
+    const absl::Status ended =
+        refusal_.ok() ? session_has_ended() : absl::FailedPreconditionError(refusal_.message());
     lock.unlock();
-    return complete_call(call.done, ends ? session_has_ended() : too_many_calls(options_));
+    return complete_call(call.done, ends ? ended : too_many_calls(options_));
   }
   calls_.push_back(std::move(call));
   calls_bytes_ = bytes;
@@ -125,6 +128,16 @@ std::string session_mailbox::server_errors() const {
   for (const auto& [server, why] : server_errors_)
     absl::StrAppend(&all, all.empty() ? "" : "; ", server.to_string(), ": ", why);
   return all;
+}
+
+absl::Status session_mailbox::last_refusal() const {
+  const std::lock_guard lock{mutex_};
+  return refusal_;
+}
+
+void session_mailbox::record_refusal(absl::Status why) {
+  const std::lock_guard lock{mutex_};
+  refusal_ = std::move(why);
 }
 
 std::vector<session_call> session_mailbox::take_calls() {
@@ -208,6 +221,7 @@ void session_mailbox::set_state(session_state next, session_id id) {
   if (state_ == next || is_over_locked()) return;
   state_ = next;
   id_ = id;
+  if (next == session_state::connected) refusal_ = absl::OkStatus();
   const auto version = ++state_version_;
   watchers.reserve(watchers_.size());
   for (const auto& [listener, each] : watchers_)

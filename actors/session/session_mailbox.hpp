@@ -56,6 +56,7 @@ class session_mailbox {
   [[nodiscard]] session_id id() const;
   [[nodiscard]] session_state state() const;
   [[nodiscard]] std::string server_errors() const;
+  [[nodiscard]] absl::Status last_refusal() const;
 
   // For the actor.
   [[nodiscard]] std::vector<session_call> take_calls();
@@ -71,6 +72,8 @@ class session_mailbox {
   /// Notifies the watchers of a change. The final state drops all listeners, and never changes.
   void set_state(session_state next, session_id id);
   void record_error(const net::address& server, std::string why);
+  /// It holds until the state is `connected` again.
+  void record_refusal(absl::Status why);
   /// Calls the `done` of each `close`. Requires: `is_over`.
   void confirm_close();
   [[nodiscard]] bool is_closing() const;
@@ -97,6 +100,7 @@ class session_mailbox {
   session_state state_ = session_state::connecting;
   std::uint64_t state_version_ = 1;
   session_id id_;
+  absl::Status refusal_;
   std::map<net::address, std::string> server_errors_;  // the latest of each server
 };
 

@@ -29,7 +29,8 @@ struct session_options {
   /// After the session has expired, open the next one: handles and listeners go on in it. False:
   /// the end is final.
   bool reopen = true;
-  bool ends_if_rejected = false;  ///< if all servers reject the certificate at the first opening
+  bool ends_if_rejected = false;  ///< if the cluster refuses this client at the first opening
+  bool ends_if_refused = false;   ///< the same at any later time
   /// Where users' callbacks run. Null, here and below: on the session's thread.
   std::shared_ptr<callback_queue> callbacks;
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run

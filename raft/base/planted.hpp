@@ -129,6 +129,12 @@ enum class bug : std::uint8_t {
   deletion_not_told,
   full_disks_take_data,
   used_temporary_removed,
+  client_certificate_joins,
+  revoked_call_goes_on,
+  rules_not_in_log_order,
+  reader_claims_name,
+  event_without_rule,
+  denied_worker_keeps_task,
 };
 
 #ifdef ATOMIX_SIMULATION

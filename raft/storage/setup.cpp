@@ -3,6 +3,7 @@
 #include "raft/storage/setup.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/permanent_error.hpp"
 #include "raft/base/planted.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/identity.hpp"
@@ -28,23 +29,23 @@ constexpr std::size_t uuid_bytes = 36;
 
 absl::Status check_owner(const log_options& o, const identity& id) {
   if (id.cluster != o.cluster) {
-    return absl::FailedPreconditionError(absl::StrCat(
+    return permanent(absl::FailedPreconditionError(absl::StrCat(
         o.directory,
         " belongs to cluster \"",
         id.cluster,
         "\", not to \"",
         o.cluster,
-        "\". Name the right data directory, or the right cluster."));
+        "\". Name the right data directory, or the right cluster.")));
   }
   if (id.node == o.node) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
+  return permanent(absl::FailedPreconditionError(absl::StrCat(
       o.directory,
       " belongs to member \"",
       id.node,
       "\", not to \"",
       o.node,
       "\". Name the right data directory: a member that takes over another's log could vote "
-      "twice."));
+      "twice.")));
 }
 
 /// Whose directory it is; sets up a new one.
@@ -131,8 +132,8 @@ void describe_repairs(
 absl::Status check_log_options(const log_options& o) {
   if (o.directory.empty()) return absl::InvalidArgumentError("The data directory has no name.");
   if (o.segment_bytes < segment_bytes_min || o.segment_bytes > segment_bytes_max) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB]."));
+    return permanent(absl::InvalidArgumentError(
+        absl::StrCat("A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB].")));
   }
   std::vector<std::string> names = o.members;
   names.insert(names.end(), {o.cluster, o.node});

@@ -39,6 +39,11 @@ future<bool> access_control::revoke(const std::string& principal, const std::str
   return allow({principal, access_level::none, prefix});
 }
 
+future<bool> access_control::clear() const {
+  return command<resources::access::machine>(
+      rules_proto::Clear{}, resources::yes_or_no<rules_proto::Changed>);
+}
+
 future<std::vector<access_rule>> access_control::list() const {
   return query<resources::access::machine>(
       rules_proto::List{},

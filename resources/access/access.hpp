@@ -22,7 +22,7 @@ enum class access_level : std::uint8_t {
 [[nodiscard]] std::string_view to_string(access_level level);
 
 struct access_rule {
-  std::string principal;  ///< the common name of a certificate
+  std::string principal;  ///< the name in a certificate
   access_level level = access_level::none;
   std::string prefix;  ///< of names of resources
 };
@@ -38,6 +38,9 @@ class access_control : private handle {
   [[nodiscard]] future<bool> allow(const access_rule& rule) const;
   /// False if there is no such rule. Errors: as `allow`.
   [[nodiscard]] future<bool> revoke(const std::string& principal, const std::string& prefix) const;
+  /// Removes all rules: every valid certificate may do everything again. False if there were none.
+  /// Errors: permission_denied – the caller is no administrator.
+  [[nodiscard]] future<bool> clear() const;
   /// By principal, then prefix.
   [[nodiscard]] future<std::vector<access_rule>> list() const;
 };

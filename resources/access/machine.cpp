@@ -6,8 +6,9 @@
 #include <utility>
 
 namespace atomix::resources::access {
+namespace {
 
-absl::Status machine::check(const proto::Set& op) const {
+absl::Status check_change(const rules& all, const proto::Set& op) {
   constexpr std::size_t text_bytes_max = 1024;
   constexpr auto own = static_cast<std::uint32_t>(access_level::own);
   const proto::Rule& rule = op.rule();
@@ -24,10 +25,10 @@ absl::Status machine::check(const proto::Set& op) const {
         "Access rules need TLS: run all servers with --tls require.");
   }
   // Checked again in log order: the gateway does not see changes that are still in flight.
-  if (!rules_.is_administrator(op.by()))
+  if (!all.is_administrator(op.by()))
     return absl::PermissionDeniedError("Only administrators may change rules.");
   const bool makes_administrator = rule.prefix().empty() && rule.level() == own;
-  if (!rules_.are_on()) {
+  if (!all.are_on()) {
     if (rule.level() == 0 || (makes_administrator && name == op.by())) return absl::OkStatus();
     return absl::FailedPreconditionError(absl::StrCat(
         "The first rule must make you an administrator: allow '",
@@ -35,22 +36,48 @@ absl::Status machine::check(const proto::Set& op) const {
         "' to own the empty prefix."));
   }
   if (makes_administrator || !rule.prefix().empty()) return absl::OkStatus();
-  for (const auto& [other, granted] : rules_.by_principal)
-    if (other != name && rules_.is_administrator(other)) return absl::OkStatus();
+  for (const auto& [other, granted] : all.by_principal)
+    if (other != name && all.is_administrator(other)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat("'", name, "' is the last administrator: add another one first."));
 }
 
-void machine::apply(commit_context& c, const proto::Set& op) {
-  if (const absl::Status valid = check(op); !valid.ok()) return c.fail(valid);
+}  // namespace
+
+absl::StatusOr<bool> change(rules& all, const proto::Set& op) {
+  if (absl::Status valid = check_change(all, op); !valid.ok()) return valid;
   const auto level = static_cast<access_level>(op.rule().level());
-  auto& granted = rules_.by_principal[op.rule().principal()];
-  proto::Changed reply;
-  reply.set_yes(std::exchange(granted[op.rule().prefix()], level) != level);
+  auto& granted = all.by_principal[op.rule().principal()];
+  const bool has_changed = std::exchange(granted[op.rule().prefix()], level) != level;
   if (level == access_level::none) granted.erase(op.rule().prefix());
-  if (granted.empty()) rules_.by_principal.erase(op.rule().principal());
-  if (reply.yes()) changed_ = c.index();
-  c.reply(reply);
+  if (granted.empty()) all.by_principal.erase(op.rule().principal());
+  return has_changed;
+}
+
+absl::StatusOr<bool> change(rules& all, const proto::Clear& op) {
+  if (!all.is_administrator(op.by()))
+    return absl::PermissionDeniedError("Only administrators may change rules.");
+  return std::exchange(all, {}).are_on();
+}
+
+bool permits(access_level level, const machine_host* sample, std::string_view operation) {
+  if (level >= (operation.empty() ? access_level::own : access_level::write)) return true;
+  const bool reads = sample != nullptr && sample->only_reads(operation);
+  return reads && (level == access_level::read || sample->undoes(operation));
+}
+
+void machine::apply(commit_context& c, const proto::Set& op) {
+  answer(c, change(rules_, op));
+}
+
+void machine::apply(commit_context& c, const proto::Clear& op) {
+  answer(c, change(rules_, op));
+}
+
+void machine::answer(commit_context& c, const absl::StatusOr<bool>& has_changed) {
+  if (!has_changed.ok()) return c.fail(has_changed.status());
+  if (*has_changed) changed_ = c.index();
+  c.reply(yes_or_no_reply<proto::Changed>(*has_changed));
 }
 
 void machine::apply(commit_context& c, const proto::Deny& op) {

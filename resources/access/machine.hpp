@@ -1,23 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machine behind `atomix::access_control`. It keeps the rules; gateways enforce them.
+/// \file The machine behind `atomix::access_control`. It keeps the rules; gateways and appliers
+/// enforce them.
 #pragma once
 
 #include "resources/access/access.pb.h"
 #include "resources/access/rules.hpp"
 #include "resources/host/machine_registry.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/versions.hpp"
+
+#include <absl/status/statusor.h>
 
 namespace atomix::resources::access {
 
 class machine {
  public:
   static constexpr std::string_view type_name = system_name;
-  using commands = op_list<proto::Set, proto::Deny>;
+  using commands = op_list<proto::Set, proto::Deny, proto::Clear>;
+  static constexpr type_version version = 1;
+  using added = op_list<added_in<1, proto::Clear>>;
   using freeing_commands = commands;  // rules can be changed at all times
   using queries = op_list<proto::List>;
   using events = op_list<>;
 
   void apply(commit_context& c, const proto::Set& op);
+  void apply(commit_context& c, const proto::Clear& op);
   static void apply(commit_context& c, const proto::Deny& op);
   void query(query_context& c, const proto::List& op) const;
   void on_session_closed(commit_context&, session_id) {}
@@ -28,11 +35,19 @@ class machine {
   [[nodiscard]] index_t changed() const { return changed_; }
 
  private:
-  [[nodiscard]] absl::Status check(const proto::Set& op) const;
+  void answer(commit_context& c, const absl::StatusOr<bool>& has_changed);
 
   rules rules_;
   index_t changed_;  // by this entry last
 };
+
+/// False if nothing has changed. Errors: as `access_control::allow`; nothing has changed.
+[[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Set& op);
+[[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Clear& op);
+
+/// Whether `level` is enough for a command to a resource. `sample` is one of its type, or null.
+[[nodiscard]] bool permits(
+    access_level level, const machine_host* sample, std::string_view operation);
 
 /// `machines` and this one, which is no part of the catalog.
 [[nodiscard]] machine_registry with_rules(machine_registry machines);

@@ -250,6 +250,7 @@ std::optional<std::uint64_t> bus::changes_not_seen() const {
       bus_proto::Unlisten{},
       [note](std::uint64_t, std::string_view) { note(); });
   if (!planted(bug::sender_keeps_old_routes)) news.on_missed(note);
+  news.on_denied([note](const absl::Status&) { note(); });
   const std::lock_guard lock{exchange_->mutex};
   std::swap(exchange_->news, news);
   return exchange_->changes;

@@ -32,6 +32,10 @@ class bus_consumer {
   /// Once the cluster has taken note. Errors: failed_precondition – the bus is not open; and as
   /// those of a refused registration. Requires: not stopped.
   [[nodiscard]] future<void> ready() const { return registration_.ready(); }
+  /// Calls `listener` if an access rule ends the registration. Requires: not stopped.
+  void on_denied(std::function<void(const absl::Status&)> listener) const {
+    registration_.on_denied(std::move(listener));
+  }
   /// No message is handled from here on, but for one that is being handled now.
   void stop() {
     registration_.cancel();

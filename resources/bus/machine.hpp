@@ -34,6 +34,7 @@ class machine {
   void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
   void query(query_context& c, const proto::GetConsumers& op) const;
   void on_session_closed(commit_context& c, session_id session);
+  void on_revoked(commit_context& /*c*/, session_id session) { closed_.insert(session); }
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& /*c*/, timer_key /*key*/) {}

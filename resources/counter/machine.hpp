@@ -15,6 +15,7 @@ namespace atomix::resources::counter {
 class machine {
  public:
   static constexpr std::string_view type_name = "counter";
+  static constexpr bool events_only_inform = true;
   using commands =
       op_list<proto::Set, proto::CompareAndSet, proto::Add, proto::Listen, proto::Unlisten>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;

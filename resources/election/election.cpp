@@ -7,6 +7,7 @@
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_observer.hpp"
+#include "resources/handle/retry_when_full.hpp"
 
 #include <cstdint>
 #include <utility>
@@ -79,7 +80,15 @@ struct election::candidacy final : resources::resource_observer {
     const auto resigned = decode_as<election_machine::events, election_proto::Resigned>(event);
     if (resigned && is_mine(resigned->candidacy())) give_up();
     const auto gone = decode_as<election_machine::events, election_proto::Deleted>(event);
-    if (!gone || !is_mine(gone->candidacy())) return;
+    if (gone && is_mine(gone->candidacy())) lose();
+  }
+  void on_denied(const resources::denial_notice& /*notice*/) override {
+    if (!id_.is_none() && epoch_.is_none()) lose();
+  }
+  void on_unseen_deletion() override {
+    if (!id_.is_none()) lose();
+  }
+  void lose() {
     end();
     lost->lose();
   }
@@ -90,10 +99,7 @@ struct election::candidacy final : resources::resource_observer {
     if (state == session_state::closed) return give_up();
     if (state != session_state::expired) return enters_again_ ? enter_again() : void();
     if (enters_again_) return;
-    if (id_.is_none() || !epoch_.is_none()) {
-      end();
-      return lost->lose();
-    }
+    if (id_.is_none() || !epoch_.is_none()) return lose();
     id_ = {};
     lost->give_up();
     enters_again_ = true;
@@ -111,9 +117,13 @@ struct election::candidacy final : resources::resource_observer {
   void on_entered_again(const absl::StatusOr<election_proto::Entered>& answer) {
     is_entering_ = false;
     if (!enters_again_) return answer.ok() ? withdraw() : void();
-    if (absl::IsUnavailable(answer.status())) return enter_again();
+    if (resources::is_without_session(answer.status())) return enter_again();
     // That session has expired too: the next state calls `enter_again`.
     if (absl::IsAborted(answer.status())) return;
+    if (absl::IsPermissionDenied(answer.status())) {
+      lost->hold({});
+      return lose();
+    }
     // Another handle of this client was faster, or there is no next session.
     if (!answer.ok()) return end();
     on_entered(*answer, entry_);

@@ -77,9 +77,10 @@ class election : public handle {
   [[nodiscard]] subscription on_change(std::function<void(const election_change&)> listener) const;
   /// Calls `listener` if the session expires while it leads by this handle or a copy: the client
   /// notices this before the cluster, so there is no other leader yet. Or if the election is
-  /// deleted while it is a candidate: without an epoch if it did not lead yet. The candidacy is
-  /// over: `run` again. If the last candidacy was lost while there was no listener, `listener` is
-  /// called at once, on this thread. It never waits for a running callback, such as `elected`.
+  /// deleted while it is a candidate, or it loses the right to write while it waits: without an
+  /// epoch if it did not lead yet. The candidacy is over: `run` again. If the last candidacy was
+  /// lost while there was no listener, `listener` is called at once, on this thread. It never waits
+  /// for a running callback, such as `elected`.
   [[nodiscard]] listening on_lost(const std::function<void(index_t epoch)>& listener) const;
 
  private:

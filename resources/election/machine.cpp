@@ -94,6 +94,12 @@ void machine::on_session_closed(commit_context&, session_id session) {
   leave(session);
 }
 
+// A leader stays: it may be in the middle of its work.
+void machine::on_revoked(commit_context&, session_id session) {
+  const auto found = candidacies_.find(session);
+  if (found != candidacies_.end() && found->second != leading_) leave(session);
+}
+
 void machine::settle(commit_context& c) {
   pass_on(c);
 }

@@ -105,8 +105,8 @@ class group : public handle {
   /// Calls `listener` after each change, in order. To track the members, read them first, and again
   /// in `on_missed`.
   [[nodiscard]] subscription on_change(std::function<void(const group_change&)> listener) const;
-  /// Calls `listener` if this member was removed by another client, with the group, or because
-  /// another one took its id during an outage.
+  /// Calls `listener` if this member was removed by another client, with the group, because it
+  /// may no longer write, or because another one took its id during an outage.
   [[nodiscard]] listening on_removed(const std::function<void(std::string id)>& listener) const;
   /// Calls `listener` if this member leads and is removed, or its session expires: the client
   /// notices that before the cluster, so there is no other leader yet. Not after `resign` or

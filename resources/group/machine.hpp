@@ -76,6 +76,7 @@ class machine {
   void query(query_context& c, const proto::GetTerm& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
   void on_session_closed(commit_context& c, session_id session);
+  void on_revoked(commit_context& /*c*/, session_id session) { closed_.insert(session); }
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);

@@ -3,6 +3,7 @@
 
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
 
 #include "raft/base/planted.hpp"
 
@@ -76,10 +77,26 @@ void group::presence::on_event(index_t at, std::string_view event) {
   if (!gone || !is_mine || gone->member() != membership_.member()) return;
   // Of an earlier membership by the same id: the answer to the next join was here first.
   if (at < index_t{membership_.joined_before()}) return;
+  end_membership();
+}
+
+void group::presence::end_membership() {
   is_member_ = joins_again_ = false;
   lost->lose();
   removed->lose();
   left();
+}
+
+void group::presence::on_denied(const resources::denial_notice& notice) {
+  if (is_member_) end_membership();
+  if (!notice.may_read) fail_messages(notice.error());
+  update_pin();
+}
+
+void group::presence::fail_messages(const absl::Status& why) {
+  // A continuation may send another message.
+  for (const auto& [message, end] : std::exchange(sent_, {}))
+    end(unknown_outcome(why));
 }
 
 void group::presence::handle(const proto_message& m) {
@@ -131,12 +148,9 @@ void group::presence::answer(const proto_reply& reply) {
 
 void group::presence::on_state(session_state state) {
   if (state == session_state::expired || state == session_state::closed) {
-    // A continuation may send another message.
-    for (const auto& [message, end] : std::exchange(sent_, {})) {
-      end(unknown_outcome(absl::AbortedError(
-          "The session ended (" + std::string(to_string(state))
-          + ") before all members had answered.")));
-    }
+    fail_messages(absl::AbortedError(
+        "The session ended (" + std::string(to_string(state))
+        + ") before all members had answered."));
   }
   if (state == session_state::closed) return left();
   if (state == session_state::expired) {
@@ -162,7 +176,7 @@ void group::presence::join_again() {
 void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
   if (!joins_again_) return answer.ok() ? withdraw() : void();
   // The outage lasts; or that session has expired too, and the next state calls `join_again`.
-  if (absl::IsUnavailable(answer.status())) return join_again();
+  if (resources::is_without_session(answer.status())) return join_again();
   if (absl::IsAborted(answer.status())) return;
   if (answer.ok()) return joined(membership_, *answer, on_message_);
   // Another member has the id now, or there is no next session.

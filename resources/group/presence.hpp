@@ -47,6 +47,9 @@ struct group::presence final : resources::resource_observer {
  private:
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
+  void on_denied(const resources::denial_notice& notice) override;
+  void end_membership();
+  void fail_messages(const absl::Status& why);
   void join_again();
   void joined_again(const absl::StatusOr<proto_joined>& answer);
   void withdraw();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/handle.hpp"
 
+#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/denial_notice.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
 namespace atomix {
@@ -8,6 +10,18 @@ namespace atomix {
 future<void> handle::remove() const {
   // An empty operation deletes the resource, whatever its machine.
   return command<void>({}, [](const absl::StatusOr<outcome>& reply) { return reply.status(); });
+}
+
+listening handle::on_denied(std::function<void(const absl::Status&)> listener) const {
+  const auto shared = std::make_shared<decltype(listener)>(std::move(listener));
+  const auto tell = [shared, queue = callbacks(), of = name()](index_t, const auto& notice) {
+    run_on(queue, [weak = std::weak_ptr{shared}, queue, of, why = notice.error()] {
+      const auto wanted = weak.lock();
+      if (!wanted) return;
+      resources::run_callback({"An on_denied listener", of, queue.get()}, [&] { (*wanted)(why); });
+    });
+  };
+  return resources::listen_for_denials(session_, name(), tell);
 }
 
 future<void> handle::events_handled() const {

@@ -44,6 +44,10 @@ class handle {
   /// for until its session ends.
   [[nodiscard]] future<void> events_handled() const;
 
+  /// Calls `listener` when this client loses the right to read the resource after it has sent a
+  /// command to it. For types whose calls wait, also when it loses the right to write.
+  [[nodiscard]] listening on_denied(std::function<void(const absl::Status&)> listener) const;
+
  protected:
   handle(std::shared_ptr<invoker> session, std::string name, std::string_view type)
       : session_(std::move(session)), resource_{std::move(name), std::string(type)} {}

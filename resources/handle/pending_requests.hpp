@@ -39,12 +39,15 @@ class pending_requests : public resource_observer {
   }
   void on_state(session_state state) override {
     if (state != session_state::expired && state != session_state::closed) return;
+    fail_all(unknown_outcome(absl::AbortedError(
+        "The session ended (" + std::string(to_string(state)) + ") " + when_ + ".")));
+  }
+  void on_denied(const denial_notice& notice) override { fail_all(notice.error()); }
+  void fail_all(const absl::Status& why) {
     unpin();
     // A continuation may call `wait` again.
-    for (const auto& [request, answer] : std::exchange(waiting_, {})) {
-      answer.set(unknown_outcome(absl::AbortedError(
-          "The session ended (" + std::string(to_string(state)) + ") " + when_ + ".")));
-    }
+    for (const auto& [request, answer] : std::exchange(waiting_, {}))
+      answer.set(why);
   }
 
  private:

@@ -31,6 +31,7 @@ template <class Machine, class Dismissed, class Begin, class End>
     if (*number == 0) *number = listener.value();  // it never changes, and other threads read it
     return encode(listener);
   };
+  operations.needs_write = !op_position<typename Machine::read_commands, Begin>::found;
   operations.is_dismissal = [](listener_id listener, std::string_view event) {
     const auto gone = decode_as<typename Machine::events, Dismissed>(event);
     return gone && gone->listener() == listener.value();

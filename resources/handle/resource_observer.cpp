@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/resource_observer.hpp"
 
+#include "resources/handle/deletion_notice.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
 #include "raft/base/check.hpp"
@@ -21,6 +22,18 @@ void resource_observer::start(const std::shared_ptr<invoker>& session, resource_
     if (const auto self = weak.lock()) self->on_state(state);
   };
   states_ = {session, session->watch_state(on_change)};
+  denials_ = listen_for_denials(session, name(), [weak](index_t, const denial_notice& notice) {
+    if (const auto self = weak.lock()) self->deny(notice);
+  });
+}
+
+void resource_observer::deny(const denial_notice& notice) {
+  const auto on_deletion = [weak = weak_from_this()](index_t, std::string_view) {
+    if (const auto self = weak.lock()) self->on_unseen_deletion();
+  };
+  if (const auto by = notice.may_read ? nullptr : session())
+    deletions_ = {by, by->listen(deletion_notices_of(name()), on_deletion)};
+  on_denied(notice);
 }
 
 void resource_observer::send_with_retry(

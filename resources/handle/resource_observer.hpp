@@ -2,6 +2,7 @@
 /// \file Base of the state that a handle shares with its copies, if it depends on events.
 #pragma once
 
+#include "resources/handle/denial_notice.hpp"
 #include "resources/handle/invoker.hpp"
 #include "resources/handle/listening.hpp"
 
@@ -29,6 +30,11 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
  protected:
   virtual void on_event(index_t at, std::string_view event) = 0;
   virtual void on_state(session_state state) = 0;
+  /// The session may no longer write, so the machine has ended what it waited for. Without
+  /// `may_read`, no further event comes.
+  virtual void on_denied(const denial_notice& notice) = 0;
+  /// The resource was deleted, and the machine's event about that may have been withheld.
+  virtual void on_unseen_deletion() {}
 
   /// The session owns this object until `unpin`, even if all handles are destroyed.
   void pin();
@@ -47,12 +53,16 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
 
  private:
+  void deny(const denial_notice& notice);
+
   std::weak_ptr<invoker> session_;
   resource_name resource_;
   std::uint64_t number_ = 0;
   listening events_;
   listening states_;
   listening pinned_;
+  listening denials_;
+  listening deletions_;  // since the right to read was lost
 };
 
 }  // namespace atomix::resources

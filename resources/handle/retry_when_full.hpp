@@ -12,6 +12,11 @@
 
 namespace atomix::resources {
 
+/// The call was not sent, because no server has opened a session. One may do so later.
+[[nodiscard]] inline bool is_without_session(const absl::Status& error) {
+  return absl::IsUnavailable(error) || absl::IsUnauthenticated(error);
+}
+
 /// Makes a call of `session`. While too many others are under way it waits for room, instead of
 /// being refused.
 inline void call_with_retry(

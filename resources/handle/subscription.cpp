@@ -3,6 +3,7 @@
 
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/handle/denial_notice.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
@@ -36,6 +37,9 @@ struct subscription::body : std::enable_shared_from_this<body> {
   listening missed_listener;
   std::shared_ptr<resources::loss_notifier<index_t>> deleted;
   listening deleted_listener;
+  listener_id denials{};
+  std::shared_ptr<resources::loss_notifier<absl::Status>> denied;
+  listening denied_listener;
 
   [[nodiscard]] bool is_cancelled() const { return has_ended; }
 
@@ -44,7 +48,15 @@ struct subscription::body : std::enable_shared_from_this<body> {
     session->forget(events);
     session->forget(states);
     if (!notices.is_none()) session->forget(notices);
+    session->forget(denials);
     unlisten();
+  }
+
+  void deny(const absl::Status& why) {
+    if (is_cancelled()) return;
+    if (!operations.needs_write || !planted(bug::denied_worker_keeps_task)) end();
+    denied->hold(why);
+    denied->lose();
   }
 
   // `has_gap`: events may have been missed before. So they may if the command has to be repeated,
@@ -80,8 +92,9 @@ struct subscription::body : std::enable_shared_from_this<body> {
   void on_reply(const absl::StatusOr<outcome>& reply, bool has_gap) {
     const absl::Status& how = reply.status();
     if (how.ok()) registered_at = reply->index;
+    if (absl::IsPermissionDenied(how)) return deny(how);
     // No session was opened in time, so no expiry follows that would cause another try.
-    if (absl::IsUnavailable(how) && !planted(bug::subscription_gives_up)) lost = true;
+    if (resources::is_without_session(how) && !planted(bug::subscription_gives_up)) lost = true;
     if (!how.ok() || !has_gap) return;
     missed->hold(++gaps);
     missed->lose();
@@ -100,6 +113,10 @@ struct subscription::body : std::enable_shared_from_this<body> {
     end();
     deleted->hold(index);
     deleted->lose();
+  }
+  void on_denial(index_t index, const resources::denial_notice& notice) {
+    if (registered_at.is_none() || index < registered_at) return;
+    if (operations.needs_write || !notice.may_read) deny(notice.error());
   }
   void notify(index_t index, std::string_view event) const {
     resources::run_callback(
@@ -129,6 +146,8 @@ subscription::subscription(
       body_->callbacks, resource.name, "An on_missed listener");
   body_->deleted = std::make_shared<resources::loss_notifier<index_t>>(
       body_->callbacks, resource.name, "An on_deleted listener");
+  body_->denied = std::make_shared<resources::loss_notifier<absl::Status>>(
+      body_->callbacks, resource.name, "An on_denied listener");
   body_->session = std::move(session);
   body_->resource = std::move(resource);
   body_->operations = std::move(operations);
@@ -147,6 +166,10 @@ subscription::subscription(
   body_->states = body_->session->watch_state([weak](session_state state) {
     if (const auto self = weak.lock()) self->on_state(state);
   });
+  body_->denials = body_->session->listen(
+      resources::denial_notices_of(body_->resource.name), [weak](index_t at, std::string_view e) {
+        if (const auto self = weak.lock()) self->on_denial(at, resources::denial_notice::decode(e));
+      });
   body_->listen(false);  // last: if the session expires under this command, `on_state` sees that
 }
 
@@ -182,6 +205,11 @@ void subscription::on_deleted(std::function<void()> listener) const {
   ATOMIX_CHECK(body_ != nullptr, "only an active subscription learns of a deletion");
   body_->deleted_listener =
       body_->deleted->listen([listener = std::move(listener)](index_t) { listener(); });
+}
+
+void subscription::on_denied(std::function<void(const absl::Status&)> listener) const {
+  ATOMIX_CHECK(body_ != nullptr, "only an active subscription learns of a denial");
+  body_->denied_listener = body_->denied->listen(std::move(listener));
 }
 
 }  // namespace atomix

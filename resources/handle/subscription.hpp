@@ -20,11 +20,12 @@ struct listen_operations {
   /// Whether an event says that the machine has dropped this listener; then it is registered again.
   /// Null: no event does.
   std::function<bool(listener_id, std::string_view event)> is_dismissal = nullptr;
+  bool needs_write = false;  ///< else read access is enough
 };
 
 /// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
 /// it listens again there: events in between are lost, and `on_missed` is called. Deleting the
-/// resource ends it too, and `on_deleted` is called.
+/// resource ends it too, and `on_deleted` is called. So does the loss of access, with `on_denied`.
 ///
 /// May be destroyed on any thread; a call of a listener that runs at that moment may still end.
 class subscription {
@@ -43,7 +44,7 @@ class subscription {
   ~subscription() { cancel(); }
 
   void cancel();
-  /// False once it is cancelled, or its resource is deleted.
+  /// False once it is cancelled, its resource is deleted, or access is denied.
   [[nodiscard]] bool is_active() const;
   /// Ready when the listener is registered: it gets every later change. Requires: not cancelled.
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. It is then
@@ -57,6 +58,9 @@ class subscription {
   /// Calls `listener` when the resource is deleted, after its last events. To go on, subscribe
   /// again. Otherwise as `on_missed`.
   void on_deleted(std::function<void()> listener) const;
+  /// Calls `listener` with the error when an access rule ends the subscription, or refuses it.
+  /// Otherwise as `on_deleted`.
+  void on_denied(std::function<void(const absl::Status&)> listener) const;
 
  private:
   struct body;

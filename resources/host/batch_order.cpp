@@ -31,7 +31,7 @@ void fire_timers(
 }
 
 bool closes_at(const task& t, index_t index) {
-  return t.kind == task_kind::session_closed && t.index == index;
+  return (t.kind == task_kind::session_closed || t.kind == task_kind::revoked) && t.index == index;
 }
 
 }  // namespace

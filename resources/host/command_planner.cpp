@@ -93,7 +93,7 @@ std::variant<resource_number, query_result> command_planner::plan_query(
   if (const auto number = names.find(target.name)) {
     const std::string& type = names.at(*number).type;
     if (type == target.type) return *number;
-    return failed_query(wrong_type(target, type));
+    if (!names.at(*number).is_provisional()) return failed_query(wrong_type(target, type));
   }
   const auto fresh = make(target.type);
   if (fresh == nullptr) return failed_query(unknown_type(target));

@@ -57,10 +57,10 @@ class command_planner {
       std::string_view operation) const;
 
   [[nodiscard]] static absl::Status missing_name();
-
- private:
+  /// A fresh resource at the version in force; null if the type is unknown.
   [[nodiscard]] std::unique_ptr<machine_host> make(std::string_view type) const;
 
+ private:
   machine_registry registry_;
   std::optional<std::set<std::string, std::less<>>> enabled_;  // none: all
   std::map<std::string, type_version, std::less<>> versions_;  // not there: the newest

@@ -31,6 +31,14 @@ void directory::note_use(resource_number number, session_id session) {
   users.insert(std::lower_bound(users.begin(), users.end(), session), session);
 }
 
+void directory::set_provisional(resource_number number, bool is_so) {
+  if (is_so) return note_use(number, session_id{});
+  if (!at(number).is_provisional()) return;
+  used_.at(session_id{}).erase(number);
+  auto& users = entries_[number].users;
+  users.erase(users.begin());
+}
+
 std::vector<resource_number> directory::end_session(session_id session) {
   const auto found = used_.find(session);
   if (found == used_.end()) return {};

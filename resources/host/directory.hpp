@@ -31,7 +31,10 @@ class directory {
   struct entry {
     std::string name;
     std::string type;
-    std::vector<session_id> users;  ///< live sessions only; ascending
+    std::vector<session_id> users;  ///< live sessions, ascending; first none, if it is provisional
+    /// It was made for a session that may only read. So it claims neither the name nor a type, and
+    /// ends with its last user.
+    [[nodiscard]] bool is_provisional() const { return !users.empty() && users.front().is_none(); }
     auto state() { return std::tie(name, type, users); }
   };
 
@@ -50,6 +53,8 @@ class directory {
   void remove(resource_number number);
   /// Records a command of `session`. Requires: the resource exists.
   void note_use(resource_number number, session_id session);
+  /// Requires: it exists.
+  void set_provisional(resource_number number, bool is_so);
   /// Forgets the session. Returns the resources that it used, in order.
   std::vector<resource_number> end_session(session_id session);
 
@@ -58,7 +63,12 @@ class directory {
   [[nodiscard]] const entry& at(resource_number number) const { return entries_.at(number); }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
   /// Sessions that have used anything.
-  [[nodiscard]] std::size_t users() const { return used_.size(); }
+  [[nodiscard]] std::size_t users() const { return used_.size() - used_.count(session_id{}); }
+  /// The resources that each session has used. Provisional ones are also listed under none.
+  [[nodiscard]] const auto& used() const { return used_; }
+  [[nodiscard]] bool has_provisional() const {
+    return !used_.empty() && used_.begin()->first.is_none() && !used_.begin()->second.empty();
+  }
   [[nodiscard]] const by_name& names() const { return names_; }
 
   auto state() { return std::tie(made_, entries_); }

@@ -34,6 +34,7 @@ enum class task_kind : std::uint8_t {
   session_closed,  ///< `session` closed or expired
   deleted,         ///< the resource was deleted: nothing comes after this
   upgraded,        ///< `version` of its type is in force from here on
+  revoked,         ///< `session` may no longer write
 };
 
 struct task {
@@ -99,6 +100,9 @@ void name_failures(query_result& result, std::string_view resource);
 [[nodiscard]] query_result unknown_operation(
     std::string_view type, std::optional<type_version> stayed_at);
 
+/// See resources/machine/revocation.hpp.
+enum class revocation_support : std::uint8_t { none, withholds_events, ends_waits };
+
 enum class operation_kind : std::uint8_t { command, query };
 
 class machine_host {
@@ -110,9 +114,9 @@ class machine_host {
 
   [[nodiscard]] virtual std::string_view type_name() const = 0;
   /// At each entry, in this order: timers that are due by its time (by deadline, then key), session
-  /// closings and what follows of them (`settle`), the command or the deletion. Malformed
-  /// operations are answered with invalid_argument. If the machine throws, the call fails with
-  /// internal and the batch goes on; only lack of memory is thrown from here.
+  /// closings, revocations and what follows of them (`settle`), the command or the deletion.
+  /// Malformed operations are answered with invalid_argument. If the machine throws, the call fails
+  /// with internal and the batch goes on; only lack of memory is thrown from here.
   [[nodiscard]] virtual batch_results run(const batch& work) = 0;
   [[nodiscard]] virtual query_result query(
       session_id session, log_time now, std::string_view operation) const = 0;
@@ -120,6 +124,9 @@ class machine_host {
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
   /// Whether read access is enough for the command: see `has_read_commands`.
   [[nodiscard]] virtual bool only_reads(std::string_view /*operation*/) const { return false; }
+  [[nodiscard]] virtual revocation_support on_revocation() const {
+    return revocation_support::none;
+  }
   /// Whether the command is accepted while space is short: see `has_freeing_commands`.
   [[nodiscard]] virtual bool only_frees(std::string_view operation) const {
     return undoes(operation) || only_reads(operation);

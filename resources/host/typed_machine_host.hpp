@@ -9,6 +9,7 @@
 #include "resources/host/timers.hpp"
 #include "resources/host/versioned_machine.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/revocation.hpp"
 #include "resources/machine/state_hash.hpp"
 #include "resources/machine/temporary.hpp"
 #include "resources/machine/versions.hpp"
@@ -69,6 +70,10 @@ class typed_machine_host final : public machine_host, private batch_target {
     return false;
   }
 
+  [[nodiscard]] revocation_support on_revocation() const override {
+    if constexpr (hears_revocations<M>) return revocation_support::ends_waits;
+    return only_informs<M> ? revocation_support::withholds_events : revocation_support::none;
+  }
   [[nodiscard]] bool only_frees(std::string_view operation) const override {
     if constexpr (has_freeing_commands<M>) {
       if (is_one_of<typename M::commands>(typename M::freeing_commands{}, operation)) return true;
@@ -219,6 +224,8 @@ class typed_machine_host final : public machine_host, private batch_target {
         return end(context);
       case task_kind::upgraded:
         return upgrade(context, next.version);
+      case task_kind::revoked:
+        return revoke(context, next.session);
     }
   }
   void apply(run_context& context, const task& command) {
@@ -247,6 +254,11 @@ class typed_machine_host final : public machine_host, private batch_target {
   void close(run_context& context, session_id session) {
     call(context, "on_session_closed", [&]<class Running>(Running& machine) {
       if constexpr (hears_closings<Running>) machine.on_session_closed(context, session);
+    });
+  }
+  void revoke(run_context& context, session_id session) {
+    call(context, "on_revoked", [&]<class Running>(Running& machine) {
+      if constexpr (hears_revocations<Running>) machine.on_revoked(context, session);
     });
   }
   void settle(run_context& context) override {

@@ -109,6 +109,10 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
         index_t{e.request()},
         absl::AbortedError("The lock was deleted while this request waited for it."));
   }
+  void on_unseen_deletion() override {
+    held_.reset();
+    lost->lose();
+  }
   void on_state(session_state state) override {
     if (state != session_state::expired && state != session_state::closed) return;
     const bool was_held = std::exchange(held_, std::nullopt).has_value();

@@ -105,6 +105,12 @@ void machine::on_session_closed(commit_context& c, session_id session) {
   holder_.reset();
 }
 
+// A holder keeps the lock: it may be in the middle of its work.
+void machine::on_revoked(commit_context& c, session_id session) {
+  if (const auto found = requests_.find(session); found != requests_.end())
+    leave(c, waiting_.find(found->second));
+}
+
 void machine::settle(commit_context& c) {
   if (!holder_) grant_next(c);
 }

@@ -38,6 +38,7 @@ class machine {
   void query(query_context& c, const proto::Check& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
   void on_session_closed(commit_context& c, session_id session);
+  void on_revoked(commit_context& c, session_id session);
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);

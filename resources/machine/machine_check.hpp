@@ -3,6 +3,7 @@
 #pragma once
 
 #include "resources/machine/machine.hpp"
+#include "resources/machine/revocation.hpp"
 #include "resources/machine/versions.hpp"
 #include "resources/state/state_check.hpp"
 
@@ -62,7 +63,7 @@ constexpr auto examine_state() {
 }
 
 struct hook_names {
-  int on_session_closed, on_timer, on_upgrade, migrate;
+  int on_session_closed, on_timer, on_upgrade, on_revoked, migrate;
 };
 template <class M>
 struct with_hook_names : std::conditional_t<std::is_final_v<M>, op_list<>, M>, hook_names {};
@@ -72,6 +73,7 @@ struct with_hook_names : std::conditional_t<std::is_final_v<M>, op_list<>, M>, h
 template <class M, class Both = with_hook_names<M>>
 inline constexpr bool has_usable_hooks =
     (hears_closings<M> || requires { &Both::on_session_closed; })
+    && (hears_revocations<M> || requires { &Both::on_revoked; })
     && (hears_timers<M> || requires { &Both::on_timer; })
     && (hears_upgrades<M> || requires { &Both::on_upgrade; });
 
@@ -108,7 +110,7 @@ constexpr bool check_machine() {
     static_assert(
         detail::has_usable_hooks<M>,
         "A hook is private, or has other parameters than on_session_closed(commit_context&, "
-        "session_id), "
+        "session_id), on_revoked(commit_context&, session_id), "
         "on_timer(commit_context&, timer_key) or on_upgrade(commit_context&).");
     return found::fault <= detail::state_fault::unordered && detail::has_handlers<M> && is_in_order
            && detail::check_earlier<M>();

@@ -22,6 +22,7 @@ namespace atomix::resources::map {
 class machine {
  public:
   static constexpr std::string_view type_name = "map";
+  static constexpr bool events_only_inform = true;
   using commands = op_list<
       proto::Put,
       proto::PutIfAbsent,

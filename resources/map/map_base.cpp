@@ -214,6 +214,7 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
         if (gone && gone->listener() == listener) made->begin();
       });
   changes.on_missed([made] { made->begin(); });
+  changes.on_denied([made](const absl::Status& why) { made->invalidate(why); });
   changes.ready().then([made](const absl::Status& follows) {
     if (follows.ok()) return made->begin();
     made->report(follows);

@@ -43,6 +43,8 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
 
   /// Reads the map from the start. What was known is forgotten.
   void begin();
+  /// Reads fail with `why` until the next `begin`.
+  void invalidate(const absl::Status& why);
   void change(const std::string& key, const std::optional<std::string>& value);
   void clear();
   /// All pages are there, or they will not be before the next `begin`.
@@ -56,7 +58,6 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   [[nodiscard]] absl::StatusOr<page> entries() const;
 
  private:
-  void invalidate(const absl::Status& why);
   /// Requires: the mutex is held.
   [[nodiscard]] absl::Status why_not_filled() const;
   void read_on(std::uint64_t reading, const std::optional<std::string>& after, std::size_t count);

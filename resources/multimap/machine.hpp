@@ -24,6 +24,7 @@ namespace atomix::resources::multimap {
 class machine {
  public:
   static constexpr std::string_view type_name = "multimap";
+  static constexpr bool events_only_inform = true;
   static constexpr type_version version = 1;
   using commands = op_list<
       proto::Put,

@@ -202,6 +202,10 @@ void machine::query(query_context& c, const proto::Scan& op) const {
 
 void machine::on_session_closed(commit_context& c, session_id session) {
   listeners_.drop(session);
+  on_revoked(c, session);
+}
+
+void machine::on_revoked(commit_context& c, session_id session) {
   for (const requests* all : {&waiting_, &ready_}) {
     for (auto i = all->begin(); i != all->end();) {
       const auto [request, of] = *i++;

@@ -34,6 +34,8 @@ class takes final : public resource_observer {
   void on_accepted(index_t request, const absl::StatusOr<outcome>& reply);
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
+  void on_denied(const denial_notice& notice) override { fail_all(notice.error()); }
+  void fail_all(const absl::Status& why);
   /// Ignores the requests of other handles.
   void end(index_t request, absl::StatusOr<element> result);
   [[nodiscard]] std::shared_ptr<call> remove(index_t request);

@@ -18,6 +18,7 @@ namespace atomix::resources::set {
 class machine {
  public:
   static constexpr std::string_view type_name = "set";
+  static constexpr bool events_only_inform = true;
   using commands = op_list<proto::Add, proto::Remove, proto::Clear, proto::Listen, proto::Unlisten>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;
   using freeing_commands = op_list<proto::Remove, proto::Clear>;

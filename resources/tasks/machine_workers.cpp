@@ -185,6 +185,19 @@ void machine::on_session_closed(commit_context&, session_id session) {
   closed_.insert(session);
 }
 
+// A worker that is in a try stays until its client has stopped that, and gives the task back.
+void machine::on_revoked(commit_context& c, session_id session) {
+  auto i = workers_.lower_bound({session, 0});
+  while (i != workers_.end() && i->first.first == session) {
+    const auto worker = i++;
+    if (!worker->second.is_none() && phase_of(worker->first) != phase::offered) continue;
+    const index_t number = remove_worker(c, worker).first;
+    if (number.is_none()) continue;
+    --tasks_[number].tries;
+    put_first(c, number);
+  }
+}
+
 // All that end are out before their tasks are given to others. The oldest task is then the first.
 // A try that ends with its session is not followed by a pause: the session's timeout was one.
 void machine::settle(commit_context& c) {

@@ -86,6 +86,10 @@ struct tasks_base::requests final : resources::pending_requests<void> {
     const index_t request{e->request() == 0 ? e->task() : e->request()};
     settle(request, e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
   }
+  // The tasks stay.
+  void on_denied(const resources::denial_notice& notice) override {
+    if (!notice.may_read) fail_all(unknown_outcome(notice.error()));
+  }
 };
 
 tasks_base::tasks_base(const std::shared_ptr<invoker>& session, const std::string& name)

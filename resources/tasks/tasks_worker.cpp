@@ -2,6 +2,7 @@
 #include "resources/tasks/tasks_worker.hpp"
 
 #include "resources/handle/background_work.hpp"
+#include "resources/handle/loss_notifier.hpp"
 #include "resources/tasks/worker_slot.hpp"
 
 #include "raft/base/check.hpp"
@@ -18,6 +19,8 @@ struct task_worker::state {
   std::vector<std::weak_ptr<background_work>> slots;     // a stopped one lives until its try ends
   std::optional<future<void>> ready;                     // until the worker stops
   std::vector<std::shared_ptr<callback_queue>> threads;
+  std::shared_ptr<resources::loss_notifier<absl::Status>> denied;
+  listening denied_listener;
 };
 
 task_worker::task_worker(
@@ -28,12 +31,20 @@ task_worker::task_worker(
     runs_on where)
     : state_(std::make_shared<state>()) {
   const auto shared_work = std::make_shared<const body>(std::move(work));
+  state_->denied = std::make_shared<resources::loss_notifier<absl::Status>>(
+      session->notices(), tasks.name, "An on_denied listener");
+  const promise<void> first_denial;
+  first_denial.get_future().then([denied = state_->denied](const absl::Status& why) {
+    if (!absl::IsPermissionDenied(why)) return;
+    denied->hold(why);
+    denied->lose();
+  });
   std::vector<future<void>> registered;
   for (std::size_t i = 0; i < std::max<std::size_t>(options.concurrency, 1); ++i) {
     const auto thread = where == runs_on::own_threads ? session->new_thread() : nullptr;
     const auto slot =
         std::make_shared<resources::tasks::worker_slot>(session, tasks, shared_work, thread);
-    registered.push_back(slot->begin());
+    registered.push_back(slot->begin(first_denial));
     session->finish_before_close(slot);
     state_->active.push_back(slot);
     state_->slots.emplace_back(slot);
@@ -53,6 +64,11 @@ future<void> task_worker::ready() const {
   const std::optional<future<void>> ready = state_ == nullptr ? std::nullopt : state_->ready;
   ATOMIX_CHECK(ready.has_value(), "only a worker that was not stopped becomes ready");
   return *ready;  // NOLINT(bugprone-unchecked-optional-access): checked above
+}
+
+void task_worker::on_denied(std::function<void(const absl::Status&)> listener) const {
+  ATOMIX_CHECK(state_ != nullptr, "only a worker that was started is denied");
+  state_->denied_listener = state_->denied->listen(std::move(listener));
 }
 
 void task_worker::stop() {

@@ -34,7 +34,8 @@ struct assigned_task {
   /// handler polls `is_ready`, or uses `then`. Otherwise it becomes ready, with ok, after the
   /// handler has returned: a continuation must not refer to the handler's local variables. Errors:
   /// deadline_exceeded – the time limit; cancelled – the task was cancelled or given back;
-  ///         aborted – the session has ended, and another worker may get the task at once.
+  ///         aborted – the session has ended; permission_denied – the worker may no longer write.
+  ///         After these two, another worker may get the task at once.
   future<void> revoked = resources::never_revoked();
 
   /// For `auto [number, tries, content] = task`.
@@ -79,6 +80,9 @@ class task_worker {
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. The worker
   ///         then starts in the next session.
   [[nodiscard]] future<void> ready() const;
+  /// Calls `listener` once if an access rule stops the worker; at once if that has happened. The
+  /// last listener given counts. Requires: it was started.
+  void on_denied(std::function<void(const absl::Status&)> listener) const;
   /// Takes no further task. Does not wait: one that is being done is finished and reported. If its
   /// handler now ends with the code `cancelled`, the task goes back, and the try does not count.
   void stop();

@@ -21,7 +21,8 @@ worker_slot::worker_slot(
     const std::shared_ptr<callback_queue>& thread)
     : by_(std::move(by)), tasks_(std::move(tasks)), work_(std::move(work)), thread_(thread) {}
 
-future<void> worker_slot::begin() {
+future<void> worker_slot::begin(promise<void> denied) {
+  denied_ = std::move(denied);
   start(by_, tasks_);
   return enlist();
 }
@@ -36,6 +37,9 @@ future<void> worker_slot::enlist() {
   };
   subscription made =
       register_for<machine, proto::Dismissed>(by_, tasks_, work, proto::StopWork{}, on_any);
+  made.on_denied([weak = std::weak_ptr{self()}](const absl::Status& why) {
+    if (const auto slot = weak.lock()) slot->stop_denied(why);
+  });
   const std::lock_guard lock{mutex_};
   std::swap(registration_, made);
   return registration_.ready();
@@ -92,6 +96,16 @@ void worker_slot::on_state(session_state state) {
   if (state == session_state::expired) withdraw_if_busy();
   if (const auto now = current())
     now->revoked.set(absl::AbortedError("The worker's session ended."));
+}
+
+// Before the registration ends, which gives the task back.
+void worker_slot::on_denied(const denial_notice& notice) {
+  if (const auto now = current()) now->revoked.set(notice.error());
+}
+
+void worker_slot::stop_denied(const absl::Status& why) {
+  if (!planted(bug::denied_worker_keeps_task)) static_cast<void>(finish());
+  denied_.set(why);
 }
 
 // The machine assigns to idle workers only, so an earlier `next_` no longer holds.

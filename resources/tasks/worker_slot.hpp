@@ -32,7 +32,8 @@ class worker_slot final : public resource_observer, public background_work {
       const std::shared_ptr<callback_queue>& thread);
 
   /// Registers with the cluster. Requires: owned by a shared pointer; called once.
-  [[nodiscard]] future<void> begin();
+  /// `denied` hears it if an access rule stops this slot.
+  [[nodiscard]] future<void> begin(promise<void> denied);
   [[nodiscard]] future<void> finish() override;
   void abandon() override;
 
@@ -46,8 +47,10 @@ class worker_slot final : public resource_observer, public background_work {
   // On the session's thread, so that a running handler does not delay them.
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
+  void on_denied(const denial_notice& notice) override;
 
   [[nodiscard]] future<void> enlist();
+  void stop_denied(const absl::Status& why);
   void withdraw_if_busy();
   void on_assigned(proto::Assigned task);
   /// Begins the next try or ends the slot, unless a try is under way.
@@ -65,6 +68,7 @@ class worker_slot final : public resource_observer, public background_work {
   std::shared_ptr<const task_worker::body> work_;  // until the last try has ended
   const std::weak_ptr<callback_queue> thread_;
   const promise<void> finished_;
+  promise<void> denied_;      // set by `begin`
   mutable std::mutex mutex_;  // guards all below
   subscription registration_;
   shared_attempt current_;

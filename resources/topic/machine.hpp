@@ -17,6 +17,7 @@ namespace atomix::resources::topic {
 class machine {
  public:
   static constexpr std::string_view type_name = "topic";
+  static constexpr bool events_only_inform = true;
   using commands = op_list<proto::Publish, proto::Listen, proto::Unlisten, proto::Prune>;
   static constexpr type_version version = 1;
   using added = op_list<added_in<1, proto::Prune>>;

@@ -16,6 +16,7 @@ namespace atomix::resources::value {
 class machine {
  public:
   static constexpr std::string_view type_name = "value";
+  static constexpr bool events_only_inform = true;
   using commands =
       op_list<proto::Set, proto::GetAndSet, proto::CompareAndSet, proto::Listen, proto::Unlisten>;
   using read_commands = op_list<proto::Listen, proto::Unlisten>;

@@ -36,6 +36,7 @@ cluster::cluster(
       programs_(options, std::move(machines)),
       properties_(f),
       audit_(f, properties_.given()) {
+  if (options.has_rules()) n.set_default_certificate({administrator_name});
   properties_.audit_by(audit_);
   properties_.know_timing(options.timing);
   properties_.know_machines({&programs_.machines(), &programs_.older_machines()});
@@ -116,6 +117,8 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.compared_bytes = options_.compared_bytes;
   setup.timing = options_.timing;
   setup.machine_thread = options_.machine_thread != 0;
+  if (options_.has_rules()) setup.tls = tls_mode::require;
+  if (setup.tls && options_.access_rules == shared_certificate) setup.shared_name = "member";
   return setup;
 }
 
@@ -181,7 +184,9 @@ void cluster::start(std::size_t replica) {
     record->clock(m.box.host(), m.box.clock_at_start(), false);
   }
   world_.note(trace_kind::fault, m.box.id(), replica, [] { return std::string{"starts"}; });
-  auto started = actors::replica_actors::start(m.box.system(), m.actor_world, setup_of(replica));
+  const actors::replica_setup setup = setup_of(replica);
+  m.box.port()->show(certificate_for(setup));
+  auto started = actors::replica_actors::start(m.box.system(), m.actor_world, setup);
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);

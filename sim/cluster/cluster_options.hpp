@@ -23,6 +23,12 @@ inline constexpr std::uint64_t finish_soon = 0;
 inline constexpr std::uint64_t finish_after_faults = 1;
 inline constexpr std::uint64_t finish_never = 2;
 
+/// The certificates of the members, in a run with access rules. The numbers are in scenario files.
+inline constexpr std::uint64_t own_certificates = 1;
+inline constexpr std::uint64_t shared_certificate = 2;
+/// The principal of the operator and of the clients of the workload.
+inline constexpr const char* administrator_name = "root";
+
 struct cluster_options {
   std::size_t replicas = 5;
   std::size_t clients = 3;
@@ -59,6 +65,7 @@ struct cluster_options {
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
   std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
+  std::uint64_t access_rules = 0;              ///< not 0: TLS, and see `rule_administrator`
   std::uint64_t storage_steps = 0;             ///< of the storage drill. 0: there is none
   std::uint64_t core_rounds = 0;               ///< of the core drill. 0: there is none
   std::uint64_t scripted_drill = 0;            ///< see `run_scripted_drill`. 0: there is none
@@ -69,6 +76,8 @@ struct cluster_options {
 
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
+  /// Tenants need all features.
+  [[nodiscard]] bool has_rules() const { return access_rules != 0 && !has_upgrade(); }
 };
 
 }  // namespace atomix::sim

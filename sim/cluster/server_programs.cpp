@@ -4,12 +4,19 @@
 #include "actors/rules/features.hpp"
 #include "sim/cluster/tiny_machines.hpp"
 
+#include "resources/access/machine.hpp"
+
 #include <absl/strings/match.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace atomix::sim {
+
+certificate certificate_for(const actors::replica_setup& setup) {
+  if (!setup.tls) return {};
+  return {setup.shared_name.empty() ? setup.name : setup.shared_name, setup.listen.host};
+}
 
 server_programs::server_programs(const cluster_options& options, program_machines machines)
     : newer_(std::move(machines.newer)),
@@ -18,6 +25,7 @@ server_programs::server_programs(const cluster_options& options, program_machine
     newer_ = with_tiny_types(std::move(newer_));
     older_ = with_tiny_types(std::move(older_));
   }
+  if (options.has_rules()) newer_ = resources::access::with_rules(std::move(newer_));
   features_ = actors::logged_features(actors::features_of(newer_));
   if (options.older_programs == 0) return;
   if (options.older_types == 0 || options.format_1 != 0) withheld_ = newest_features();

@@ -4,6 +4,7 @@
 
 #include "actors/rules/replica_setup.hpp"
 #include "sim/cluster/cluster_options.hpp"
+#include "sim/network/network.hpp"
 
 #include <optional>
 #include <set>
@@ -15,6 +16,9 @@ struct program_machines {
   resources::machine_registry newer = resources::builtin_machines();
   std::optional<resources::machine_registry> older = {};  ///< none: the same
 };
+
+/// That of a server with these options; none without TLS.
+[[nodiscard]] certificate certificate_for(const actors::replica_setup& setup);
 
 enum class program_age : std::uint8_t { newer, older };
 

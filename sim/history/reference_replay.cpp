@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/reference_replay.hpp"
 
+#include "actors/rules/session_token.hpp"
+
 #include "resources/access/machine.hpp"
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/machine/state_hash.hpp"
@@ -106,8 +108,9 @@ void reference_replay::end_session(session_id session) {
   if (alive_.erase(session) == 0) return;
   sessions_[session].ended = applied_;
   for (const auto& r : resources_) {
-    if (r->users.erase(session) != 0 && !r->deleted)
-      r->tasks.push_back({resources::task_kind::session_closed, applied_, session, 0, {}});
+    if (r->users.erase(session) == 0 || r->deleted) continue;
+    r->tasks.push_back({resources::task_kind::session_closed, applied_, session, 0, {}});
+    if (r->is_provisional && r->users.empty()) remove(*r);
   }
 }
 
@@ -155,6 +158,7 @@ void reference_replay::open(const log::OpenSession& o) {
   const log_time deadline = later(now_, timeout_ms);
   alive_[id] = {timeout_ms, o.token(), deadline, deadline};
   sessions_[id].timeout_ms = timeout_ms;
+  sessions_[id].principal = actors::session_token::principal_in(o.token());
 }
 
 // The first one that follows the last of its session counts; what comes again, or too early, does
@@ -170,44 +174,97 @@ void reference_replay::carry_out(const log::Command& c) {
 
 void reference_replay::perform(
     session_id session, const log::Command& c, reference_command& answer) {
+  const access_level level = level_of(session, c.resource());
+  if (!is_permitted(level, c)) {
+    answer.code = absl::StatusCode::kPermissionDenied;
+    return;
+  }
   resource* r = find(c.resource());
+  if (r != nullptr && r->is_provisional && level >= access_level::write) {
+    r->is_provisional = r->type != c.type();
+    if (r->is_provisional && make(c.type()) != nullptr) remove(*std::exchange(r, nullptr));
+  }
   if (r == nullptr) {
-    auto machine = c.resource().empty() ? nullptr : make(c.type());
-    if (machine == nullptr) {
-      answer.code = absl::StatusCode::kInvalidArgument;
-      return;
-    }
-    if (c.operation().empty()) return;
-    specified_machine fresh{c.resource(), std::move(machine), version_of(c.type())};
-    const bool is_undo = fresh.is_undo(c.operation());
-    note(c.resource(), fresh);
-    if (is_undo) {
-      auto results = fresh.run({applied_, now_}, {task_of(session, c)});
-      note(c.resource(), fresh);
-      answer.code = results.replies.front().code;
-      answer.result = std::move(results.replies.front().result);
-      return;
-    }
-    auto made = std::make_unique<resource>(resource{
-        .number = ++resources_made_,
-        .name = c.resource(),
-        .type = c.type(),
-        .machine = std::move(fresh),
-        .users = {},
-        .tasks = {}});
-    r = resources_.emplace_back(std::move(made)).get();
+    r = create(session, c, answer);
+    if (r == nullptr) return;
+    r->is_provisional = level < access_level::write;
   }
   if (r->type != c.type()) {
     answer.code = absl::StatusCode::kFailedPrecondition;
     return;
   }
-  if (c.operation().empty()) {
-    r->deleted = true;
-    r->tasks.push_back({resources::task_kind::deleted, applied_, {}, 0, {}});
-    return;
-  }
+  if (c.operation().empty()) return remove(*r);
   r->users.insert(session);
   r->tasks.push_back(task_of(session, c));
+  if (r->type == resources::access::system_name) change_rules(*r, answer);
+}
+
+reference_replay::resource* reference_replay::create(
+    session_id session, const log::Command& c, reference_command& answer) {
+  auto machine = c.resource().empty() ? nullptr : make(c.type());
+  if (machine == nullptr) answer.code = absl::StatusCode::kInvalidArgument;
+  if (machine == nullptr || c.operation().empty()) return nullptr;
+  specified_machine fresh{c.resource(), std::move(machine), version_of(c.type())};
+  const bool is_undo = fresh.is_undo(c.operation());
+  note(c.resource(), fresh);
+  if (is_undo) {
+    auto results = fresh.run({applied_, now_}, {task_of(session, c)});
+    note(c.resource(), fresh);
+    answer.code = results.replies.front().code;
+    answer.result = std::move(results.replies.front().result);
+    return nullptr;
+  }
+  auto made = std::make_unique<resource>(resource{
+      .number = ++resources_made_,
+      .name = c.resource(),
+      .type = c.type(),
+      .machine = std::move(fresh),
+      .users = {},
+      .tasks = {}});
+  return resources_.emplace_back(std::move(made)).get();
+}
+
+void reference_replay::remove(resource& r) {
+  r.deleted = true;
+  r.tasks.push_back({resources::task_kind::deleted, applied_, {}, 0, {}});
+}
+
+access_level reference_replay::level_of(session_id session, const std::string& name) const {
+  const char* const rules = resources::access::system_name;
+  if (name == rules || version_of(rules) == 0) return access_level::own;
+  return rules_.after(applied_, sessions_.at(session).principal, name);
+}
+
+bool reference_replay::is_permitted(access_level level, const log::Command& c) const {
+  if (level == access_level::own) return true;
+  const auto sample = make(c.type());
+  if (sample == nullptr) return true;  // it fails for that reason
+  if (c.operation().empty()) return false;
+  if (level == access_level::write) return true;
+  return sample->only_reads(c.operation())
+         && (level == access_level::read || sample->undoes(c.operation()));
+}
+
+// The machine of the rules says whether it takes the change.
+void reference_replay::change_rules(resource& r, const reference_command& c) {
+  namespace proto = resources::access::proto;
+  using commands = resources::access::machine::commands;
+  run(r);
+  if (c.code != absl::StatusCode::kOk) return;
+  const auto op = resources::decode_as<commands, proto::Set>(c.operation);
+  if (!op) return rules_.clear(applied_);
+  const proto::Rule& rule = op->rule();
+  rules_.set(applied_, {rule.principal(), static_cast<access_level>(rule.level()), rule.prefix()});
+  for (const auto& each : resources_) {
+    for (const session_id user : each->deleted ? std::set<session_id>{} : each->users) {
+      const reference_session& s = sessions_.at(user);
+      const std::string principal = s.let_go ? "" : s.principal;
+      const access_level now = rules_.after(applied_, principal, each->name);
+      if (each.get() == &r || now >= access_level::write) continue;
+      if (now < rules_.before(applied_, principal, each->name))
+        each->tasks.push_back({resources::task_kind::revoked, applied_, user, 0, {}});
+    }
+  }
 }
 
 std::unique_ptr<resources::machine_host> reference_replay::make(const std::string& type) const {
@@ -270,7 +327,9 @@ void reference_replay::publish(session_id to, reference_event event) {
 resources::query_result reference_replay::list(const std::string& name) const {
   std::map<std::string, std::string> types;
   for (const auto& r : resources_)
-    if (!r->deleted && (name.empty() || name == r->name)) types[r->name] = r->type;
+    if (!r->deleted && !r->is_provisional && r->type != resources::access::system_name
+        && (name.empty() || name == r->name))
+      types[r->name] = r->type;
   log::Catalog there;
   for (const auto& [each, type] : types) {
     log::Catalog::Resource& listed = *there.add_resources();
@@ -293,7 +352,7 @@ resources::query_result reference_replay::query(
   };
   if (resource* const r = find(name)) {
     if (r->type == type) return ask(r->machine);
-    return {absl::StatusCode::kFailedPrecondition, {}, {}};
+    if (!r->is_provisional) return {absl::StatusCode::kFailedPrecondition, {}, {}};
   }
   auto made = make(type);
   if (made == nullptr) return {absl::StatusCode::kInvalidArgument, {}, {}};

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/rules/core_observer.hpp"
+#include "sim/history/reference_rules.hpp"
 #include "sim/resources/specified_machine.hpp"
 
 #include "resources/host/machine_host.hpp"
@@ -45,6 +46,7 @@ struct reference_event {
 
 struct reference_session {
   std::uint64_t timeout_ms = 0;
+  std::string principal;                    ///< empty without TLS
   std::vector<reference_command> commands;  ///< by sequence - 1
   std::vector<reference_event> events;
   index_t ended;                  ///< none: lives
@@ -83,6 +85,7 @@ class reference_replay {
     std::string sentence;
   };
   [[nodiscard]] const std::optional<disagreement>& disagrees() const { return disagrees_; }
+  [[nodiscard]] const reference_rules& rules() const { return rules_; }
   /// Every session that ever was.
   [[nodiscard]] const std::map<session_id, reference_session>& sessions() const {
     return sessions_;
@@ -106,6 +109,7 @@ class reference_replay {
     std::vector<resources::task> tasks;  // of the present entry
     std::uint64_t hash_share = 0;
     bool deleted = false;
+    bool is_provisional = false;  // only readers have used it
   };
 
   void turn_on(const std::set<std::string>& features);
@@ -117,6 +121,14 @@ class reference_replay {
   void open(const log::OpenSession& o);
   void carry_out(const log::Command& c);
   void perform(session_id session, const log::Command& c, reference_command& answer);
+  /// Null: the command has its answer already.
+  [[nodiscard]] resource* create(
+      session_id session, const log::Command& c, reference_command& answer);
+  void remove(resource& r);
+  /// `own` while the rules are not enforced in log order.
+  [[nodiscard]] access_level level_of(session_id session, const std::string& name) const;
+  [[nodiscard]] bool is_permitted(access_level level, const log::Command& c) const;
+  void change_rules(resource& r, const reference_command& c);
   [[nodiscard]] resources::task task_of(session_id session, const log::Command& c) const;
   [[nodiscard]] bool touch(session_id session);
   void grant_grace();
@@ -133,6 +145,7 @@ class reference_replay {
   std::map<session_id, live_session> alive_;
   std::map<session_id, reference_session> sessions_;
   std::vector<std::unique_ptr<resource>> resources_;  // in the order in which they were made
+  reference_rules rules_;
   std::uint64_t resources_made_ = 0;
   std::uint64_t hash_of_resources_ = 0;
   index_t applied_;

@@ -76,6 +76,7 @@ net::connection_id network::dial(
   made->ends[0].owner = &owner;
   made->ends[0].process = owner.process_;
   made->ends[0].host = owner.host_;
+  made->ends[0].shown = owner.shown_;
   made->ends[0].handler = &handler;
   made->ends[0].is_dialling = true;
   connections_.push_back(std::move(made));
@@ -119,6 +120,7 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
   accepted.owner = listening->second.owner;
   accepted.process = accepted.owner->process_;
   accepted.host = to;
+  accepted.shown = accepted.owner->shown_;
   accepted.handler = listening->second.handler;
   accepted.is_new = true;
   dialled->next_delivery = world_.now() + back;
@@ -287,6 +289,21 @@ void endpoint::send(net::connection_id connection, std::string frames) {
 
 void endpoint::close(net::connection_id connection) {
   if (!detached_) network_.close(*this, connection);
+}
+
+std::string endpoint::principal(net::connection_id connection) const {
+  const network::end_ref end = network::ref_of(connection);
+  return network_.find_open(end) == nullptr ? std::string{}
+                                            : network_.find(end.other())->shown.name;
+}
+
+std::vector<std::string> endpoint::member_defects(
+    net::connection_id connection, const std::string& host) const {
+  if (principal(connection).empty()) return {};
+  const certificate& other = network_.find(network::ref_of(connection).other())->shown;
+  if (other.host.empty()) return {"it is not for servers"};
+  if (!host.empty() && host != other.host) return {"it is not for " + host};
+  return {};
 }
 
 void endpoint::pause_accepting() {

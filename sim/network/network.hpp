@@ -32,6 +32,12 @@ namespace atomix::sim {
 
 class endpoint;
 
+/// What a certificate says. Nothing is encrypted or signed.
+struct certificate {
+  std::string name;       ///< empty: there is none
+  std::string host = {};  ///< where it is good for a server; empty: it is for clients only
+};
+
 struct network_counts {
   std::uint64_t frames_lost = 0;
   std::uint64_t frames_repeated = 0;
@@ -67,6 +73,8 @@ class network {
   /// has anything to say it stays like that.
   [[nodiscard]] bool is_greeting_lost(host_id one, host_id other, node_id meant) const;
 
+  /// For all endpoints that are attached from now on.
+  void set_default_certificate(certificate shown) { default_certificate_ = std::move(shown); }
   /// That process may refuse others, and be refused.
   void expect_refusals(process_id process) { refusable_.insert(process); }
   /// `watcher` sees each `ServerHello` that arrives, and the host where it does.
@@ -94,6 +102,7 @@ class network {
     endpoint* owner = nullptr;  // null: closed, or its process is gone
     process_id process;
     host_id host = 0;
+    certificate shown;
     net::connection_handler* handler = nullptr;
     net::frame_parser parser;
     std::string outgoing;  // leaves at the end of the present moment
@@ -176,6 +185,7 @@ class network {
   std::set<std::uint64_t> half_open_;                     // numbers of connections
   std::set<host_id> gaps_;
   std::set<process_id> refusable_;
+  certificate default_certificate_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;
   std::function<void(host_id, host_id, const net::frame&)> on_snapshot_frame_;
   std::map<std::string, listener> listeners_;
@@ -187,7 +197,7 @@ class network {
 class endpoint final : public net::transport {
  public:
   endpoint(network& n, host_id host, process_id process)
-      : network_(n), host_(host), process_(process) {}
+      : network_(n), host_(host), process_(process), shown_(n.default_certificate_) {}
 
   absl::StatusOr<net::address> listen(
       const net::address& local, net::connection_handler& handler) override;
@@ -197,6 +207,12 @@ class endpoint final : public net::transport {
   void close(net::connection_id connection) override;
   void pause_accepting() override;
   void resume_accepting() override;
+  [[nodiscard]] std::string principal(net::connection_id connection) const override;
+  [[nodiscard]] std::vector<std::string> member_defects(
+      net::connection_id connection, const std::string& host) const override;
+
+  /// On its later connections.
+  void show(certificate own) { shown_ = std::move(own); }
 
   /// The names of all hosts that it has dialled.
   [[nodiscard]] const std::set<std::string>& dialled() const { return dialled_; }
@@ -211,6 +227,7 @@ class endpoint final : public net::transport {
   network& network_;
   host_id host_;
   process_id process_;
+  certificate shown_;
   bool detached_ = false;
   std::set<std::string> dialled_;
 };

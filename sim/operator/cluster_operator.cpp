@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/cluster_operator.hpp"
 
+#include "sim/operator/access/rule_administrator.hpp"
 #include "sim/operator/disaster/disaster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 #include "sim/operator/mistakes/older_snapshot.hpp"
@@ -19,6 +20,9 @@ cluster_operator::cluster_operator(const operator_parts& parts, const history& b
     disk_use_.stepped(step);
     memory_use_.stepped(step);
   });
+  if (!context_.cluster.options().has_rules()) return;
+  context_.world.after(
+      0, process_id{}, [this] { rules_ = std::make_unique<rule_administrator>(context_); });
 }
 
 cluster_operator::~cluster_operator() {
@@ -95,6 +99,8 @@ void cluster_operator::after_calm() {
   admin_.await_answers();
   changes_.await_members();
   upgrade_.await_finish();
+  if (rules_ != nullptr) rules_->finish();
+  rules_.reset();
   // If faults interrupted the first download, the operator tries again.
   if (const auto leader = context_.cluster.leader();
       backup_ && backup_->media() == nullptr && leader) {

@@ -19,6 +19,8 @@
 
 namespace atomix::sim {
 
+class rule_administrator;
+
 class cluster_operator final : public fault_operator {
  public:
   /// `book` has the calls of the run's clients.
@@ -56,6 +58,7 @@ class cluster_operator final : public fault_operator {
   stray_servers strays_{context_, admin_};
   foreign_servers foreigners_{context_};
   operator_client client_{context_};
+  std::unique_ptr<rule_administrator> rules_;  // null in a run without rules
   bool monitors_ = false;
   std::optional<fault> maintenance_;
   std::optional<fault> late_keep_alive_;

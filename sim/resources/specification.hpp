@@ -54,6 +54,12 @@ class specification {
     expire();
   }
   virtual void end_sessions(const std::set<session_id>& sessions) = 0;
+  /// In place of `end_sessions`, at an entry that takes the right to write from `revoked`.
+  void revoke(const std::set<session_id>& ended, std::set<session_id> revoked) {
+    revoked_ = std::move(revoked);
+    end_sessions(ended);
+    revoked_.clear();
+  }
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
   /// The version of the type that is in force; at first the newest.
@@ -86,6 +92,8 @@ class specification {
  protected:
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] log_time now() const { return now_; }
+  /// During `end_sessions`: it gets nothing more.
+  [[nodiscard]] bool is_revoked(session_id session) const { return revoked_.contains(session); }
   [[nodiscard]] resources::type_version version() const { return version_; }
 
   void publish(session_id to, std::string event) { events_.push_back({to, std::move(event)}); }
@@ -143,6 +151,7 @@ class specification {
   log_time now_;
   resources::type_version version_ = resources::newest_version;
   bool is_temporary_ = false;
+  std::set<session_id> revoked_;
   std::vector<specified_event> events_;
 };
 

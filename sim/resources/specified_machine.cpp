@@ -98,10 +98,12 @@ specified_machine::done specified_machine::specified(
   done all;
   specification_->enter(mark.index, mark.time);
   std::set<session_id> ended;
+  std::set<session_id> revoked;
   for (const task& t : tasks) {
     if (t.kind == task_kind::session_closed) ended.insert(t.session);
+    if (t.kind == task_kind::revoked) revoked.insert(t.session);
   }
-  if (!ended.empty()) specification_->end_sessions(ended);
+  if (!ended.empty() || !revoked.empty()) specification_->revoke(ended, std::move(revoked));
   if (const task* const c = command_of(tasks)) {
     const std::string_view operation = c->operation.view();
     all.answer = version_ < first_version_with(resource_.type, operation)

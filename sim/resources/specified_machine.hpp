@@ -28,7 +28,8 @@ class specified_machine {
       std::unique_ptr<resources::machine_host> machine,
       resources::type_version version = resources::newest_version);
 
-  /// One entry; at most one of `tasks` is no end of a session, and that is the last one.
+  /// One entry; at most one of `tasks` is neither the end of a session nor a revocation, and
+  /// that is the last one.
   [[nodiscard]] resources::batch_results run(
       resources::clock_mark mark, std::vector<resources::task> tasks);
   /// Whether a command only takes back what an earlier one did, see `resources::has_undo`.

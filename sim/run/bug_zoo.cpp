@@ -124,6 +124,12 @@ constexpr zoo_entry zoo_entries[] = {
     {"M114", bug::deletion_not_told, 1, "deletion-not-told", "a listener does not learn that its resource is deleted", "", {}},
     {"M115", bug::full_disks_take_data, 2, "full-disks-take-data", "a cluster takes data until its disks are full, and nothing can be deleted", "", {}},
     {"M116", bug::used_temporary_removed, 2, "used-temporary-removed", "whether a temporary lock is removed depends on how the log is cut into runs", "", {}},
+    {"M117", bug::client_certificate_joins, 1, "client-certificate-joins", "a client's certificate with a member's name is taken for that member's", "", {}},
+    {"M118", bug::revoked_call_goes_on, 1, "revoked-call-goes-on", "a call that waits is served after its rule was revoked", "", {}},
+    {"M119", bug::rules_not_in_log_order, 2, "rules-not-in-log-order", "a command that is in flight behind a revocation takes effect", "", {}},
+    {"M120", bug::reader_claims_name, 1, "reader-claims-name", "a reader creates a resource, and so fixes its type", "", {}},
+    {"M121", bug::event_without_rule, 2, "event-without-rule", "a listener gets events after its rule was revoked", "", {}},
+    {"M122", bug::denied_worker_keeps_task, 2, "denied-worker-keeps-task", "a worker whose rule was revoked never gives its task back", "", {}},
 };
 // clang-format on
 

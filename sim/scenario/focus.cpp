@@ -90,6 +90,14 @@ const std::vector<focus_recipe>& focus_recipes() {
        .moments = {event_published, event_published, time_written_when_idle, session_expired,
                    session_close_begins, saved_before_change, snapshot_taken, bus_message_arrives},
        .strikes = {client_cut, clients_cut, client_paused, killed, client_reset, client_reset}},
+      // Runs of each other focus have rules now and then.
+      {.name = "rules", .share = 0, .replicas = {1, 3, 3, 3, 5}, .clients = {1, 2, 3},
+       .causes = {{client_cut, 4'000}, {isolated_leader, 1'500}, {killed, 1'500, leader},
+                  {isolated, 3'000}, {blackout, 300}, {transferred_leader, 1'500}, {emptied_disk, 300},
+                  {removed_member, 500}, {replaced_member, 500}},
+       .moments = {event_published, session_expired, session_reattaches, snapshot_taken,
+                   snapshot_installed, election_won},
+       .strikes = {client_cut, client_reset, isolated_leader, power_loss}},
   };
   // clang-format on
   return all;
@@ -228,7 +236,7 @@ void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::s
 }
 
 void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
-  if (focus == run_focus::snapshots || focus == run_focus::one_type)
+  if (focus == run_focus::snapshots || focus == run_focus::one_type || focus == run_focus::rules)
     drawn.snapshot_bytes = std::uint64_t{256} << chance.below(5);
   // The log is cut by whole segments.
   if (focus == run_focus::snapshots) drawn.segment_bytes = segment_bytes_min;

@@ -24,6 +24,7 @@ enum class run_focus : std::uint8_t {
   snapshots,  ///< snapshots are written, sent and installed
   sessions,   ///< sessions open, move and end
   one_type,   ///< many calls to one type of resource
+  rules,      ///< access rules are revoked under waiting calls; only on request
 };
 
 [[nodiscard]] std::string_view to_string(run_focus focus);

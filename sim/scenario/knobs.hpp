@@ -54,6 +54,7 @@ void each_knob(Options& o, Visit visit) {
   visit("compare_ms", o.compare_ms);
   visit("compared_bytes", o.compared_bytes);
   visit("machine_thread", o.machine_thread);
+  visit("access_rules", o.access_rules);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

@@ -188,6 +188,21 @@ void draw_beginning(
   if (may_be_old || limits.has_upgrade) draw_finish(w.chance_for("finish"), drawn.cluster);
 }
 
+/// A server with a new name needs a rule to join, unless all members share a certificate.
+void draw_access_rules(prng chance, scenario& drawn) {
+  if (drawn.focus == run_focus::rules) {
+    drawn.cluster.format_1 = drawn.cluster.older_programs = drawn.cluster.older_types = 0;
+    drawn.cluster.rollbacks = 0;
+  } else if (!chance.chance(1, 5) || drawn.cluster.has_upgrade()) {
+    return;
+  }
+  const bool has_newcomers = std::ranges::any_of(drawn.faults.faults, [](const fault& f) {
+    return f.kind == fault_kind::removed_member || needs_operator(f.kind);
+  });
+  const bool shares = has_newcomers || chance.chance(1, 4);
+  drawn.cluster.access_rules = shares ? shared_certificate : own_certificates;
+}
+
 /// Runs with a fault-free window get no focus: its faults would fill the window.
 run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet) {
   if (limits.focus) return *limits.focus;
@@ -303,6 +318,7 @@ scenario draw_scenario(scenario_limits limits) {
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs, drawn);
+  if (!own_programs) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))

@@ -37,8 +37,8 @@ class Versions(unittest.TestCase):
 
     def test_features(self):
         features = found(r' feature_\w+ =\s+"(.*)"', "actors/**/*.hpp")
-        for name in names_in(TYPES):
-            for newest in found(r"static constexpr \w+ version = (\d+);", f"resources/{name}/machine.hpp"):
+        for name in (*names_in(TYPES), "$access"):
+            for newest in found(r"static constexpr \w+ version = (\d+);", f"resources/{name.lstrip('$')}/machine.hpp"):
                 features += [f"version {number} of {name}" for number in range(1, int(newest) + 1)]
         self.assertCountEqual(features, names_in(FEATURES), REMEDY)
 

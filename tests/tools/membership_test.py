@@ -63,7 +63,7 @@ class Membership(unittest.TestCase):
         for name in ("n1", "n2"):
             done = self.cluster.call("member", "remove", name)
             self.assertEqual((done.stdout, done.stderr, done.returncode), (name + "\n", "", 0))
-            self.assertEqual(self.cluster.processes[name].wait(), 1)
+            self.assertEqual(self.cluster.processes[name].wait(), 2)
             self.assertIn("removed from the cluster", self.cluster.log(name))
         self.wait_for("n3", "n4", "n5")
         result = json.loads(watcher.line_with('"errors"'))

@@ -96,7 +96,7 @@ class Mistakes(unittest.TestCase):
     def test_a_second_cluster_stops_and_stays_stopped(self):
         self.grow_and_empty_the_founder()
         for _ in range(2):
-            self.assertEqual(self.serve("n1", "--cluster", f"n1={self.at(1)}").wait(PATIENCE), 1)
+            self.assertEqual(self.serve("n1", "--cluster", f"n1={self.at(1)}").wait(PATIENCE), 2)
             self.assertIn("start it with --no-new-cluster", self.log("n1"))
         self.assertNotIn("listens at", self.log("n1"))
 
@@ -127,7 +127,7 @@ class Mistakes(unittest.TestCase):
         self.serve("n3", "--cluster", self.listed())
         self.survives_one()
         for _ in range(2):
-            self.assertEqual(self.serve("c3", "--cluster", f"n1={self.at(1)},n3={self.at(6)}", name="n3").wait(PATIENCE), 1)
+            self.assertEqual(self.serve("c3", "--cluster", f"n1={self.at(1)},n3={self.at(6)}", name="n3").wait(PATIENCE), 2)
             self.assertIn("this data directory is a copy", self.log("c3"))
         self.assertNotIn("listens at", self.log("c3"))
         self.goes_on_without("n2")
@@ -142,7 +142,7 @@ class Mistakes(unittest.TestCase):
             shutil.rmtree(self.directory / name)
         self.three()
         self.serve("n4", "--address", self.at(4))
-        self.assertEqual([self.servers[name].wait(PATIENCE) for name in ("n1", "n2", "n3")], [1, 1, 1])
+        self.assertEqual([self.servers[name].wait(PATIENCE) for name in ("n1", "n2", "n3")], [2, 2, 2])
         self.assertIn("has founded a new cluster", self.log("n1"))
 
     def test_a_removal_does_not_count_on_a_member_that_has_just_stopped(self):
@@ -181,7 +181,7 @@ class Mistakes(unittest.TestCase):
         for i in (1, 3):  # the leader's name, and a follower's
             self.serve(f"twin{i}", "--address", self.at(3 + i), "--join", self.at(2), name=f"n{i}")
         for i in (1, 3):
-            self.assertEqual(self.servers[f"twin{i}"].wait(PATIENCE), 1)
+            self.assertEqual(self.servers[f"twin{i}"].wait(PATIENCE), 2)
             self.assertIn(f"the member n{i} is running at {self.at(i)}", self.log(f"twin{i}"))
         self.goes_on_without("n2")
 
@@ -241,7 +241,7 @@ class Mistakes(unittest.TestCase):
         learner = self.serve("n4", "--address", link.to(self.ports[4]), "--listen", self.at(4), "--join", self.at(1))
         until(lambda: "n4" in dict(self.members()), "it is taken in")
         self.assertEqual(self.call("member", "remove", "n4").stdout, "n4\n")
-        self.assertEqual(learner.wait(PATIENCE), 1)
+        self.assertEqual(learner.wait(PATIENCE), 2)
         self.assertIn("removed from the cluster", self.log("n4"))
         self.assertEqual(self.log("n1").count("n4 (catching up)"), 1)
 

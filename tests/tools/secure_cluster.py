@@ -27,19 +27,27 @@ default_crl_days = 30
 copy_extensions = copy
 policy = names
 [names]
-commonName = supplied
+commonName = optional
+organizationName = optional
+[point]
+issuingDistributionPoint = critical, @where
+[where]
+fullname = URI:http://crl.invalid/1
+[delta]
+2.5.29.27 = critical,DER:02:01:01
 """
 
 
 class Authority:
     """A CA in a folder: ca.crt, ca.crl, and NAME.crt with NAME.key."""
 
-    def __init__(self, cleanup):
+    def __init__(self, cleanup, name=None, parent=None, days=30):
         self.folder = Path(tempfile.mkdtemp(prefix="atomix-ca-"))
         cleanup(shutil.rmtree, self.folder)
         (self.folder / "ca.cnf").write_text(SETTINGS)
         (self.folder / "index").touch()
-        self.openssl("req", "-x509", *NEW_KEY, "-subj", f"/CN={self.folder.name}", "-keyout", "ca.key", "-out", "ca.crt")
+        self.openssl("req", "-x509", *NEW_KEY, "-subj", f"/CN={name or self.folder.name}", "-keyout", "ca.key", "-out", "ca.crt",
+                     "-days", str(days), *(("-CA", parent.folder / "ca.crt", "-CAkey", parent.folder / "ca.key") if parent else ()))
         self.ca("-gencrl", "-out", "ca.crl")
 
     def openssl(self, *arguments):
@@ -48,14 +56,22 @@ class Authority:
     def ca(self, *arguments):
         self.openssl("ca", "-config", "ca.cnf", "-batch", "-notext", *arguments)
 
-    def issue(self, name, *validity, host="IP:127.0.0.1"):
-        self.openssl("req", *NEW_KEY, "-subj", f"/CN={name}", "-addext", f"subjectAltName={host}", "-keyout", f"{name}.key",
-                     "-out", "request")
+    def issue(self, name, *validity, host="IP:127.0.0.1", subject=None, usage="serverAuth,clientAuth"):
+        self.openssl("req", *NEW_KEY, "-subj", subject or f"/CN={name}", "-addext", f"subjectAltName={host}", "-addext",
+                     f"extendedKeyUsage={usage}", "-keyout", f"{name}.key", "-out", "request")
         self.ca("-in", "request", "-out", f"{name}.crt", *validity)
 
     def revoke(self, name):
         self.ca("-revoke", f"{name}.crt")
-        self.ca("-gencrl", "-out", "next.crl")
+        self.publish(self.list())
+
+    def list(self, *options):
+        """A new revocation list, as PEM."""
+        self.ca("-gencrl", "-out", "next.crl", *options)
+        return (self.folder / "next.crl").read_bytes()
+
+    def publish(self, lists):
+        (self.folder / "next.crl").write_bytes(lists)
         os.rename(self.folder / "next.crl", self.folder / "ca.crl")
 
     def files(self, name):
@@ -80,8 +96,8 @@ class Authority:
 class SecureCluster(Cluster):
     """Members with TLS (`mode` None: without) and an admin port. Calls are made as "root" unless they say `by`."""
 
-    def __init__(self, cleanup, members=3, mode="require", admin="", flags=()):
-        self.authority, self.mode, self.admin_prefix = Authority(cleanup), mode, admin
+    def __init__(self, cleanup, members=3, mode="require", admin="", flags=(), authority=None):
+        self.authority, self.mode, self.admin_prefix = authority or Authority(cleanup), mode, admin
         self.admin, self.cleanup = {}, cleanup
         super().__init__(members, flags)
         cleanup(self.close)

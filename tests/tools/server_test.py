@@ -56,9 +56,9 @@ class Start(unittest.TestCase):
         server.line_with("listens")
         server.signal(signal.SIGTERM)
         self.assertEqual(server.wait(), 0)
-        self.refuse(*self.arguments, "--cluster-name", "other", code=1, saying="atomix")
+        self.refuse(*self.arguments, "--cluster-name", "other", code=2, saying="atomix")
         other = [a.replace("a=127", "b=127") if a != "a" else "b" for a in self.arguments]
-        self.refuse(*other, code=1, saying="member")
+        self.refuse(*other, code=2, saying="member")
 
     def stop_with_data(self):
         """Starts, stores a value, and stops."""
@@ -98,9 +98,9 @@ class Start(unittest.TestCase):
         self.refuse(*self.arguments, "--no-such", code=2, saying="--no-such")
         self.refuse(*self.arguments, "--election-timeout", "4", code=2, saying="250ms")
         self.refuse(*self.arguments, "--segment-size", "huge", code=2, saying="64MiB")
-        self.refuse(*self.arguments, "--heartbeat", "390ms", code=1, saying="heartbeat")
-        self.refuse("server", "--id", "z", *self.arguments[3:], code=1, saying="z")
-        self.refuse("server", "--id", "a", "--cluster", "a=nonsense", "--data", self.path("a"), code=1, saying="nonsense")
+        self.refuse(*self.arguments, "--heartbeat", "390ms", code=2, saying="heartbeat")
+        self.refuse("server", "--id", "z", *self.arguments[3:], code=2, saying="z")
+        self.refuse("server", "--id", "a", "--cluster", "a=nonsense", "--data", self.path("a"), code=2, saying="nonsense")
 
     def test_flag_before_environment_before_file_before_default(self):
         config = self.path("atomix.toml")

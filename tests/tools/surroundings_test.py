@@ -71,7 +71,7 @@ class Surroundings(unittest.TestCase):
         for name, cluster in ((latin1, "atomix"), ("a", latin1)):
             done = call("server", "--id", name, "--cluster", f"{name}=127.0.0.1:{port}", "--data", self.path("x"),
                         "--cluster-name", cluster)
-            self.assertEqual(done.returncode, 1)
+            self.assertEqual(done.returncode, 2)
             self.assertIn(r"'caf\xe9' is not UTF-8", done.stderr)
             self.assertFalse(os.path.exists(self.path("x")))
         done = call("value", "get", "v", "--connect", f"127.0.0.1:{port}", "--cluster-name", latin1)

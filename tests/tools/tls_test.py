@@ -53,7 +53,9 @@ class Tls(unittest.TestCase):
             self.refused(plain.call("value", "get", "v", env=cluster.authority.env("root")), "does not use TLS")
             self.refused(plain.call("value", "get", "v", "--tls", "require"), "needs a certificate")
         cluster.authority.issue("n1", host="DNS:elsewhere.invalid")
+        cluster.restart("n1")
         until(lambda: "mismatch" in cluster.call("value", "get", "v").stderr, "the address is checked")
+        self.assertIn("it lacks the subject alternative name 127.0.0.1", cluster.log("n1"))
 
     def test_versions(self):
         cluster = SecureCluster(self.addCleanup, members=1)
@@ -84,7 +86,7 @@ class Tls(unittest.TestCase):
         raw.send(PEER_HELLO, {1: b"atomix", 3: b"n2"})
         self.assertIn(b"'alice' cannot greet as member 'n2'", raw.receive(REFUSAL))
         self.refused(call("server", "--id", "n9", "--cluster", f"n9=127.0.0.1:{free_ports(1)[0]}", "--data",
-                          cluster.directory + "/n9", *cluster.authority.flags("alice")), "common name is 'alice', not 'n9'")
+                          cluster.directory + "/n9", *cluster.authority.flags("alice")), "name is 'alice', not 'n9'")
         cluster.kill("n3")
         cluster.process("server", "--id", "alice", "--cluster", f"alice=127.0.0.1:{cluster.ports['n3']}", "--data",
                         cluster.directory + "/alice", by="alice")

@@ -7,15 +7,17 @@
 #include "net/tcp_lookup.hpp"
 #include "net/tls_credentials.hpp"
 
+#include "raft/base/permanent_error.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
 #include <httplib.h>
 
 #include <atomic>
-#include <future>
 #include <mutex>
 
 #include "tools/admin/background_health.hpp"
+#include "tools/admin/http_port.hpp"
 #include "tools/admin/metrics.hpp"
 #include "tools/admin/overview.hpp"
 #include "tools/admin/page.hpp"
@@ -58,8 +60,7 @@ struct admin_server::parts {
   background_health scraped_health{[this] {
     return ask_all();
   }};
-  std::unique_ptr<httplib::Server> http;
-  std::future<void> serving;
+  std::unique_ptr<http_port> http;
 
   [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
     const replica* const running = member;
@@ -133,36 +134,14 @@ struct admin_server::parts {
   }
 
   void make_server() {
-    const auto set_up_tls = [this](SSL_CTX& context) {
-      tls->serve(context);
-      return true;
-    };
-    http = tls ? std::make_unique<httplib::SSLServer>(set_up_tls)
-               : std::make_unique<httplib::Server>();
-    // The default lets a second process share the port.
-    http->set_socket_options([](int socket) {
-      const int on = 1;
-      ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    });
-    // An idle connection holds one of a few threads.
-    http->set_keep_alive_max_count(1).set_keep_alive_timeout(1).set_read_timeout(2);
-    http->set_tcp_nodelay(true);
-    http->set_default_headers(
-        {{"Cache-Control", "no-store"},
-         {"X-Content-Type-Options", "nosniff"},
-         {"Content-Security-Policy",
-          "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; "
-          "connect-src 'self'; img-src data:; frame-ancestors 'none'"}});
-    // Before routing, so that no body is ever read.
-    http->set_pre_routing_handler([this](const Request& in, Response& out) {
-      // Else the library compresses with Brotli at its slowest level, and builds any number of
-      // ranges.
-      auto& editable = const_cast<Request&>(in);
-      editable.headers.erase("Accept-Encoding");
-      editable.ranges.clear();
-      serve(in, out);
-      return httplib::Server::HandlerResponse::Handled;
-    });
+    httplib::Headers defaults{
+        {"Cache-Control", "no-store"},
+        {"X-Content-Type-Options", "nosniff"},
+        {"Content-Security-Policy",
+         "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; "
+         "connect-src 'self'; img-src data:; frame-ancestors 'none'"}};
+    http = std::make_unique<http_port>(
+        tls, std::move(defaults), [this](const Request& in, Response& out) { serve(in, out); });
   }
 };
 
@@ -171,13 +150,9 @@ admin_server::admin_server(const replica_options& options) : parts_(std::make_un
 }
 
 admin_server::~admin_server() {
-  if (!parts_->serving.valid()) return;
   parts_->own_health.stop();
   parts_->cluster_health.stop();
-  // `stop` does nothing before the server's thread runs.
-  while (!parts_->http->is_running())
-    if (parts_->serving.wait_for(std::chrono::milliseconds{1}) == std::future_status::ready) return;
-  parts_->http->stop();
+  parts_->http.reset();
 }
 
 void admin_server::watch(const replica& member) {
@@ -191,27 +166,21 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
   absl::ConsumePrefix(&place, ":");
   const bool has_host = place.find_first_not_of("0123456789") != absl::string_view::npos;
   const auto address = net::parse_address(absl::StrCat(has_host ? "" : "127.0.0.1:", place));
-  if (!address.ok())
-    return absl::InvalidArgumentError(absl::StrCat("--admin: ", address.status().message()));
+  if (!address.ok()) {
+    return permanent(
+        absl::InvalidArgumentError(absl::StrCat("--admin: ", address.status().message())));
+  }
   p.address = *address;
   p.is_on_loopback = net::is_loopback(address->host);
-  if (wants_tls || !p.is_on_loopback) {
-    auto tls = net::tls_credentials::open(p.options.tls, p.options.name);
-    if (!tls.ok()) return tls.status();
-    p.tls = *std::move(tls);
+  if (wants_tls || !p.is_on_loopback) p.tls = p.options.tls.loaded;
+  if (wants_tls && !p.tls) {
+    return permanent(
+        absl::InvalidArgumentError("--admin https:// needs --tls-cert, --tls-key and --tls-ca"));
   }
-  if (wants_tls && !p.tls)
-    return absl::InvalidArgumentError("--admin https:// needs --tls-cert, --tls-key and --tls-ca");
   p.make_server();
-  const int port = address->port == 0 ? p.http->bind_to_any_port(address->host) : address->port;
-  if (port < 0 || (address->port != 0 && !p.http->bind_to_port(address->host, port))) {
-    return absl::UnavailableError(absl::StrCat(
-        "--admin: cannot listen on ",
-        address->to_string(),
-        ": the port is in use or needs privileges, or the address is not of this machine"));
-  }
-  p.address.port = static_cast<std::uint16_t>(port);
-  p.serving = std::async(std::launch::async, [&p] { p.http->listen_after_bind(); });
+  const auto port = p.http->open(*address);
+  if (!port.ok()) return absl::UnavailableError(absl::StrCat("--admin: ", port.status().message()));
+  p.address.port = *port;
   return absl::StrCat(p.tls ? "https://" : "http://", p.address.to_string(), "/");
 }
 

@@ -24,9 +24,14 @@ int use(
     const call_arguments& a,
     const absl::StatusOr<client>& opened,
     const std::function<int(const client&)>& body) {
-  if (opened.ok()) return check_output(body(*opened), a.failed);
-  fail(opened.status());
-  return a.failed;
+  if (!opened.ok()) {
+    fail(opened.status());
+    return a.failed;
+  }
+  const int code = body(*opened);
+  if (const absl::Status refusal = opened->last_refusal(); !refusal.ok())
+    say(absl::StrCat("The cluster refuses this client: ", refusal.message(), "."));
+  return check_output(code, a.failed);
 }
 
 }  // namespace
@@ -38,6 +43,7 @@ absl::StatusOr<client> open_client(const call_arguments& a) {
   options.tls = a.tls;
   options.connect_timeout = a.timeout;
   options.session_timeout = a.session_timeout;
+  options.end_if_refused = true;
   options.reopen_session = a.reopen;
   options.callback_threads = a.callback_threads;
   return client::connect(options);

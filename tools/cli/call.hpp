@@ -36,7 +36,8 @@ struct call_arguments {
 /// Opens a session as the arguments say.
 [[nodiscard]] absl::StatusOr<client> open_client(const call_arguments& a);
 /// Opens a session, hands it to `body` and returns its exit code; `a.failed` if there is no session
-/// or if the output cannot be written.
+/// or if the output cannot be written. If the cluster refuses the client, the session ends at once,
+/// and this says why after `body`.
 [[nodiscard]] int with_client(
     const call_arguments& a, const std::function<int(const client&)>& body);
 /// The same if `body` reads `signals`: one that comes before the session is open ends the process.

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 
 #include "tools/os/stop_signals.hpp"
 
@@ -15,12 +16,18 @@ struct feed {
   std::atomic<std::uint64_t> printed{0};
   std::atomic<bool> over{false};  // the session
   std::atomic<bool> deleted{false};
+  std::atomic<bool> expired{false};  // and the next session will be opened
+  promise<void> denied;
 };
 
 subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
   made.on_missed([] { say("Watching again: changes may have been missed."); });
   made.on_deleted([shared] {
     shared->deleted = true;
+    shared->news.ring();
+  });
+  made.on_denied([shared](const absl::Status& why) {
+    shared->denied.set(why);
     shared->news.ring();
   });
   return made;
@@ -34,6 +41,17 @@ absl::Status await_resumption(const subscription& made, const follow_arguments& 
   return absl::OkStatus();
 }
 
+// The exit code, if the session or the right to read has ended.
+std::optional<int> check_session(const client& c, feed& shared) {
+  if (const auto denial = shared.denied.get_future(); denial.is_ready()) return fail(denial.get());
+  const bool has_expired = shared.expired.exchange(false);
+  const bool is_over = shared.over;
+  if (!c.last_refusal().ok()) return exit_failed;
+  if (is_over) return fail("The session is over: the cluster was out of reach too long.");
+  if (has_expired) say("The cluster was out of reach too long; waiting for it.");
+  return std::nullopt;
+}
+
 }  // namespace
 
 int follow(
@@ -43,10 +61,8 @@ int follow(
   const auto shared = std::make_shared<feed>();
   return with_client(a, signals, [&](const client& c) {
     c.on_state_change([shared, resumes = a.reopen](session_state now) {
-      if (now == session_state::expired && resumes)
-        return say("The cluster was out of reach too long; waiting for it.");
       if (now != session_state::expired && now != session_state::closed) return;
-      shared->over = true;
+      (now == session_state::expired && resumes ? shared->expired : shared->over) = true;
       shared->news.ring();
     });
     const line_sink print = [shared, format = a.output, most = a.count](const record& line) {
@@ -64,7 +80,7 @@ int follow(
       if (a.count != 0 && shared->printed >= a.count) return static_cast<int>(exit_ok);
       // `check_output` tells one from the other.
       if (is_reader_gone() || has_output_failed()) return static_cast<int>(exit_ok);
-      if (shared->over) return fail("The session is over: the cluster was out of reach too long.");
+      if (const auto code = check_session(c, *shared)) return *code;
       const bool is_deleted = shared->deleted.exchange(false);
       if (is_deleted && !a.reopen)
         return fail("The resource was deleted. With --resume, watching goes on.");

@@ -19,8 +19,8 @@ struct follow_arguments : call_arguments {
 using line_sink = std::function<void(const record&)>;
 
 /// Opens a session, subscribes and prints until a signal comes (exit code 0), enough was printed
-/// (0), or the session is over or the resource deleted (1); with `reopen` it then goes on. Call it
-/// before the process has threads.
+/// (0), access is denied (1), or the session is over or the resource deleted (1; with `reopen` it
+/// then goes on). Call it before the process has threads.
 [[nodiscard]] int follow(
     const follow_arguments& a,
     const std::function<subscription(const client&, const line_sink&)>& subscribe);

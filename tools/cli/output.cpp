@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/output.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
 #include <fcntl.h>
 #include <nlohmann/json.hpp>
 #include <sys/stat.h>
@@ -53,16 +56,6 @@ void write_line(std::FILE* to, const std::string& line) {
   std::fputc('\n', to);
   if (to == stdout) return flush_output();
   std::fflush(to);
-}
-
-// As the writer of JSON sees it.
-bool is_utf8(const std::string& text) {
-  try {
-    static_cast<void>(ordered_json(text).dump());
-    return true;
-  } catch (const ordered_json::type_error&) {
-    return false;
-  }
 }
 
 ordered_json to_json(const field::datum& value) {
@@ -134,7 +127,8 @@ void print_record(output_format format, const record& line) {
   std::string text;
   for (const field& f : line)
     absl::StrAppend(&text, &f == &line.front() ? "" : "  ", to_text(f.value));
-  write_line(stdout, text);
+  const bool is_exact = line.size() == 1 || format == output_format::lines;
+  write_line(stdout, is_exact ? text : visible(text));
 }
 
 void print_table(
@@ -160,7 +154,7 @@ std::vector<std::string> table_lines(
   for (const record& line : lines) {
     cells.emplace_back();
     for (const field& f : line)
-      cells.back().push_back(to_text(f.value));
+      cells.back().push_back(visible(to_text(f.value)));
   }
   std::vector<std::size_t> widths(keys.size());
   for (const auto& row : cells) {
@@ -216,7 +210,14 @@ int fail(const std::string& sentence) {
 }
 
 void say(const std::string& sentence) {
-  write_line(stderr, absl::StrCat("atomix: ", sentence));
+  write_line(stderr, absl::StrCat("atomix: ", visible(sentence)));
+}
+
+void say_lines(const std::string& text) {
+  const auto append = [](std::string* out, absl::string_view line) {
+    out->append(visible({line.data(), line.size()}));
+  };
+  write_line(stderr, "atomix: " + absl::StrJoin(absl::StrSplit(text, '\n'), "\n", append));
 }
 
 }  // namespace atomix::tools

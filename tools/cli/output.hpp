@@ -47,12 +47,13 @@ using record = std::vector<field>;
 /// An object, and an array of objects, on one line each.
 [[nodiscard]] std::string json_text(const record& line);
 [[nodiscard]] std::string json_text(const std::vector<record>& lines);
-/// Aligned columns under a header, line by line.
+/// Aligned columns under a header, line by line. Control characters are written as \x0a.
 [[nodiscard]] std::vector<std::string> table_lines(
     const std::vector<std::string>& keys, const std::vector<record>& lines);
 
 /// One line: the data separated by two spaces, or a JSON object. Flushed, thread-safe. A text that
-/// is not UTF-8 loses bytes in JSON: `KEY_base64` then has all of them.
+/// is not UTF-8 loses bytes in JSON: `KEY_base64` then has all of them. Control characters
+/// are written as \x0a, except in a single datum and in the format `lines`.
 void print_record(output_format format, const record& line);
 /// Records with equal keys: aligned columns under a header, or a JSON array.
 /// Requires: equal keys in all `lines`; `keys` names them (needed if there are no lines).
@@ -70,7 +71,9 @@ void print_table(
 /// Says on standard error what went wrong; returns `exit_failed`.
 int fail(const absl::Status& why);
 int fail(const std::string& sentence);
-/// A remark on standard error.
+/// A remark on standard error, on one line: control characters are written as \x0a.
 void say(const std::string& sentence);
+/// The same for a text of this program that has several lines.
+void say_lines(const std::string& text);
 
 }  // namespace atomix::tools

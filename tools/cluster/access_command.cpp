@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix access allow|revoke|list`
+// `atomix access allow|revoke|clear|list`
 #include "resources/access/access.hpp"
 
 #include <memory>
@@ -23,6 +23,10 @@ int revoke(const client& c, const arguments& a) {
   return finish(a, access_control{c.session()}.revoke(a.rule.principal, a.rule.prefix));
 }
 
+int clear(const client& c, const arguments& a) {
+  return show(a, await(access_control{c.session()}.clear(), a.timeout).status());
+}
+
 int list(const client& c, const arguments& a) {
   const auto rules = await(access_control{c.session()}.list(), a.timeout);
   if (!rules.ok()) return show(a, rules.status());
@@ -39,7 +43,7 @@ int list(const client& c, const arguments& a) {
 }
 
 void add_name(CLI::App& verb, access_rule& rule) {
-  verb.add_option("NAME", rule.principal, "Common name of the certificate")->required();
+  verb.add_option("NAME", rule.principal, "Name in the certificate")->required();
 }
 
 void add_prefix(CLI::App& verb, access_rule& rule) {
@@ -74,6 +78,11 @@ void add_to(CLI::App& app, int& exit_code) {
   add_name(revoking, a->rule);
   add_prefix(revoking, a->rule);
   on_call<arguments>(revoking, a, exit_code, revoke);
+
+  a = std::make_shared<arguments>();
+  CLI::App& clearing = add_question(
+      noun, "clear", "Remove all rules: every valid certificate may do everything again", *a);
+  on_call<arguments>(clearing, a, exit_code, clear);
 
   a = std::make_shared<arguments>();
   CLI::App& listing = add_question(noun, "list", "Print all rules", *a);

@@ -82,7 +82,7 @@ int run(const arguments& a) {
   if (!index.ok()) return fail(index.status());
   print_record(a.output, {{"directory", a.options.directory}, {"index", *index}});
   const std::string& address = a.options.address.empty() ? member.address : a.options.address;
-  say(absl::StrCat(
+  say_lines(absl::StrCat(
       member.name,
       " is now the only member of a new cluster. Recover ONE member only: each recovery makes a "
       "separate cluster. Never start the others with their old data directories. ",

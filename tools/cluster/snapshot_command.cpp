@@ -56,6 +56,19 @@ std::vector<std::string> missing_in(const raft::log_start& backup) {
       backup.members, resources::access::with_rules(resources::builtin_machines()));
 }
 
+// Empty if there are no rules.
+std::string note_on_rules(const resources::access::rules& rules) {
+  if (!rules.are_on()) return {};
+  std::vector<std::string> administrators;
+  for (const auto& [principal, granted] : rules.by_principal)
+    if (rules.is_administrator(principal)) administrators.push_back(principal);
+  return absl::StrCat(
+      "The backup has access rules, so a server without TLS admits nobody. Administrators need a "
+      "certificate for '",
+      absl::StrJoin(administrators, "' or '"),
+      "'. To do without the rules, restore it with --drop-rules.");
+}
+
 int inspect(const inspect_arguments& a) {
   if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
   const auto files = raft::posix_file_system(raft::file_access::read);
@@ -76,6 +89,7 @@ int inspect(const inspect_arguments& a) {
        {"members", absl::StrJoin(members, ",")},
        {"cluster", found->start.members.cluster}}};
   print_table(a.output, keys_of(lines.front()), lines);
+  if (found->rules.are_on()) say(note_on_rules(found->rules));
   if (const auto missing = missing_in(found->start); !missing.empty()) {
     say(missing_features_text(missing)
         + " Only a program that has it can run the restored member.");
@@ -96,15 +110,19 @@ int restore_backup(const restore_options& a) {
   if (a.above >= actors::first_index_max)
     return fail("--above: the log must begin below 2^53. Give a lower number.");
   const auto backups = raft::posix_file_system(raft::file_access::read);
-  const auto backup = raft::snapshot_reader::open(*backups, a.backup);
+  const auto backup = actors::inspect_snapshot(*backups, a.backup);
   if (!backup.ok()) return fail(backup.status());
   const auto index = restore(a);
   if (!index.ok()) return fail(index.status());
   print_record(output_format::table, {{"directory", a.directory}, {"index", *index}});
-  say(absl::StrCat(
+  say_lines(absl::StrCat(
       "This is a new cluster of one member. Restore the backup on ONE machine only: each restore "
       "makes a separate cluster. ",
-      start_commands({a.name, a.address, a.directory, a.cluster, missing_in((*backup)->start())})));
+      start_commands({a.name, a.address, a.directory, a.cluster, missing_in(backup->start)})));
+  if (backup->rules.are_on()) {
+    say(a.drop_rules ? "The access rules of the backup are dropped: every client may do everything."
+                     : note_on_rules(backup->rules));
+  }
   return exit_ok;
 }
 
@@ -193,6 +211,7 @@ void add_restore(CLI::App& noun, int& exit_code) {
   verb->add_option(
           "--above", a->above, "The log begins behind this number at least, if clocks were wrong")
       ->type_name("NUMBER");
+  verb->add_flag("--drop-rules", a->drop_rules, "Leave out the access rules of the backup");
   verb->callback([a, &exit_code] { exit_code = check_output(restore_backup(*a)); });
 }
 

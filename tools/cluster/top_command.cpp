@@ -2,6 +2,8 @@
 // `atomix top`
 #include "actors/base/escaped_text.hpp"
 
+#include "net/tls_credentials.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 #include <sys/ioctl.h>
@@ -91,6 +93,9 @@ int run(arguments a) {
   const stop_signals signals;
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
   if (a.count == 0 && !is_terminal) a.count = 1;
+  auto tls = net::with_files_loaded(a.tls);
+  if (!tls.ok()) return fail(tls.status());
+  a.tls = *std::move(tls);
   overview_builder builder;
   health_watch watch;
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {

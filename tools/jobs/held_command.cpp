@@ -30,6 +30,8 @@ constexpr int exit_not_found = 127;
 //
 //   running --suspended for 0.35 timeouts--> SIGTERM --0.5 timeouts--> SIGKILL
 //     '--------------------------- lock lost ---------------------------^
+//
+// A refusal of this client counts as a suspension, but SIGTERM comes at once.
 class guarded_work {
  public:
   guarded_work(
@@ -39,10 +41,13 @@ class guarded_work {
         work_(::getpid(), parts.job_session, parts.command.pid()),
         session_timeout_(session_timeout) {}
 
-  void look_at(const lock_loss& loss) {
-    if (loss.is_session_over()) {
+  void look_at(const lock_loss& loss, const client& c) {
+    const bool is_lost = loss.is_lost();  // first: a refusal is known before the loss
+    if (const absl::Status refusal = c.last_refusal(); !refusal.ok()) {
+      on_refusal(refusal, is_lost);
+    } else if (is_lost && loss.is_session_over()) {
       lose(SIGKILL, "The session is over and the lock lost: the command is killed.");
-    } else if (loss.is_lost()) {
+    } else if (is_lost) {
       lose(SIGKILL, "The lock is lost, as it was deleted: the command is killed.");
     } else if (!loss.is_suspended()) {
       suspended_ = false;
@@ -105,6 +110,16 @@ class guarded_work {
     work_.signal(signal);
   }
 
+  void on_refusal(const absl::Status& refusal, bool is_lost) {
+    if (!std::exchange(is_refused_, true) && !held_.ends_command())
+      say(absl::StrCat(
+          "The cluster refuses this client: ", refusal.message(), "; the command goes on."));
+    if (!is_lost) return;
+    if (!std::exchange(suspended_, true)) suspended_since_ = steady_clock::now();
+    if (!lost_)
+      lose(SIGTERM, "This client is refused and will lose the lock: the command must end.");
+  }
+
   void explain_wait() {
     constexpr std::chrono::seconds soon{1};
     if (explained_ || lost_ || steady_clock::now() - ended_at_ < soon) return;
@@ -123,6 +138,7 @@ class guarded_work {
   steady_clock::time_point suspended_since_;  // while `suspended_`
   bool lost_ = false;
   bool killed_ = false;
+  bool is_refused_ = false;
   std::optional<int> exit_code_;
   steady_clock::time_point ended_at_;  // if there is an exit code
   bool explained_ = false;
@@ -152,7 +168,11 @@ class front_watch {
   steady_clock::time_point last_ = steady_clock::now();
 };
 
-int guard(const keeper_parts& parts, const held_for_command& held, milliseconds session_timeout) {
+int guard(
+    const client& c,
+    const keeper_parts& parts,
+    const held_for_command& held,
+    milliseconds session_timeout) {
   const lock_loss& loss = held.loss();
   const stop_signals children{std::vector<int>{SIGCHLD}};
   guarded_work work{parts, held, session_timeout};
@@ -161,7 +181,7 @@ int guard(const keeper_parts& parts, const held_for_command& held, milliseconds 
     while (const auto signal = parts.front.take())
       work.pass_on(*signal);
     watch.keep(work);
-    work.look_at(loss);
+    work.look_at(loss, c);
     const std::optional<milliseconds> patience = work.keep_time();
     if (const auto code = work.ended()) return *code;
     wait_for_any(
@@ -202,7 +222,7 @@ int hold_while_running(
     if (const auto code = held->acquire(signals)) return *code;
     const auto [name, value] = held->variable();
     parts.command.begin(name, value);
-    int code = guard(parts, *held, a.session_timeout);
+    int code = guard(c, parts, *held, a.session_timeout);
     parts.front.tell(work_has_ended);
     if (const int error = parts.command.start_error()) code = fail_to_start(program, error);
     held->release(milliseconds{1000});

@@ -32,6 +32,8 @@ class held_for_command {
   [[nodiscard]] virtual std::string_view as_said() const = 0;
   /// The command is killed if it is lost.
   [[nodiscard]] virtual const lock_loss& loss() const = 0;
+  /// False: `loss` never reports anything.
+  [[nodiscard]] virtual bool ends_command() const { return true; }
   virtual void release(std::chrono::milliseconds patience) = 0;
 };
 using holder_of = std::function<std::unique_ptr<held_for_command>(const client&)>;

@@ -5,8 +5,11 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <atomic>
+
 #include "tools/cli/bench_operation.hpp"
 #include "tools/cli/kept_arguments.hpp"
+#include "tools/cli/service_end.hpp"
 #include "tools/jobs/message_commands.hpp"
 #include "tools/resources/resource_verbs.hpp"
 #include "tools/resources/verb_output.hpp"
@@ -51,8 +54,13 @@ int serve(const client& c, const arguments& a, const stop_signals& signals) {
   const absl::Status ready = await(consumer.ready(), a.timeout);
   if (!ready.ok()) return show(a, ready);
   say(absl::StrCat("serving at ", *address, "; Ctrl-C ends it."));
+  const auto is_refused = std::make_shared<std::atomic<bool>>(false);
+  stop_if_refused(c, consumer, [commands, is_refused] {
+    *is_refused = true;
+    commands->stop();
+  });
   commands->run(signals);
-  return exit_ok;
+  return *is_refused ? exit_failed : exit_ok;
 }
 
 // Runs one command at a time, until a signal comes.

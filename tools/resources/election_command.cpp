@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix election VERB NAME ...`
 #include "resources/election/election.hpp"
+#include "resources/handle/denial_notice.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <unistd.h>
@@ -30,7 +31,26 @@ std::string default_candidate() {
 struct candidacy {
   bell news;
   std::atomic<bool> lost{false};
+  std::atomic<bool> suspended{false};
+  promise<void> denied;
+  promise<void> ended;  // the session
 };
+
+// A refusal follows the end of a connection within moments, and is no outage.
+void report_outage(const client& c, candidacy& shared) {
+  if (!shared.suspended.exchange(false)) return;
+  static_cast<void>(shared.ended.get_future().get_for(std::chrono::milliseconds{300}));
+  if (c.last_refusal().ok()) say("The cluster is out of reach; the leadership may be lost soon.");
+}
+
+int report_loss(const client& c, const candidacy& shared) {
+  if (!c.last_refusal().ok()) return fail("The session is over, and with it the candidacy.");
+  if (c.state() != session_state::connected)
+    return fail("The session is over, and with it the candidacy: the cluster was out of reach.");
+  if (const auto denial = shared.denied.get_future(); denial.is_ready())
+    return fail(absl::StrCat("The candidacy is over: ", denial.get().message(), "."));
+  return fail("The election was deleted, and with it the candidacy.");
+}
 
 void announce(output_format format, index_t epoch) {
   if (format == output_format::json)
@@ -43,12 +63,18 @@ int run(const arguments& a) {
   const auto shared = std::make_shared<candidacy>();
   return with_client(a, signals, [&](const client& c) {
     c.on_state_change([shared](session_state now) {
-      if (now == session_state::suspended)
-        say("The cluster is out of reach; the leadership may be lost soon.");
-      if (now != session_state::expired && now != session_state::closed) return;
-      shared->lost = true;
+      if (now == session_state::suspended) shared->suspended = true;
+      if (now == session_state::expired || now == session_state::closed) {
+        shared->lost = true;
+        shared->ended.set(absl::OkStatus());
+      }
       shared->news.ring();
     });
+    // Before the handle, so that the reason is known when that reports its loss.
+    const listening denials =
+        resources::listen_for_denials(c.session(), a.name, [shared](index_t, const auto& why) {
+          shared->denied.set(why.error());
+        });
     const auto race = c.get<election>(a.name);
     const auto elected = [shared, format = a.output](index_t epoch) {
       announce(format, epoch);
@@ -66,14 +92,13 @@ int run(const arguments& a) {
     while (!shared->lost && !signals.take() && !has_output_failed()) {
       wait_for_any({signals.fd(), shared->news.fd()});
       shared->news.clear();
+      if (!shared->lost) report_outage(c, *shared);
     }
     if (!shared->lost) {
       const auto resigned = await(race.resign(), a.timeout);
       return resigned.ok() ? static_cast<int>(exit_ok) : fail(resigned.status());
     }
-    if (c.state() == session_state::connected)
-      return fail("The election was deleted, and with it the candidacy.");
-    return fail("The session is over, and with it the candidacy: the cluster was out of reach.");
+    return report_loss(c, *shared);
   });
 }
 

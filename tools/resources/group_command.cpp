@@ -30,6 +30,7 @@ class member_for_command final : public held_for_command {
     removals_ = group_.on_removed([](const std::string& id) {
       say("The member '" + id + "' was removed from the group; the command goes on.");
     });
+    denials_ = group_.on_denied([](const absl::Status& why) { fail(why); });
   }
 
   std::optional<int> acquire(const signal_source& /*signals*/) override {
@@ -50,6 +51,7 @@ class member_for_command final : public held_for_command {
   }
   [[nodiscard]] std::string_view as_said() const override { return "the member stays"; }
   [[nodiscard]] const lock_loss& loss() const override { return never_; }
+  [[nodiscard]] bool ends_command() const override { return false; }
   void release(std::chrono::milliseconds patience) override {
     const absl::StatusOr<bool> left = await(group_.leave(), patience);
     if (!left.ok()) say("The member did not leave; it does when its session has timed out.");
@@ -59,6 +61,7 @@ class member_for_command final : public held_for_command {
   const arguments& arguments_;
   group group_;
   listening removals_;
+  listening denials_;
   lock_loss never_;
   std::string id_;
 };

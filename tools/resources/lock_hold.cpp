@@ -37,7 +37,8 @@ int fail_without_input(const lock_arguments& a) {
   return a.failed;
 }
 
-int hold_lock(const awaited_lock& l, const lock_arguments& a, const stop_signals& signals) {
+int hold_lock(
+    const client& c, const awaited_lock& l, const lock_arguments& a, const stop_signals& signals) {
   // There is no event for a job that comes to the foreground.
   constexpr std::chrono::milliseconds background_patience{500};
   while (!l.loss().is_lost()) {
@@ -50,9 +51,13 @@ int hold_lock(const awaited_lock& l, const lock_arguments& a, const stop_signals
     l.release(a.timeout);
     return exit_ok;
   }
-  say(l.loss().is_session_over()
-          ? "The session is over and the lock lost: the cluster was out of reach too long."
-          : "The lock is lost, as it was deleted.");
+  if (!c.last_refusal().ok()) {
+    say("The session is over and the lock lost.");
+  } else if (l.loss().is_session_over()) {
+    say("The session is over and the lock lost: the cluster was out of reach too long.");
+  } else {
+    say("The lock is lost, as it was deleted.");
+  }
   return exit_lock_lost;
 }
 
@@ -80,7 +85,7 @@ int lock_hold(const lock_arguments& a) {
       return a.failed;
     }
     say("held; Enter or Ctrl-C releases it.");
-    return hold_lock(l, a, signals);
+    return hold_lock(c, l, a, signals);
   });
 }
 

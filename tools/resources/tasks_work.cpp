@@ -9,11 +9,13 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <atomic>
 #include <csignal>
 #include <mutex>
 #include <utility>
 
 #include "tools/cli/quantities.hpp"
+#include "tools/cli/service_end.hpp"
 #include "tools/jobs/command_keeper.hpp"
 #include "tools/os/process_tree.hpp"
 
@@ -53,10 +55,17 @@ class task_inbox {
     const std::lock_guard lock{mutex_};
     is_closed_ = true;
   }
+  /// The cluster no longer accepts this worker.
+  void refuse() {
+    is_refused_ = true;
+    news_.ring();
+  }
+  [[nodiscard]] bool is_refused() const { return is_refused_; }
   [[nodiscard]] const bell& news() const { return news_; }
 
  private:
   bell news_;
+  std::atomic<bool> is_refused_ = false;
   std::mutex mutex_;  // guards all below
   std::vector<task_run> runs_;
   bool is_closed_ = false;
@@ -86,6 +95,7 @@ class command_worker {
     worker_ = c.get<tasks<>>(a_.name).work(accept, {.concurrency = a_.concurrency});
     const absl::Status ready = await(worker_.ready(), a_.timeout);
     if (ready.ok()) say("waiting for tasks; Ctrl-C ends it.");
+    if (ready.ok()) stop_if_refused(c, worker_, [inbox = inbox_] { inbox->refuse(); });
     if (!ready.ok()) stop();
     while (turn())
       wait();
@@ -98,6 +108,10 @@ class command_worker {
     // First: a signal to the whole group may be why a command has ended.
     while (signals_.take())
       on_signal();
+    if (inbox_->is_refused()) {
+      exit_code_ = exit_failed;
+      stop();
+    }
     for (std::size_t i = 0; i < runs_.size(); ++i)
       watch(*keepers_[i], runs_[i]);
     for (const task_run& run : inbox_->take())
@@ -177,7 +191,7 @@ class command_worker {
   void end(const task_run& run, const absl::Status& how) const {
     const absl::Status revoked = revocation_of(run);
     const std::string task = absl::StrCat("Task ", run.task.number.value());
-    if (!how.ok() && revoked.ok() && signalled_at_) {
+    if (absl::IsPermissionDenied(revoked) || (!how.ok() && revoked.ok() && signalled_at_)) {
       say(task + " is given back.");
       return run.give_back();
     }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix server`: options from flags, environment and a file, in this order of precedence.
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -11,6 +13,7 @@
 #include "tools/cli/commands.hpp"
 #include "tools/cli/output.hpp"
 #include "tools/cli/quantities.hpp"
+#include "tools/server/config_file.hpp"
 #include "tools/server/server_config.hpp"
 #include "tools/server/server_run.hpp"
 
@@ -46,10 +49,9 @@ void print_config(const CLI::App& command, const server_arguments& a) {
         option->count() > 0 ? option->results().back() : option->get_default_str();
     const bool bare = value == "true" || value == "false";
     const std::string fallback = option->get_expected_max() == 0 ? "false" : "\"\"";
-    const std::string text =
-        value.empty() ? fallback : (bare ? value : absl::StrCat("\"", value, "\""));
-    std::cout << bare_name(*option) << " = " << text << "  # " << origin_of(command, *option, a)
-              << "\n";
+    const std::string text = value.empty() ? fallback : (bare ? value : toml_string(value));
+    std::cout << bare_name(*option) << " = " << text << "  # "
+              << visible(origin_of(command, *option, a)) << "\n";
   }
   std::cout << std::flush;
 }

@@ -5,10 +5,11 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
 
-#include <sstream>
+#include <map>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/strict_arguments.hpp"
+#include "tools/server/config_file.hpp"
 #include "tools/server/invisible_text.hpp"
 
 namespace atomix::tools {
@@ -24,21 +25,33 @@ void name_environment(CLI::App& command) {
   }
 }
 
-absl::Status apply_item(CLI::App& command, server_arguments& a, const CLI::ConfigItem& item) {
-  if (item.name == "++" || item.name == "--") return absl::OkStatus();  // around a section
+// `lines` has the options that the file has given so far.
+absl::Status apply_entry(
+    CLI::App& command,
+    server_arguments& a,
+    const config_entry& entry,
+    std::map<std::string, std::size_t>& lines) {
+  const auto error = [&](const std::string& what) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("'", entry.key, "' in '", a.config, "', line ", entry.line, ", ", what));
+  };
   // INI files are not particular about them.
-  const std::string name = absl::StrReplaceAll(absl::AsciiStrToLower(item.name), {{"_", "-"}});
+  const std::string name = absl::StrReplaceAll(absl::AsciiStrToLower(entry.key), {{"_", "-"}});
   CLI::Option* option = command.get_option_no_throw("--" + name);
-  if (option == nullptr || !is_setting(*option) || !item.parents.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "'", item.fullname(), "' in '", a.config, "' is no option; see atomix server --help."));
-  }
+  if (option == nullptr || !is_setting(*option))
+    return error("is no option; see atomix server --help.");
+  if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new)
+    return error(
+        absl::StrCat("was given in line ", first->second, " already. Remove one of them."));
+  if (entry.is_array && name != "cluster" && name != "join") return error("takes only one value.");
   // --print-config writes "" for a mode that is not set.
-  const bool is_unset = name == "tls" && item.inputs == std::vector<std::string>{""};
-  if (option->count() > 0 || is_unset) return absl::OkStatus();
-  for (const std::string& text : item.inputs)
-    option->add_result(text);
-  option->run_callback();
+  if (option->count() > 0 || (name == "tls" && entry.value.empty())) return absl::OkStatus();
+  try {
+    option->add_result(entry.value);
+    option->run_callback();
+  } catch (const CLI::Error& refusal) {
+    return error(absl::StrCat("has a wrong value: ", refusal.what()));
+  }
   a.from_file[bare_name(*option)] = a.config;
   return absl::OkStatus();
 }
@@ -131,6 +144,12 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   command.add_flag(
       "--no-sync", a.no_sync, "Do not wait for the disk: a power cut loses acknowledged writes");
   add_tls(command, a.options.tls);
+  command
+      .add_option(
+          "--tls-shared-name",
+          a.options.tls.shared_name,
+          "A certificate with this name is good for any member: one certificate for all")
+      ->type_name("NAME");
   add_monitoring(command, a);
   command.add_option("--config", a.config, "TOML or INI file with these options, without dashes")
       ->type_name("FILE")
@@ -142,17 +161,19 @@ void add_server_options(CLI::App& command, server_arguments& a) {
 
 // Not CLI11's own reading, which puts the file before the environment.
 absl::Status apply_config(CLI::App& command, server_arguments& a, const std::string& text) {
-  if (const auto found = find_invisible(text)) {
+  const std::string plain = without_byte_order_mark(text);
+  if (const auto found = find_invisible(plain)) {
     return absl::InvalidArgumentError(
         absl::StrCat("In '", a.config, "', ", *found, " Type a plain space, or nothing."));
   }
-  try {
-    std::istringstream lines{text};
-    for (const CLI::ConfigItem& item : CLI::ConfigTOML().from_config(lines))
-      if (auto status = apply_item(command, a, item); !status.ok()) return status;
-  } catch (const CLI::Error& error) {
-    return absl::InvalidArgumentError(absl::StrCat("In '", a.config, "': ", error.what()));
+  const auto entries = read_config_entries(plain);
+  if (!entries.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("In '", a.config, "', ", entries.status().message()));
   }
+  std::map<std::string, std::size_t> lines;
+  for (const config_entry& entry : *entries)
+    if (auto status = apply_entry(command, a, entry, lines); !status.ok()) return status;
   return absl::OkStatus();
 }
 

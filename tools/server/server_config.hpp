@@ -31,7 +31,8 @@ void add_server_options(CLI::App& command, server_arguments& a);
 
 /// Takes from `text`, which stands in the file `a.config`, the options that neither flag nor
 /// environment gave.
-/// Errors: invalid_argument – no such option, a value that it does not take, or no TOML or INI.
+/// Errors: invalid_argument – no such option, one that is repeated, a value that it does not take,
+/// or no TOML or INI.
 [[nodiscard]] absl::Status apply_config(
     CLI::App& command, server_arguments& a, const std::string& text);
 

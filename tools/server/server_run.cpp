@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/server/server_run.hpp"
 
+#include "net/tls_credentials.hpp"
+
+#include "raft/base/permanent_error.hpp"
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/time/clock.h>
@@ -34,7 +39,7 @@ struct server_log {
         {"time", when}, {"level", level}, {"member", settings.options.name}, {"message", text}};
     const bool is_json = settings.logs == log_format::json;
     const std::string body =
-        is_json ? json_text(fields) : absl::StrCat(when, " ", level, ": ", text);
+        is_json ? json_text(fields) : absl::StrCat(when, " ", level, ": ", visible(text));
     const std::string line = absl::StrCat(std::string(journal_priority(severity)), body, "\n");
     // One call per line: lines of several threads do not mix.
     std::fwrite(line.data(), 1, line.size(), stderr);
@@ -47,13 +52,15 @@ struct server_log {
 
   // The sentence with which a server ends.
   [[nodiscard]] int fatal(const absl::Status& why) const {
+    const int code = is_permanent(why) ? exit_usage : exit_failed;
     if (settings.logs == log_format::json) {
       (*this)("error", std::string(why.message()));
-      return exit_failed;
+      return code;
     }
     const std::string_view priority = journal_priority("error");
     std::fwrite(priority.data(), 1, priority.size(), stderr);
-    return fail(why);
+    say(std::string(why.message()));
+    return code;
   }
 };
 
@@ -93,6 +100,10 @@ int run_server(const server_settings& settings) {
   const server_log log{settings};
   replica_options options = settings.options;
   options.log = log;
+  // Once for the member and its admin port: both go on with the old files if new ones are unusable.
+  auto tls = net::with_files_loaded(options.tls);
+  if (!tls.ok()) return log.fatal(tls.status());
+  options.tls = *std::move(tls);
   absl::StatusOr<replica> member;  // outlives `admin`
   // First: /livez must answer while a large state is loaded.
   admin_server admin{options};

@@ -214,7 +214,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "--focus",
           flags->focus,
-          "random, none, forming, members, transfers, snapshots, sessions or one-type")
+          "random, none, forming, members, transfers, snapshots, sessions, one-type or rules")
       ->capture_default_str();
   command->add_option("--jobs", flags->jobs, "Threads of a campaign")->capture_default_str();
   command->add_flag("--stop-at-first", flags->stop_at_first, "End a campaign at its first failure");

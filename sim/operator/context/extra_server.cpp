@@ -7,7 +7,10 @@ namespace atomix::sim {
 
 extra_server::extra_server(
     operator_context& context, actors::replica_setup setup, std::unique_ptr<disk> media)
-    : context_(context), setup_(std::move(setup)), media_(std::move(media)) {
+    : context_(context),
+      setup_(std::move(setup)),
+      media_(std::move(media)),
+      shown_(certificate_for(setup_)) {
   if (setup_.uuid.empty()) setup_.uuid = context_.new_uuid();
   setup_.on_failure = [this](const absl::Status& why) {
     failure_ = why;
@@ -27,6 +30,7 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   process_ = std::make_unique<process>(where, lane, local_clock{});
   const process_id who = process_->id();
   port_ = context_.network.attach(host, who);
+  port_->show(shown_);
   context_.network.expect_refusals(who);
   worker_ = std::make_unique<disk_worker>(where, who, *media_, manner_);
   const actors::log_sink log = [this, to_trace = log_to_trace(where, who, setup_.name + ": ")](

@@ -33,6 +33,9 @@ class extra_server {
     setup_.withheld = withheld;
   }
 
+  /// Another certificate than its own, for its next start.
+  void show(certificate other) { shown_ = std::move(other); }
+
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }
@@ -51,6 +54,7 @@ class extra_server {
   operator_context& context_;
   actors::replica_setup setup_;
   std::unique_ptr<disk> media_;
+  certificate shown_;
   disk_manner manner_;
   std::string log_;
   absl::Status failure_;

@@ -7,15 +7,37 @@
 #include "sim/operator/context/operator_context.hpp"
 #include "sim/operator/context/response_filter.hpp"
 
+#include <algorithm>
 #include <memory>
+#include <string>
 
 namespace atomix::sim {
+
+/// Within the limits of that cluster.
+[[nodiscard]] inline actors::session_options client_options_for(const cluster& servers) {
+  actors::session_options options;
+  for (const actors::member& m : servers.members())
+    options.servers.push_back(m.address);
+  options.outstanding_max =
+      std::min<std::uint64_t>(options.outstanding_max, servers.options().sessions.replies_max);
+  options.outstanding_bytes_max = servers.options().calls_bytes_max;
+  return options;
+}
 
 class refused_client {
  public:
   refused_client(operator_context& context, const actors::session_options& options)
-      : process_(context.world, operator_name, local_clock{}),
-        port_(context.network.attach(context.host(), process_.id())) {
+      : refused_client(context, options, context.host(), operator_name, {}) {}
+  /// On another host, whose lane is `lane`. `principal` is empty for the usual one.
+  refused_client(
+      operator_context& context,
+      const actors::session_options& options,
+      host_id host,
+      const std::string& lane,
+      const std::string& principal)
+      : process_(context.world, lane, local_clock{}),
+        port_(context.network.attach(host, process_.id())) {
+    if (!principal.empty()) port_->show({principal});
     context.network.expect_refusals(process_.id());
     actors::world where;
     where.network = &filter_;

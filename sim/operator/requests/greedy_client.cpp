@@ -17,16 +17,6 @@ constexpr std::size_t elements = 4;
 constexpr sim_duration total_work = 3 * second;
 constexpr sim_duration others_wait_max = 1 * second;
 
-actors::session_options options_for(const cluster& servers) {
-  actors::session_options options;
-  for (const actors::member& m : servers.members())
-    options.servers.push_back(m.address);
-  options.outstanding_max =
-      std::min<std::uint64_t>(options.outstanding_max, servers.options().sessions.replies_max);
-  options.outstanding_bytes_max = servers.options().calls_bytes_max;
-  return options;
-}
-
 class greedy_run {
  public:
   explicit greedy_run(operator_context& context) : context_(context) {}
@@ -70,8 +60,8 @@ class greedy_run {
   }
 
   operator_context& context_;
-  refused_client greedy_{context_, options_for(context_.cluster)};
-  refused_client modest_{context_, options_for(context_.cluster)};
+  refused_client greedy_{context_, client_options_for(context_.cluster)};
+  refused_client modest_{context_, client_options_for(context_.cluster)};
   queue<> list_{greedy_.shared_session(), "greedy"};
   counter number_{modest_.shared_session(), "modest"};
 };

@@ -24,7 +24,9 @@ class bus_specification final : public specification_with_listeners<
  public:
   void end_sessions(const std::set<session_id>& sessions) override {
     specification_with_listeners::end_sessions(sessions);
-    erase([&](const consumer& each) { return sessions.contains(each.session); });
+    erase([&](const consumer& each) {
+      return sessions.contains(each.session) || is_revoked(each.session);
+    });
   }
   void remove() override {
     if (!consumers_.empty()) say_change();

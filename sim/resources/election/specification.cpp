@@ -24,7 +24,10 @@ class election_specification final : public specification_with_listeners<
   void end_sessions(const std::set<session_id>& sessions) override {
     specification_with_listeners::end_sessions(sessions);
     const bool over = !race_.empty() && sessions.contains(race_.front().session);
-    std::erase_if(race_, [&](const candidate& c) { return sessions.contains(c.session); });
+    const session_id leader = race_.empty() ? session_id{} : race_.front().session;
+    std::erase_if(race_, [&](const candidate& c) {
+      return sessions.contains(c.session) || (is_revoked(c.session) && c.session != leader);
+    });
     if (over) elect_next();
   }
   void remove() override {

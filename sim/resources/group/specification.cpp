@@ -29,7 +29,7 @@ class group_specification final : public specification_with_listeners<
     specification_with_listeners::end_sessions(sessions);
     const std::map<std::string, member> before = members_;
     for (const auto& [id, m] : before) {
-      if (!sessions.contains(m.session)) continue;
+      if (!sessions.contains(m.session) && !is_revoked(m.session)) continue;
       members_[id].session = {};
       if (m.stays_ms == 0 && !m.stays_forever) {
         leave(id);

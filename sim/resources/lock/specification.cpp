@@ -18,7 +18,9 @@ class lock_specification final
  public:
   // All that end are out before the lock is granted again.
   void end_sessions(const std::set<session_id>& sessions) override {
-    std::erase_if(line_, [&](const request& r) { return sessions.contains(r.session); });
+    std::erase_if(line_, [&](const request& r) {
+      return sessions.contains(r.session) || is_revoked(r.session);
+    });
     if (holder_ && sessions.contains(holder_->session)) holder_.reset();
     go_on();
   }

@@ -23,7 +23,9 @@ class queue_specification final : public specification_with_listeners<
  public:
   void end_sessions(const std::set<session_id>& sessions) override {
     specification_with_listeners::end_sessions(sessions);
-    std::erase_if(requests_, [&](const request& r) { return sessions.contains(r.session); });
+    std::erase_if(requests_, [&](const request& r) {
+      return sessions.contains(r.session) || is_revoked(r.session);
+    });
     serve();
   }
   void remove() override {

@@ -25,13 +25,18 @@ class tasks_specification final
     assign();
     return answer;
   }
-  [[nodiscard]] bool is_undo(std::string_view operation) const override {
-    return exists(operation) && specification_of::is_undo(operation);
-  }
   void end_sessions(const std::set<session_id>& sessions) override {
     const auto has_ended = [&](const auto& each) {
       return sessions.contains(each.session);
     };
+    std::map<std::pair<session_id, std::uint64_t>, number> offered;
+    for (const worker& w : workers_)
+      if (is_revoked(w.session) && w.owns && !w.has_started)
+        offered[{w.session, w.listener}] = w.task;
+    std::erase_if(
+        workers_, [&](const worker& w) { return is_revoked(w.session) && !w.has_started; });
+    for (const auto& [who, n] : offered)
+      give_back(n);
     std::map<number, bool, std::greater<>> left;  // whether each was started
     for (const worker& w : workers_)
       if (w.owns && has_ended(w)) left[w.task] = w.has_started;
@@ -66,13 +71,9 @@ class tasks_specification final
 
  private:
   friend specification_of;
-  using undo = resources::op_list<
-      tasks_proto::StopWork,
-      tasks_proto::Finish,
-      tasks_proto::Retry,
-      tasks_proto::Discard,
-      tasks_proto::Started,
-      tasks_proto::Cancel>;
+  using undo = resources::
+      op_list<tasks_proto::StopWork, tasks_proto::Finish, tasks_proto::Retry, tasks_proto::Discard>;
+  using undo_since_1 = resources::op_list<tasks_proto::Started, tasks_proto::Cancel>;
   using number = std::uint64_t;
   using waiter = specified_tasks::waiter;
   static constexpr auto yes = yes_or_no<tasks_proto::Answer>;

@@ -52,7 +52,7 @@ class strained_session final : public invoker {
     behind_->query(resource, std::move(operation), level, std::move(done));
   }
   listener_id listen(const std::string& resource, event_listener listener) override {
-    newest_ = listener;
+    if (!resource.starts_with('\0')) newest_ = listener;  // not that of notices
     return behind_->listen(resource, std::move(listener));
   }
   listener_id watch_state(state_listener listener) override {

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The access rules at each index of a log, as docs/security.md describes them.
+#pragma once
+
+#include "resources/access/access.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace atomix::sim {
+
+class reference_rules {
+ public:
+  /// Requires, for both: `at` is behind all earlier changes.
+  void set(index_t at, const access_rule& rule) {
+    table next = versions_.rbegin()->second;
+    next[{rule.principal, rule.prefix}] = rule.level;
+    if (rule.level == access_level::none) next.erase({rule.principal, rule.prefix});
+    versions_[at] = std::move(next);
+  }
+  void clear(index_t at) { versions_[at] = {}; }
+
+  /// When the entry `at` has been applied.
+  [[nodiscard]] access_level after(
+      index_t at, const std::string& principal, const std::string& resource) const {
+    const table& rules = std::prev(versions_.upper_bound(at))->second;
+    access_level highest = rules.empty() ? access_level::own : access_level::none;
+    for (const auto& [key, level] : rules) {
+      if (key.first == principal && resource.starts_with(key.second))
+        highest = std::max(highest, level);
+    }
+    return highest;
+  }
+  /// Requires: `at` is not none.
+  [[nodiscard]] access_level before(
+      index_t at, const std::string& principal, const std::string& resource) const {
+    return after(index_t{at.value() - 1}, principal, resource);
+  }
+
+ private:
+  using table = std::map<std::pair<std::string, std::string>, access_level>;  // principal, prefix
+
+  std::map<index_t, table> versions_{{index_t{}, {}}};
+};
+
+}  // namespace atomix::sim

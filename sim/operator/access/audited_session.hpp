@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A session that writes down what its client is told, for `find_access_violation`.
+#pragma once
+
+#include "actors/session/session.hpp"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::sim {
+
+struct audit_entry {
+  enum class kind : std::uint8_t { command, query, event };
+  kind what = kind::command;
+  session_id session;
+  resource_name resource;  ///< without a type for an event
+  std::string content;     ///< the operation or event
+  absl::Status status = {};
+  index_t index = {};  ///< if `status` is ok
+};
+using audit_trail = std::vector<audit_entry>;
+
+class audited_session final : public invoker {
+ public:
+  /// It hears all events of `resources`, whether a handle listens or not.
+  audited_session(
+      std::shared_ptr<actors::session> session, const std::vector<std::string>& resources)
+      : session_(std::move(session)) {
+    for (const std::string& name : resources) {
+      session_->listen(name, [trail = trail_, name](index_t at, std::string_view event) {
+        trail->push_back({audit_entry::kind::event, {}, {name, {}}, std::string{event}, {}, at});
+      });
+    }
+  }
+
+  [[nodiscard]] const audit_trail& trail() const { return *trail_; }
+
+  void command(const resource_name& resource, std::string operation, completion done) override {
+    completion noted =
+        noting({audit_entry::kind::command, {}, resource, operation}, std::move(done));
+    session_->command(resource, std::move(operation), std::move(noted));
+  }
+  void query(
+      const resource_name& resource,
+      std::string operation,
+      consistency level,
+      completion done) override {
+    completion noted = noting({audit_entry::kind::query, {}, resource, operation}, std::move(done));
+    session_->query(resource, std::move(operation), level, std::move(noted));
+  }
+  listener_id listen(const std::string& resource, event_listener listener) override {
+    return session_->listen(resource, std::move(listener));
+  }
+  listener_id watch_state(state_listener listener) override {
+    return session_->watch_state(std::move(listener));
+  }
+  void forget(listener_id listener) override { session_->forget(listener); }
+  void when_there_is_room(std::function<void(const absl::Status&)> then) override {
+    session_->when_there_is_room(std::move(then));
+  }
+
+ private:
+  [[nodiscard]] completion noting(audit_entry call, completion done) const {
+    return [trail = trail_,
+            by = std::weak_ptr{session_},
+            call = std::move(call),
+            done = std::move(done)](absl::StatusOr<outcome> reply) {
+      audit_entry& noted = trail->emplace_back(call);
+      if (const auto session = by.lock()) noted.session = session->id();
+      noted.status = reply.status();
+      if (reply.ok()) noted.index = reply->index;
+      done(std::move(reply));
+    };
+  }
+
+  std::shared_ptr<actors::session> session_;
+  std::shared_ptr<audit_trail> trail_ = std::make_shared<audit_trail>();
+};
+
+}  // namespace atomix::sim

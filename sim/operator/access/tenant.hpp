@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A client whose access rule keeps changing. It makes calls of all kinds, whatever the rule
+/// is, and runs on the host of a client of the workload, whose network faults it shares.
+#pragma once
+
+#include "sim/operator/access/audited_session.hpp"
+#include "sim/operator/context/refused_client.hpp"
+
+#include "resources/election/election.hpp"
+#include "resources/group/group.hpp"
+#include "resources/lock/lock.hpp"
+#include "resources/queue/queue.hpp"
+#include "resources/tasks/tasks.hpp"
+#include "resources/value/value.hpp"
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace atomix::sim {
+
+/// The resources of the tenants.
+namespace guarded {
+inline constexpr const char* prefix = "guarded/";
+inline constexpr const char* value = "guarded/value";
+inline constexpr const char* lock = "guarded/lock";
+inline constexpr const char* queue = "guarded/queue";
+inline constexpr const char* tasks = "guarded/tasks";
+inline constexpr const char* election = "guarded/election";
+inline constexpr const char* group = "guarded/group";
+/// Tenants watch it as a value. The administrator uses it as a counter, and deletes it.
+inline constexpr const char* disputed = "guarded/disputed";
+}  // namespace guarded
+
+class tenant {
+ public:
+  tenant(operator_context& context, std::string principal, std::size_t client);
+  tenant(const tenant&) = delete;
+  tenant& operator=(const tenant&) = delete;
+  ~tenant() = default;
+
+  /// One call at random.
+  void act();
+  /// A write and a read, which may be in flight together with a change of the rules.
+  void write_and_read();
+  /// Waits for everything that one can wait for. Tasks that it gets from now on never end.
+  void wait_for_all();
+
+  [[nodiscard]] const std::string& principal() const { return principal_; }
+  [[nodiscard]] const audit_trail& trail() const { return session_->trail(); }
+  /// The name of a resource at which a call still waits; empty if there is none.
+  [[nodiscard]] std::string waits_at() const;
+  /// The elements and tasks that it has taken or done.
+  [[nodiscard]] const std::set<std::string>& received() const { return state_->received; }
+  /// Takes that may have removed an element which the end of the session has lost.
+  [[nodiscard]] std::size_t unknown_takes() const { return state_->unknown_takes; }
+
+ private:
+  /// Shared with callbacks, which may outlive the tenant.
+  struct progress {
+    std::set<std::string> received;
+    std::size_t unknown_takes = 0;
+    bool is_denied_work = true;
+    bool keeps_tasks = false;
+  };
+
+  void take();
+  void acquire();
+  void work();
+  void watch(subscription& kept, const atomix::value<std::string>& of);
+
+  operator_context& context_;
+  const std::string principal_;
+  prng chance_;
+  std::uint64_t writes_ = 0;
+  const std::shared_ptr<progress> state_ = std::make_shared<progress>();
+  refused_client client_;
+  const std::shared_ptr<audited_session> session_;
+  const atomix::value<std::string> value_{session_, guarded::value};
+  const atomix::value<std::string> disputed_{session_, guarded::disputed};
+  const atomix::lock lock_{session_, guarded::lock};
+  const atomix::queue<> queue_{session_, guarded::queue};
+  const atomix::tasks<> tasks_{session_, guarded::tasks};
+  const atomix::election election_{session_, guarded::election};
+  const atomix::group group_{session_, guarded::group};
+  subscription changes_;
+  subscription dispute_;
+  std::optional<future<std::string>> taken_;
+  std::optional<future<lock_grant>> acquired_;
+  task_worker worker_;
+};
+
+}  // namespace atomix::sim

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The syntax of a configuration file: TOML, or the style of INI files.
+#pragma once
+
+#include <absl/status/statusor.h>
+
+#include <string>
+#include <vector>
+
+namespace atomix::tools {
+
+struct config_entry {
+  std::string key;    ///< as written; "SECTION.KEY" in another section than [default]
+  std::string value;  ///< the elements of an array are joined by commas
+  bool is_array = false;
+  std::size_t line = 0;  ///< the first is 1
+};
+
+/// In the order of the file. What is valid TOML is read as TOML. In other files, a line may also
+/// have a value without quotes, only a key, which means "true", or be a comment after a semicolon.
+/// Errors: invalid_argument – "line N ...".
+[[nodiscard]] absl::StatusOr<std::vector<config_entry>> read_config_entries(
+    const std::string& text);
+
+/// The text in UTF-8, without a byte order mark. A mark of UTF-16 is followed.
+[[nodiscard]] std::string without_byte_order_mark(std::string text);
+
+/// `value` as a string of TOML, with its quotes.
+[[nodiscard]] std::string toml_string(const std::string& value);
+
+}  // namespace atomix::tools
