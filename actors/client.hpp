@@ -165,8 +165,9 @@ class client {
 
   [[nodiscard]] session_state state() const;
   /// Why the cluster refuses this client; ok if it has not since the client was last connected.
-  /// unauthenticated: TLS fails with the leader or with most servers; permission_denied: it has no
-  /// access rule. Calls that wait for the next session fail with this error.
+  /// unauthenticated: the leader rejects its certificate, or TLS fails with most servers;
+  /// permission_denied: it has no access rule. Calls that wait for the next session fail with this
+  /// error.
   [[nodiscard]] absl::Status last_refusal() const;
   /// Calls `listener` with the state now, at once, and at each change; never behind a callback that
   /// works.

@@ -150,6 +150,18 @@ absl::Status revocation_lists::check_replaces(
   return absl::OkStatus();
 }
 
+void revocation_lists::keep_newer(const revocation_lists& earlier) {
+  const std::vector<list> of_file = lists_;
+  for (const list& old : earlier.lists_) {
+    const auto replaces = [&old](const list& l) {
+      const ASN1_TIME* const issued = X509_CRL_get0_lastUpdate(l.get());
+      return has_issuer(l, X509_CRL_get_issuer(old.get()))
+             && ASN1_TIME_compare(issued, X509_CRL_get0_lastUpdate(old.get())) >= 0;
+    };
+    if (std::ranges::none_of(of_file, replaces)) lists_.push_back(old);
+  }
+}
+
 bool revocation_lists::names(const certificate& holder, const certificate& issuer) const {
   return std::ranges::any_of(lists_, [&](const list& l) {
     X509_REVOKED* entry = nullptr;

@@ -24,6 +24,8 @@ class revocation_lists {
   /// Errors: invalid_argument – an authority has a list in `earlier`, and none here.
   [[nodiscard]] absl::Status check_replaces(
       const revocation_lists& earlier, const certificates& authorities) const;
+  /// Adds the lists of `earlier` whose issuer has none here, or only older ones.
+  void keep_newer(const revocation_lists& earlier);
   /// Whether any certificate of a verified chain is revoked, or an authority above it.
   [[nodiscard]] bool revokes(certificates chain, const certificates& authorities) const;
 

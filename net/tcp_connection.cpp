@@ -116,10 +116,15 @@ void tcp_connection::end_handshake() {
   flush();
 }
 
+// Not a refusal: the other side may have a new certificate for the next connection.
 void tcp_connection::close_if_revoked() {
-  if (tls() == nullptr || !all_->options.tls->has_revoked(verified_chain(*tls()))) return;
-  finish(absl::UnauthenticatedError(
-      absl::StrCat("the certificate of '", peer_name(*tls()), "' was revoked.")));
+  if (tls() == nullptr) return;
+  const certificates chain = verified_chain(*tls());
+  const tls_credentials& own = *all_->options.tls;
+  const bool is_revoked = own.has_revoked(chain);
+  if (chain.empty() || (!is_revoked && own.trusts(chain.back()))) return;
+  const char* const why = is_revoked ? "' was revoked." : "' is of a CA that is no longer trusted.";
+  finish(absl::AbortedError(absl::StrCat("the certificate of '", peer_name(*tls()), why)));
 }
 
 void tcp_connection::close_if_expired(std::int64_t now_s) {

@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <ctime>
 #include <utility>
 
@@ -111,6 +112,7 @@ absl::Status tls_credentials::load_lists() {
   auto next = revocation_lists::read(options_.crl, known);
   const absl::Status outcome = next.ok() ? next->check_replaces(lists_, known) : next.status();
   if (!outcome.ok()) return unusable_file("revocation list", options_.crl, outcome.message());
+  next->keep_newer(lists_);
   lists_ = *std::move(next);
   return absl::OkStatus();
 }
@@ -135,6 +137,12 @@ void tls_credentials::refresh() {
 bool tls_credentials::has_revoked(const certificates& chain) const {
   const std::lock_guard lock{mutex_};
   return lists_.revokes(chain, identity_->authorities);
+}
+
+bool tls_credentials::trusts(const certificate& anchor) const {
+  return std::ranges::any_of(identity()->authorities, [&anchor](const certificate& each) {
+    return EVP_PKEY_eq(X509_get0_pubkey(each.get()), X509_get0_pubkey(anchor.get())) == 1;
+  });
 }
 
 absl::StatusOr<tls_options> with_files_loaded(tls_options options) {

@@ -47,6 +47,8 @@ class tls_credentials {
   void refresh();
   /// Whether the present lists revoke a certificate of this verified chain.
   [[nodiscard]] bool has_revoked(const certificates& chain) const;
+  /// Whether the CA file still has an authority with the key of `anchor`.
+  [[nodiscard]] bool trusts(const certificate& anchor) const;
 
  private:
   tls_credentials() = default;

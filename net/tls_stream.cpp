@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/byte_stream.hpp"
 #include "net/frame.hpp"
+#include "net/transport.hpp"
 
 #include "raft/base/check.hpp"
 
@@ -115,7 +116,7 @@ class tls_stream final : public byte_stream {
     }
     if (const long verdict = SSL_get_verify_result(ssl_.get()); verdict != X509_V_OK) {
       return absl::UnauthenticatedError(absl::StrCat(
-          "its certificate is not accepted: ", X509_verify_cert_error_string(verdict), "."));
+          other_certificate_refused, ": ", X509_verify_cert_error_string(verdict), "."));
     }
     return absl::UnauthenticatedError(absl::StrCat(
         is_alert ? "it refused our TLS handshake: " : "the TLS handshake failed: ",

@@ -20,6 +20,10 @@ namespace atomix::net {
 
 using connection_id = strong<struct connection_tag>;
 
+/// In the error of a connection that this side has refused, and not the other one.
+inline constexpr const char* other_certificate_refused =
+    "the certificate of the other side is not accepted";
+
 /// Who is told about connections. Outlives the transport's use of it. Calls come from the event
 /// loop, never from inside a call to the transport; an implementation only posts messages to
 /// actors.

@@ -57,12 +57,17 @@ void add_other_silence(
     if (each.second.ok()) continue;
     if (leader != nullptr && std::any_of(leader->members.begin(), leader->members.end(), is_there))
       continue;
-    to.problems.push_back(
-        {health_issue::silent,
-         "",
-         each.first,
-         StrCat(
-             "No server answers at ", escaped(each.first), ". Start it, or correct the address.")});
+    const absl::Status& why = each.second.status();
+    const std::string at = escaped(each.first);
+    const std::string text =
+        absl::IsUnauthenticated(why)
+            ? StrCat(
+                "The server at ",
+                at,
+                " runs, but TLS fails: ",
+                escaped(std::string{why.message()}, sentence_bytes_max))
+            : StrCat("No server answers at ", at, ". Start it, or correct the address.");
+    to.problems.push_back({health_issue::silent, "", each.first, text});
   }
 }
 

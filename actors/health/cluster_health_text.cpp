@@ -36,6 +36,9 @@ health_finding silence_of(const member_status::peer& entry, const member_answers
     text +=
         "Another server runs there. If that one replaces it, wait until it has caught up. "
         "Otherwise correct the addresses, or use: atomix member remove";
+  } else if (is_silent_there && absl::IsUnauthenticated(asked->second.status())) {
+    text = "runs, but TLS fails: "
+           + escaped(std::string{asked->second.status().message()}, sentence_bytes_max);
   } else if (entry.active) {
     text +=
         "The leader has just heard it. Either it has just ended, or that address does not lead "

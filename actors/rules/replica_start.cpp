@@ -122,9 +122,10 @@ absl::Status check_no_duplicate(
 absl::Status check_members(const replica_setup& setup) {
   std::set<std::string> names;
   for (const auto& m : setup.members) {
-    if (!names.insert(m.name).second)
+    if (!names.insert(m.name).second) {
       return permanent(
           absl::InvalidArgumentError(absl::StrCat("member '", m.name, "' is listed twice")));
+    }
   }
   if (names.empty() || names.contains(setup.name)) return absl::OkStatus();
   return permanent(absl::InvalidArgumentError(

@@ -7,6 +7,7 @@
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/strip.h>
 
 #include <algorithm>
@@ -126,8 +127,11 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
 
 leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64_t now) {
   const bool is_rejected = absl::IsUnauthenticated(why) || absl::IsPermissionDenied(why);
+  const auto whose = absl::StrContains(why.message(), net::other_certificate_refused)
+                         ? leader_search::rejected::server
+                         : leader_search::rejected::client;
   // Only a leader denies a session, and it knows the rules.
-  const bool is_refused = absl::IsUnauthenticated(why) ? search_.on_rejection(at_.server)
+  const bool is_refused = absl::IsUnauthenticated(why) ? search_.on_rejection(at_.server, whose)
                                                        : is_rejected && !search_.has_session();
   const std::string text = escaped(std::string(why.message()), sentence_bytes_max);
   if (is_refused) mailbox_.record_refusal({why.code(), absl::StripSuffix(text, ".")});

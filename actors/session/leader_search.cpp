@@ -98,10 +98,11 @@ bool leader_search::on_refusal(const net::address& server) {
   return std::ranges::all_of(servers_, [this](const auto& at) { return refused_by_.contains(at); });
 }
 
-bool leader_search::on_rejection(const net::address& server) {
+bool leader_search::on_rejection(const net::address& server, rejected whose) {
   rejected_by_.insert(server);
   const auto leader = members_.find(leader_);
-  if (leader != members_.end() && leader->second == server) return true;
+  if (whose == rejected::client && leader != members_.end() && leader->second == server)
+    return true;
   const auto rejecting =
       std::ranges::count_if(servers_, [this](const auto& at) { return rejected_by_.contains(at); });
   // Given servers may be few of many.

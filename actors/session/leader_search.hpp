@@ -46,8 +46,10 @@ class leader_search {
   [[nodiscard]] std::uint64_t on_failure(const net::address& server);
   /// `server` will never open a session for us. True if all the given servers have said so.
   [[nodiscard]] bool on_refusal(const net::address& server);
-  /// TLS with `server` has failed. True if it leads, or most of the given servers fail like that.
-  [[nodiscard]] bool on_rejection(const net::address& server);
+  enum class rejected : std::uint8_t { client, server };
+  /// TLS with `server` has failed. True if the leader rejects this client, or most of the given
+  /// servers fail. A leader with a bad certificate is replaced by the others.
+  [[nodiscard]] bool on_rejection(const net::address& server, rejected whose);
   void on_session_confirmed();
   void on_session_expired();
 

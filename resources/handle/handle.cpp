@@ -6,6 +6,17 @@
 #include "resources/handle/retry_when_full.hpp"
 
 namespace atomix {
+namespace {
+
+void tell_denial(
+    const std::function<void(const absl::Status&)>& listener,
+    const absl::Status& why,
+    const std::string& resource,
+    const callback_log* log) {
+  resources::run_callback({"An on_denied listener", resource, log}, [&] { listener(why); });
+}
+
+}  // namespace
 
 future<void> handle::remove() const {
   // An empty operation deletes the resource, whatever its machine.
@@ -16,9 +27,7 @@ listening handle::on_denied(std::function<void(const absl::Status&)> listener) c
   const auto shared = std::make_shared<decltype(listener)>(std::move(listener));
   const auto tell = [shared, queue = callbacks(), of = name()](index_t, const auto& notice) {
     run_on(queue, [weak = std::weak_ptr{shared}, queue, of, why = notice.error()] {
-      const auto wanted = weak.lock();
-      if (!wanted) return;
-      resources::run_callback({"An on_denied listener", of, queue.get()}, [&] { (*wanted)(why); });
+      if (const auto wanted = weak.lock()) tell_denial(*wanted, why, of, queue.get());
     });
   };
   return resources::listen_for_denials(session_, name(), tell);

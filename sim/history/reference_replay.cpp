@@ -326,10 +326,11 @@ void reference_replay::publish(session_id to, reference_event event) {
 /// Those called `name`, or all; by name.
 resources::query_result reference_replay::list(const std::string& name) const {
   std::map<std::string, std::string> types;
-  for (const auto& r : resources_)
+  for (const auto& r : resources_) {
     if (!r->deleted && !r->is_provisional && r->type != resources::access::system_name
         && (name.empty() || name == r->name))
       types[r->name] = r->type;
+  }
   log::Catalog there;
   for (const auto& [each, type] : types) {
     log::Catalog::Resource& listed = *there.add_resources();

@@ -130,6 +130,42 @@ class Certificates(unittest.TestCase):
             self.refused(cluster.call("value", "get", "v", by="thief"), "revoked")
             self.assertEqual(cluster.call("value", "set", "v", "x").stderr, "")
 
+    def test_a_list_that_is_older_or_left_out_undoes_nothing(self):
+        cluster = SecureCluster(self.addCleanup, members=1)
+        own = cluster.authority
+        below, old = Authority(self.addCleanup, parent=own), own.list("-crl_lastupdate", "20200101000000Z")
+        with open(below.files("thief")[0], "a", encoding="ascii") as chain:
+            chain.write((below.folder / "ca.crt").read_text())
+        below.revoke("thief")
+        own.issue("thief")
+        self.logs(cluster, "in use now", lambda: own.revoke("thief"))
+        for lists in (own.list() + below.list(), old):
+            self.logs(cluster, "in use now", lambda lists=lists: own.publish(lists))
+            self.refused(cluster.call("value", "get", "v", env={**below.env("thief"), "ATOMIX_TLS_CA": own.files("root")[2]}), "revoked")
+            self.refused(cluster.call("status", by="thief"), "runs, but TLS fails")
+
+    def test_connections_of_a_removed_ca_end(self):
+        cluster, other = SecureCluster(self.addCleanup, members=1), Authority(self.addCleanup)
+        trusted = cluster.authority.folder / "ca.crt"
+        alone = trusted.read_text()
+        self.logs(cluster, "in use now", lambda: trusted.write_text(alone + (other.folder / "ca.crt").read_text()))
+        for file in other.files("guest")[:2]:
+            shutil.copy(file, trusted.parent)
+        watcher = cluster.process("value", "watch", "v", by="guest")
+        watcher.line_with("watching")
+        trusted.write_text(alone)
+        self.assertIn("unknown ca", watcher.line_with("refuses this client"))
+
+    def test_clients_outlive_the_certificate_of_their_leader(self):
+        cluster = SecureCluster(self.addCleanup)
+        watcher = cluster.process("value", "watch", "v", "--tls-crl", cluster.authority.folder / "ca.crl")
+        watcher.line_with("watching")
+        leader = cluster.leader()
+        cluster.authority.revoke(leader)
+        until(lambda: "revoked" in cluster.log(leader), "the others refuse it")
+        until(lambda: cluster.call("value", "set", "v", "afterwards").returncode == 0, "another member leads")
+        watcher.line_with("afterwards")
+
     def test_a_connection_ends_with_its_certificate(self):
         cluster = SecureCluster(self.addCleanup, members=1)
         end = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=4)

@@ -103,7 +103,7 @@ class Tls(unittest.TestCase):
 
     def test_certificates_and_ca_change_without_a_lost_session(self):
         cluster = SecureCluster(self.addCleanup, members=1)
-        folder, successor = cluster.authority.folder, Authority(self.addCleanup)
+        folder, successor = cluster.authority.folder, Authority(self.addCleanup, days=365)
         holder = self.hold_lock(cluster)
         (folder / "n1.crt").write_text("half a file")
         until(lambda: "The old files stay in use" in cluster.log("n1"), "a warning")

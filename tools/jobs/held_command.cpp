@@ -111,9 +111,12 @@ class guarded_work {
   }
 
   void on_refusal(const absl::Status& refusal, bool is_lost) {
-    if (!std::exchange(is_refused_, true) && !held_.ends_command())
+    if (!std::exchange(is_refused_, true) && !held_.ends_command()) {
       say(absl::StrCat(
-          "The cluster refuses this client: ", refusal.message(), "; the command goes on."));
+          "The cluster refuses this client: ",
+          refusal.message(),
+          "; the command goes on, but not as a member."));
+    }
     if (!is_lost) return;
     if (!std::exchange(suspended_, true)) suspended_since_ = steady_clock::now();
     if (!lost_)

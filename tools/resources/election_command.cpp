@@ -36,6 +36,15 @@ struct candidacy {
   promise<void> ended;  // the session
 };
 
+void note_state(candidacy& shared, session_state now) {
+  if (now == session_state::suspended) shared.suspended = true;
+  if (now == session_state::expired || now == session_state::closed) {
+    shared.lost = true;
+    shared.ended.set(absl::OkStatus());
+  }
+  shared.news.ring();
+}
+
 // A refusal follows the end of a connection within moments, and is no outage.
 void report_outage(const client& c, candidacy& shared) {
   if (!shared.suspended.exchange(false)) return;
@@ -62,14 +71,7 @@ int run(const arguments& a) {
   const stop_signals signals;
   const auto shared = std::make_shared<candidacy>();
   return with_client(a, signals, [&](const client& c) {
-    c.on_state_change([shared](session_state now) {
-      if (now == session_state::suspended) shared->suspended = true;
-      if (now == session_state::expired || now == session_state::closed) {
-        shared->lost = true;
-        shared->ended.set(absl::OkStatus());
-      }
-      shared->news.ring();
-    });
+    c.on_state_change([shared](session_state now) { note_state(*shared, now); });
     // Before the handle, so that the reason is known when that reports its loss.
     const listening denials =
         resources::listen_for_denials(c.session(), a.name, [shared](index_t, const auto& why) {

@@ -40,9 +40,10 @@ absl::Status apply_entry(
   CLI::Option* option = command.get_option_no_throw("--" + name);
   if (option == nullptr || !is_setting(*option))
     return error("is no option; see atomix server --help.");
-  if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new)
+  if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new) {
     return error(
         absl::StrCat("was given in line ", first->second, " already. Remove one of them."));
+  }
   if (entry.is_array && name != "cluster" && name != "join") return error("takes only one value.");
   // --print-config writes "" for a mode that is not set.
   if (option->count() > 0 || (name == "tls" && entry.value.empty())) return absl::OkStatus();

@@ -208,9 +208,10 @@ void rule_administrator::check_nothing_is_lost() {
       missing.tasks.erase(received);
     }
   }
-  if (missing.elements.size() > unknown_takes)
+  if (missing.elements.size() > unknown_takes) {
     context_.report(
         "revocations lose nothing", *missing.elements.begin() + " is lost", operator_name);
+  }
   if (!missing.tasks.empty())
     context_.report("revocations lose nothing", *missing.tasks.begin() + " is lost", operator_name);
 }
@@ -227,9 +228,10 @@ void rule_administrator::check_trails() {
   // Otherwise only too many events make the cluster give a session up.
   if (c.options().sessions.events_max < resources::session_limits{}.events_max) return;
   for (const auto& [id, session] : log.sessions()) {
-    if (session.let_go && session.principal != administrator_name)
+    if (session.let_go && session.principal != administrator_name) {
       context_.report(
           "revocations lose nothing", "a revocation ends the whole session", session.principal);
+    }
   }
 }
 

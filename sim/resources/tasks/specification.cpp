@@ -30,9 +30,10 @@ class tasks_specification final
       return sessions.contains(each.session);
     };
     std::map<std::pair<session_id, std::uint64_t>, number> offered;
-    for (const worker& w : workers_)
+    for (const worker& w : workers_) {
       if (is_revoked(w.session) && w.owns && !w.has_started)
         offered[{w.session, w.listener}] = w.task;
+    }
     std::erase_if(
         workers_, [&](const worker& w) { return is_revoked(w.session) && !w.has_started; });
     for (const auto& [who, n] : offered)
