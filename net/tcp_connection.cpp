@@ -83,6 +83,7 @@ void tcp_connection::open(tcp::socket socket) {
   if (is_accepted_) {
     const tcp_options& options = all_->options;
     parser_ = frame_parser{options.first_frame_bytes_max, options.accepted_frame_bytes_max};
+    if (options.tls) options.tls->refresh();  // The caller may have its new files already.
     stream_ = accepted_stream(options.tls);
   }
   dialling_.reset();
