@@ -14,9 +14,12 @@ void resource_table::add(resource_number number, std::shared_ptr<resources::mach
 
 void resource_table::add_task(resource_number number, resources::task task) {
   auto& host = slots_.at(number).host;
+  auto woken = host->awake();
+  // A dormant resource holds nothing of any session, and one session may have used millions.
+  if (woken && task.kind == resources::task_kind::session_closed) return;
+  if (woken) host = std::move(woken);
   work& to = busy_[number];
   ATOMIX_CHECK(to.deleted_at.is_none(), "a deleted resource gets no tasks");
-  if (auto woken = to.tasks.empty() ? host->awake() : nullptr) host = std::move(woken);
   if (task.kind == resources::task_kind::deleted) to.deleted_at = task.index;
   if (host->may_become_obsolete(task.operation.view()))
     may_remove_any_ = to.may_become_obsolete = true;
