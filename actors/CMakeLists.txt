@@ -1,7 +1,7 @@
 set(ATOMIX_LIBRARY_PROFILE actors)
 # All that a client needs. It has no code of servers, of storage or of Raft.
 atomix_find_sources(of_client base/*.cpp runtime/*.cpp session/*.cpp)
-list(APPEND of_client client.cpp client_administration.cpp client_snapshots.cpp)
+list(APPEND of_client client.cpp client_administration.cpp client_options.cpp client_snapshots.cpp)
 atomix_library(
   atomix_client
   SOURCES ${of_client}
@@ -10,10 +10,22 @@ atomix_library(
 # Only a program that saves backups gets the code that checks them.
 set_source_files_properties(client_snapshots.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+atomix_find_sources(of_programs program/*.cpp)
+list(APPEND of_programs run.cpp run_with_replica.cpp)
+
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_client})
+list(REMOVE_ITEM of_server ${of_client} ${of_programs})
 atomix_library(
   atomix_actors
   SOURCES ${of_server}
   DEPENDS atomix_client atomix_core atomix_storage atomix_net atomix_resources
   PRIVATE_DEPENDS absl::time atomix::asio)
+
+# Users' programs. Only one that embeds a replica gets the code of the server.
+atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_actors PRIVATE_DEPENDS atomix::asio)
+set_source_files_properties(run_with_replica.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+if(ATOMIX_SANITIZER AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  # clang 14 cannot mark coroutines for this check ("Cannot represent a difference across sections").
+  set_source_files_properties(${of_programs} PROPERTIES COMPILE_OPTIONS -fno-sanitize=function SKIP_PRECOMPILE_HEADERS ON)
+  target_compile_options(atomix_context INTERFACE $<BUILD_INTERFACE:-fno-sanitize=function>)
+endif()

@@ -1,20 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
-#include "actors/base/name_check.hpp"
 #include "actors/base/parse.hpp"
-#include "actors/handler_thread.hpp"
-#include "actors/runtime/reactor.hpp"
+#include "actors/client_options.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 #include "actors/session/state_notifier.hpp"
 
-#include "net/address.hpp"
-#include "resources/host/session_table.hpp"
 #include "resources/session.pb.h"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_join.h>
 #include <absl/strings/strip.h>
 
 #include <atomic>
@@ -28,8 +23,6 @@ namespace atomix {
 namespace {
 
 constexpr std::chrono::milliseconds close_timeout{1500};
-// What the cluster can remember of one session (resources/host/session_table.hpp).
-constexpr std::size_t outstanding_limit = resources::session_limits{}.replies_max;
 
 }  // namespace
 
@@ -69,32 +62,6 @@ struct client::parts {
 };
 
 namespace {
-
-absl::StatusOr<actors::session_options> translate(const client_options& options) {
-  actors::session_options out;
-  auto servers = net::parse_addresses(absl::StrJoin(options.servers, ","));
-  if (!servers.ok()) return servers.status();
-  out.servers = std::move(*servers);
-  if (auto ok = actors::check_name("cluster", options.cluster); !ok.ok()) return ok;
-  out.cluster = options.cluster;
-  const auto timeout = options.session_timeout.count();
-  if (timeout < 500 || timeout > 3'600'000) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("a session timeout of ", timeout, " ms is outside of 500 ms to 1 h"));
-  }
-  out.timeout_ms = static_cast<std::uint64_t>(timeout);
-  if (options.outstanding_max < 1 || options.outstanding_max > outstanding_limit) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "outstanding_max is ", options.outstanding_max, ", not within 1 and ", outstanding_limit));
-  }
-  out.outstanding_max = options.outstanding_max;
-  out.ends_if_rejected = true;
-  out.ends_if_refused = options.end_if_refused;
-  out.reopen = options.reopen_session;
-  out.new_thread = actors::new_handler_thread;
-  out.time_of_day = actors::time_of_day;
-  return out;
-}
 
 /// Waits until the session is connected, or over, or the timeout has passed.
 session_state wait_for_session(actors::session& session, std::chrono::milliseconds timeout) {
@@ -138,7 +105,7 @@ absl::StatusOr<client> client::another() const {
 
 absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
   const auto& options = p->options;
-  auto translated = translate(options);
+  auto translated = actors::session_options_from(options);
   if (!translated.ok()) return translated.status();
   p->queues = p->runtime->queues();
   if (options.callback_threads) {

@@ -6,6 +6,8 @@ set(ATOMIX_INSTALL_PACKAGE "${CMAKE_INSTALL_LIBDIR}/cmake/atomix")
 
 install(DIRECTORY "${ATOMIX_INCLUDE_DIR}/atomix" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT dev)
 
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples/plans" DESTINATION "${CMAKE_INSTALL_DATADIR}/atomix" COMPONENT server)
+
 get_property(ATOMIX_EXPORTED GLOBAL PROPERTY ATOMIX_LIBRARIES)
 # The disk of tests of the log. Its twin of the simulator is a part of atomix::testing.
 list(REMOVE_ITEM ATOMIX_EXPORTED atomix_disk)

@@ -2,14 +2,19 @@
 # below <atomix/...>, and the targets atomix::client, atomix::server and atomix::testing.
 set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 
-# Public headers and what they include. None of them shows CAF, and only those for authors of machines
+# Public headers and what they include. Only <atomix/caf.hpp> shows CAF, and only those for authors of machines
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/base/member_status.hpp
     actors/base/version.hpp
     actors/client.hpp
+    actors/program/channel.hpp
+    actors/program/context.hpp
+    actors/program/resource_actor.hpp
+    actors/program/task.hpp
     actors/recovery.hpp
     actors/replica.hpp
+    actors/run.hpp
     net/tls_options.hpp
     raft/base/callback_site.hpp
     raft/base/check.hpp
@@ -18,6 +23,7 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/queue_level.hpp
     raft/base/shared_bytes.hpp
     raft/base/strong.hpp
+    raft/storage/file_system.hpp
     resources/access/access.hpp
     resources/handle/call_control.hpp
     resources/handle/callback_guard.hpp
@@ -80,6 +86,8 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
     sim/testing/experiment.hpp
+    sim/testing/generated_operations.hpp
+    sim/testing/linearizability.hpp
     sim/testing/plan.hpp
     sim/testing/rapidcheck.hpp
     sim/testing/result.hpp
@@ -134,7 +142,7 @@ endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
                resources/host/machine_registry resources/machine/listeners
-               resources/state/large_map sim/testing/testing)
+               resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
 endforeach()
@@ -142,6 +150,7 @@ foreach(type IN LISTS ATOMIX_RESOURCE_TYPES ITEMS access)
   atomix_umbrella(${type} resources/${type}/${type}.hpp)
 endforeach()
 atomix_umbrella(machine resources/machine/versions.hpp)  # with resources/machine/machine.hpp
+atomix_umbrella(caf actors/program/resource_actor.hpp)
 atomix_umbrella(local_replica resources/local/local_invoker.hpp)
 atomix_umbrella(testing_rapidcheck sim/testing/rapidcheck.hpp)
 
@@ -165,7 +174,8 @@ endfunction()
 
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
-foreach(public client:atomix_client,atomix_actors:real server:atomix_actors:real testing:atomix_testing:simulated)
+foreach(public client:atomix_client,atomix_context,atomix_actors:real server:atomix_context,atomix_actors:real
+               testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)

@@ -9,7 +9,7 @@ find_package_handle_standard_args(
   REASON_FAILURE_MESSAGE "install libcaf-dev, or set CMAKE_PREFIX_PATH to where CAF is")
 if(AtomixCAF_FOUND AND NOT TARGET atomix::caf)
   find_package(Threads REQUIRED)
-  add_library(atomix::caf UNKNOWN IMPORTED)
+  add_library(atomix::caf UNKNOWN IMPORTED GLOBAL)
   set_target_properties(
     atomix::caf PROPERTIES IMPORTED_LOCATION "${ATOMIX_CAF_LIBRARY}"
                            INTERFACE_INCLUDE_DIRECTORIES "${ATOMIX_CAF_INCLUDE_DIR}")

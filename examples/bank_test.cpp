@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bank and a client of it in the simulated world: what docs/testing_your_own.md tells.
+// The bank and a client of it in the simulated world: what docs/testing_resources.md tells.
 #include "bank.hpp"
 
 #include <atomix/testing.hpp>
@@ -63,6 +63,15 @@ TEST(bank, keeps_its_money_whatever_happens) {
   const testing::result r = testing::check(savings, {.runs = 50});
   ASSERT_TRUE(r.ok()) << r;
   std::cout << r;
+}
+
+TEST(bank, is_linearizable) {
+  const testing::result r = testing::check(testing::linearizability_of<bank::machine, bank::handle>(
+      [](bank::handle& h, const bank::proto::Deposit& op) {
+        return h.deposit(op.account(), op.cents());
+      },
+      [](bank::handle& h, const bank::proto::Balance& op) { return h.balance(op.account()); }));
+  ASSERT_TRUE(r.ok()) << r;
 }
 
 TEST(bank, is_linearizable_for_rapidcheck) {

@@ -62,6 +62,7 @@ bool is_known(std::uint8_t type) {
     case frame_type::refusal:
     case frame_type::direct_request:
     case frame_type::direct_reply:
+    case frame_type::user_message:
       return true;
   }
   return false;

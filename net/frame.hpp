@@ -37,6 +37,7 @@ enum class frame_type : std::uint8_t {
   refusal = 20,          ///< Refusal: why the sender closes the connection
   direct_request = 32,   ///< DirectRequest, from one client to another
   direct_reply = 33,     ///< DirectReply
+  user_message = 34,     ///< any bytes, between users' programs
 };
 
 inline constexpr std::uint8_t wire_version = 1;

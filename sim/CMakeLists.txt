@@ -6,12 +6,20 @@ add_subdirectory(checker)
 add_subdirectory(report)
 
 atomix_find_sources(sources *.cpp)
-list(FILTER sources EXCLUDE REGEX "^(checker|report|testing)/")
+list(FILTER sources EXCLUDE REGEX "^(checker|real|report|testing)/")
 list(REMOVE_ITEM sources ${of_disk})
 atomix_simulation_library(
   atomix_sim
   SOURCES ${sources}
-  DEPENDS atomix_actors atomix_checker atomix_disk atomix_report atomix::caf absl::any_invocable
+  DEPENDS atomix_actors atomix_context atomix_checker atomix_disk atomix_report atomix::caf absl::any_invocable
   PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+# toml++ is compiled into this source, so that users' tests need no further package.
+set_source_files_properties(faults/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# `atomix bench` starts servers too.
+atomix_library(atomix_local_cluster SOURCES real/local_cluster.cpp DEPENDS atomix_client)
+atomix_find_sources(of_real real/*.cpp)
+list(REMOVE_ITEM of_real real/local_cluster.cpp)
+atomix_simulation_library(atomix_real SOURCES ${of_real} DEPENDS atomix_sim atomix_local_cluster PRIVATE_DEPENDS atomix::asio)
 
 add_subdirectory(testing)

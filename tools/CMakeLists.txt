@@ -35,7 +35,6 @@ add_library(
   admin/timed_socket.cpp
   cli/call.cpp
   cli/health_watch.cpp
-  cli/local_cluster.cpp
   cli/members.cpp
   server/server_command.cpp
   server/server_run.cpp)
@@ -58,13 +57,13 @@ endif()
 add_executable(${program} ${atomix_commands})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME atomix)
 target_link_libraries(
-  ${program} PRIVATE atomix_serving atomix_command_line atomix_actors atomix_options Threads::Threads)
+  ${program} PRIVATE atomix_serving atomix_command_line atomix_local_cluster atomix_actors atomix_options Threads::Threads)
 
 # The simulator: the same libraries, built with fault points and planted bugs.
 # It runs real servers too, of either kind.
-file(GLOB simulator_commands CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" sim/*.cpp torture/*.cpp)
+file(GLOB simulator_commands CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" sim/*.cpp)
 add_executable(atomix-sim simulator_main.cpp ${simulator_commands})
-target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_command_line atomix_checker atomix_sim atomix_options atomix::asio
+target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_command_line atomix_checker atomix_real atomix_options atomix::asio
                                          Threads::Threads)
 atomix_compile_as(${program} program)
 atomix_compile_as(atomix-sim program)

@@ -27,7 +27,8 @@ ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/bounds/",
-             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "scenario/", "run/", "testing/")
+             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "scenario/", "run/",
+             "real/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),
@@ -41,7 +42,7 @@ LAYERS = {
     "sim/checker/": (("raft/base/", "resources/", "sim/checker/"), ANY),
     "tools/": (ANY, ANY),
     "tests/": (ANY, ANY),
-    "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "google/protobuf/", "gtest/", "rapidcheck")),
+    "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck")),
 }
 
 for place, folder in enumerate(SIMULATOR, 1):
@@ -54,10 +55,10 @@ REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
         "base": (), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
-        "messages": ("base", "rules"),
+        "messages": ("base", "rules"), "program": ("base", "session"),
         **{actor: ("base", "rules", "messages") for actor in REPLICA_ACTORS},
         "assembly": ("base", "runtime", "rules", "messages", *REPLICA_ACTORS),
-        "": ("base", "runtime", "session", "rules", "assembly"),
+        "": ("base", "runtime", "session", "program", "rules", "assembly"),
     },
     "resources/": {
         "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),
@@ -74,7 +75,7 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "os": (), "cli": ("os",), "competitors": ("bench",),
         **{folder: ("os", "cli") for folder in ("admin", "jobs", "bench", "sim", "")},
         "server": ("os", "cli", "admin"), "cluster": ("os", "cli", "admin"),
-        "torture": ("os", "cli", "sim"), "resources": ("os", "cli", "jobs"),
+        "resources": ("os", "cli", "jobs"),
     },
 }
 
@@ -96,9 +97,9 @@ BANS = [
     Ban("unordered", PURE, (), r"\bunordered_(multi)?(map|set)\b|absl::(flat|node)_hash_(map|set)",
         "std::map, std::set or a sorted vector: order must not depend on a hash"),
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
-    Ban("sleep", EVERYWHERE, ("tools/",), r"\bsleep_(for|until)\b|(?<![\w:.>])(u|nano)?sleep\(\s*[^)\s]",
+    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/"), r"\bsleep_(for|until)\b|(?<![\w:.>])(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
-    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "net/tcp", "tools/"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "net/tcp", "tools/", "sim/real/"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
@@ -116,6 +117,7 @@ README_OF_PARENT = ("actors/*", "resources/*", "tools/*", "sim/*", "tests/*", "e
 
 # (file, rule) -> reason; for the rules `size` and `function-size` the reason starts with the allowed number.
 EXCEPTIONS = {
+    ("actors/program/context.hpp", "sleep"): "a coroutine of that name, which waits for a timer",
     ("actors/runtime/runtime.cpp", "random"): "the one seed of a process comes from the operating system, and is logged",
     ("actors/runtime/disk_threads.cpp", "clock"): "slow work leaves the disk to others for as long as it took",
     ("raft/base/crc32c.cpp", "layers"): "ISA-L computes the checksum; no other file needs to know",

@@ -2,6 +2,7 @@
 #include "actors/runtime/reactor.hpp"
 
 #include "actors/base/caf_logger.hpp"
+#include "actors/base/line_printer.hpp"
 
 #include <caf/all.hpp>
 
@@ -21,13 +22,6 @@ constexpr std::size_t messages_per_actor = 64;
 constexpr int actors_per_turn = 4096;
 constexpr std::chrono::milliseconds longest_sleep{1000};
 constexpr std::chrono::microseconds longest_poll{100};
-
-// CAF's default handlers print through an actor that the stock schedulers detach into a thread.
-class silent_printer final : public caf::monitorable_actor {
- public:
-  explicit silent_printer(caf::actor_config& config) : caf::monitorable_actor(config) {}
-  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
-};
 
 }  // namespace
 
@@ -49,7 +43,7 @@ reactor::reactor(caf::actor_system& system, asio::io_context& loop)
 
 void reactor::start() {
   caf::actor_config config{&unit_};
-  utility_actors_[printer_id] = caf::make_actor<silent_printer, caf::actor>(
+  utility_actors_[printer_id] = caf::make_actor<line_printer, caf::actor>(
       system().next_actor_id(), system().node(), &system(), config);
 }
 

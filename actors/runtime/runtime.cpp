@@ -142,6 +142,10 @@ void runtime::call(const std::function<void(caf::actor_system&, const world&)>& 
   done->get_future().wait();
 }
 
+void runtime::post(std::function<void()> task) {
+  asio::post(parts_->loop, std::move(task));
+}
+
 bool runtime::is_here() const {
   return parts_->thread.get_id() == std::this_thread::get_id();
 }

@@ -45,6 +45,8 @@ class runtime {
 
   /// Runs `task` on the actors' thread and waits for it.
   void call(const std::function<void(caf::actor_system&, const world&)>& task);
+  /// The same without waiting.
+  void post(std::function<void()> task);
   /// Whether the caller runs on the actors' thread.
   [[nodiscard]] bool is_here() const;
   /// Whether the caller runs on any of its threads: callbacks do.

@@ -25,7 +25,9 @@ struct calls_due {};
 struct session_tick {
   std::uint64_t alarm = 0;
 };
-struct session_close {};
+struct session_close {
+  bool expires = false;
+};
 struct events_handled {};
 
 }  // namespace atomix::actors
@@ -116,7 +118,9 @@ session_actor::behavior_type session_behavior(
       [=](const session_tick& ring) {
         if (self->state.next_tick.rings(ring)) run_turn(self, &life::on_tick);
       },
-      [=](const session_close&) { run_turn(self, &life::begin_close); },
+      [=](const session_close& how) {
+        run_turn(self, how.expires ? &life::give_up : &life::begin_close);
+      },
       [=](const events_handled&) { run_turn(self, &life::on_events_handled); },
       [=](send_request& order) { pass_to_port(self, order); },
       [=](serve_requests& order) { pass_to_port(self, order); },
@@ -176,6 +180,7 @@ class session_proxy final : public session {
   void close(std::function<void()> done) override {
     mailbox_->close(std::move(done), [this] { send_to_session(actor_, session_close{}); });
   }
+  void expire() override { send_to_session(actor_, session_close{.expires = true}); }
   listener_id listen(const std::string& resource, event_listener listener) override {
     return mailbox_->listen(resource, std::move(listener));
   }

@@ -27,6 +27,8 @@ class session : public invoker {
   /// Stops the work that was passed to `finish_before_close`. Blocks for at most `grace`, then
   /// gives back what has not finished.
   virtual void finish_work(std::chrono::milliseconds grace) = 0;
+  /// Gives the present session up, as after an outage. For tests.
+  virtual void expire() = 0;
   /// None while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;
   [[nodiscard]] virtual session_state state() const = 0;

@@ -128,6 +128,10 @@ void session_lifecycle::begin_close(std::uint64_t now) {
   live_->begin_close(now);
 }
 
+void session_lifecycle::give_up(std::uint64_t now) {
+  if (live_) expire(now);
+}
+
 std::optional<std::uint64_t> session_lifecycle::finish_turn() {
   mailbox_.offer_room(live_ ? live_->call_count() : 0, live_ ? live_->calls().bytes() : 0);
   link_.flush();

@@ -33,6 +33,7 @@ class session_lifecycle {
   void on_events_handled(std::uint64_t now);
   void take_calls(std::uint64_t now);
   void begin_close(std::uint64_t now);
+  void give_up(std::uint64_t now);
   /// After each input: sends its requests. Returns when `on_tick` is due; none once it is over.
   [[nodiscard]] std::optional<std::uint64_t> finish_turn();
 

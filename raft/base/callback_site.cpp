@@ -2,6 +2,7 @@
 #include "raft/base/callback_site.hpp"
 
 #include <cstdio>
+#include <stdexcept>
 #include <utility>
 
 namespace atomix {
@@ -24,6 +25,23 @@ void callback_log::log_exception(const std::string& sentence) const {
 const callback_site*& running_callback() {
   thread_local const callback_site* innermost = nullptr;
   return innermost;
+}
+
+namespace {
+
+thread_local bool is_blocking_allowed = true;
+
+}  // namespace
+
+bool allow_blocking(bool is_allowed) {
+  return std::exchange(is_blocking_allowed, is_allowed);
+}
+
+void check_blocking_is_allowed() {
+  if (is_blocking_allowed) return;
+  throw std::logic_error(
+      "this call blocks the thread that would complete its future. Use co_await or then() "
+      "instead of get(), get_for(), lock::hold() or stop_within()");
 }
 
 void report_exception(const callback_site& site, const std::string& sentence) {

@@ -25,10 +25,30 @@ struct callback_site {
   std::string_view resource = {};     ///< its name; empty: not known
   const callback_log* log = nullptr;  ///< null: standard error
   bool may_throw = false;             ///< throwing is a documented way to fail, as for a task
+  bool mutes = false;                 ///< see `muted_callbacks`
 };
 
 /// The innermost site that runs on this thread; null: none.
 [[nodiscard]] const callback_site*& running_callback();
+
+/// While it lives, this thread calls no continuation or listener. A killed process runs no more
+/// code, but a simulated one must free its memory, which breaks its promises.
+class muted_callbacks {
+ public:
+  muted_callbacks() : outer_(running_callback()) { running_callback() = &site_; }
+  muted_callbacks(const muted_callbacks&) = delete;
+  muted_callbacks& operator=(const muted_callbacks&) = delete;
+  ~muted_callbacks() { running_callback() = outer_; }
+
+ private:
+  const callback_site site_{.kind = "A destructor", .mutes = true};
+  const callback_site* outer_;
+};
+
+/// Sets whether this thread may wait for a future, and returns the earlier setting.
+bool allow_blocking(bool is_allowed);
+/// Throws std::logic_error on a thread that would have to complete the future itself.
+void check_blocking_is_allowed();
 
 /// Writes `sentence` to the log of `site`. In a simulated run the listener gets it instead.
 void report_exception(const callback_site& site, const std::string& sentence);

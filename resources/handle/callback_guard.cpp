@@ -50,6 +50,7 @@ absl::Status on_exception(const callback_site& site) {
 
 absl::Status try_callback(const callback_site& site, absl::FunctionRef<void()> callback) {
   const callback_site*& running = running_callback();
+  if (running != nullptr && running->mutes) return absl::CancelledError("The process has ended.");
   const absl::Cleanup leave = [&running, outer = std::exchange(running, &site)] {
     running = outer;
   };

@@ -52,16 +52,19 @@ class future {
  public:
   using result = result_t<T>;
 
-  /// Waits for the result; in callbacks, too.
+  /// Waits for the result; in callbacks, too. In a program of `atomix::run` and in the simulator,
+  /// waiting would never end: it throws std::logic_error instead.
   [[nodiscard]] result get() const {
     claim();
     std::unique_lock lock{shared_->mutex};
+    if (!shared_->value) check_blocking_is_allowed();
     shared_->ready.wait(lock, [&] { return shared_->value.has_value(); });
     return *shared_->value;
   }
   /// As `get`, but gives up after `patience`: the call itself goes on, its outcome is unknown.
   [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
     std::unique_lock lock{shared_->mutex};
+    if (!shared_->value && patience.count() > 0) check_blocking_is_allowed();
     if (!shared_->ready.wait_for(lock, patience, [&] { return shared_->value.has_value(); }))
       return std::nullopt;
     claim();

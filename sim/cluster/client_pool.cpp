@@ -55,8 +55,15 @@ std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   client_state& m = *clients_[i];
   m.actor_world.seed = m.box.chance().next();
   ++m.sessions;
+  auto session =
+      actors::start_session(m.box.system(), m.actor_world, session_options(m.sessions == 1));
+  m.newest = session;
+  return session;
+}
+
+actors::session_options client_pool::session_options(bool is_first_session) const {
   actors::session_options options;
-  options.servers = known_servers(m.sessions == 1);
+  options.servers = known_servers(is_first_session);
   options.cluster = cluster_name;
   options.timeout_ms = options_.session_timeout_ms;
   options.outstanding_max =
@@ -64,9 +71,7 @@ std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   options.outstanding_bytes_max = options_.calls_bytes_max;
   options.frame_bytes_max = options_.frame_bytes_max;
   options.reopen = options_.clients_reopen != 0;
-  auto session = actors::start_session(m.box.system(), m.actor_world, options);
-  m.newest = session;
-  return session;
+  return options;
 }
 
 /// From its second session on, a client knows all servers.

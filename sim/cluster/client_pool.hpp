@@ -24,6 +24,7 @@ class client_pool final : public client_machines {
   /// Requires: the servers have their hosts, so that those of the clients come after them.
   void start(world& w, network& n);
   [[nodiscard]] machine& machine_of(std::size_t i) const { return clients_[i]->box; }
+  [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
   /// None if it has none.
   [[nodiscard]] session_id session_of(std::size_t i) const;
   /// It waits for its session to be opened.

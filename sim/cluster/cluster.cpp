@@ -288,6 +288,7 @@ void cluster::stop(std::size_t replica) {
     after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
   m.is_stopping = false;
+  m.box.announce(machine_event::stopping);
   m.actors->hand_over([this, leave](const absl::Status&) { world_.after(0, process_id{}, leave); });
   world_.after(time_to_hand_over, process_id{}, leave);
 }

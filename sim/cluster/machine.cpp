@@ -38,6 +38,7 @@ void machine::start() {
   network_.paths().set_power(host_, true);
   process_ = std::make_unique<process>(world_, name_, clock_);
   port_ = network_.attach(host_, id());
+  announce(machine_event::started);
 }
 
 void machine::kill(bool kernel_alive) {
@@ -49,6 +50,7 @@ void machine::kill(bool kernel_alive) {
 
 void machine::end(bool kernel_alive) {
   kill(kernel_alive);
+  announce(kernel_alive ? machine_event::killed : machine_event::lost_power);
   port_.reset();
   process_.reset();
 }
@@ -65,12 +67,14 @@ void machine::pause() {
   ++clock_jumps_;
   if (recorder* const record = world_.recording()) record->paused(host_, true);
   world_.pause(id());
+  announce(machine_event::paused);
 }
 
 void machine::unpause() {
   if (!std::exchange(is_paused_, false)) return;
   if (recorder* const record = world_.recording()) record->paused(host_, false);
   world_.unpause(id());
+  announce(machine_event::unpaused);
 }
 
 void machine::thaw() {

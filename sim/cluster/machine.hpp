@@ -15,6 +15,8 @@ namespace atomix::sim {
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
 
+enum class machine_event : std::uint8_t { started, stopping, killed, lost_power, paused, unpaused };
+
 class machine {
  public:
   /// Its clock is up to `drift_ppm` slow or fast.
@@ -26,6 +28,13 @@ class machine {
   [[nodiscard]] prng& chance() { return chance_; }
   /// What its clock is when a process starts.
   [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
+
+  /// `watcher` hears what happens to the process. Null: nobody does.
+  void watch(std::function<void(machine_event)> watcher) { watcher_ = std::move(watcher); }
+  void announce(machine_event what) const {
+    if (watcher_) watcher_(what);
+  }
+  [[nodiscard]] bool is_paused() const { return is_paused_; }
 
   /// Switches it on and starts a process. Requires: none runs.
   void start();
@@ -71,6 +80,7 @@ class machine {
   prng chance_;
   std::uint64_t drift_ppm_;
   local_clock clock_;
+  std::function<void(machine_event)> watcher_;
   bool is_paused_ = false;
   sim_time paused_at_ = 0;
   std::uint64_t clock_jumps_ = 0;

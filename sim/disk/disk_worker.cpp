@@ -40,6 +40,7 @@ void disk_worker::start_next(actors::disk_lane lane) {
   lane_state& state = state_of(lane);
   if (state.waiting.empty()) return;
   state.busy = true;
+  if (manner_.on_job) manner_.on_job();
   job next = std::move(state.waiting.front());
   state.waiting.pop_front();
   const disk_counts before = disk_.counts();

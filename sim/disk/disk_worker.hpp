@@ -23,7 +23,8 @@ struct disk_manner {
   /// The disk says that it synced and did not. Breaks Raft's assumptions: checks must notice. Never
   /// drawn by a fault plan.
   bool lies = false;
-  bool has_tiny_steps = false;  ///< snapshots are written under `tiny_limits`
+  bool has_tiny_steps = false;             ///< snapshots are written under `tiny_limits`
+  std::function<void()> on_job = nullptr;  ///< called when a job begins
 };
 
 /// The disk worker of one process. Jobs of a lane follow one another; lanes do not wait for each

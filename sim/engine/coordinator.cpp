@@ -2,6 +2,7 @@
 #include "sim/engine/coordinator.hpp"
 
 #include "actors/base/caf_logger.hpp"
+#include "actors/base/line_printer.hpp"
 
 #include <caf/actor_config.hpp>
 #include <caf/actor_system.hpp>
@@ -17,14 +18,6 @@
 
 namespace atomix::sim {
 namespace {
-
-/// Stands where CAF expects the actor that prints; swallows what it gets, so that nothing in a
-/// simulation writes to the terminal out of turn.
-class silent_printer final : public caf::monitorable_actor {
- public:
-  explicit silent_printer(caf::actor_config& config) : caf::monitorable_actor(config) {}
-  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
-};
 
 sim_time nanoseconds_of(caf::actor_clock::time_point t) {
   const auto since = std::chrono::duration_cast<std::chrono::nanoseconds>(t.time_since_epoch());
@@ -130,7 +123,7 @@ void coordinator::resume(caf::resumable* what) {
 
 void coordinator::start() {
   caf::actor_config config{&unit_};
-  utility_actors_[printer_id] = caf::make_actor<silent_printer, caf::actor>(
+  utility_actors_[printer_id] = caf::make_actor<actors::line_printer, caf::actor>(
       system().next_actor_id(), system().node(), &system(), config);
 }
 

@@ -33,6 +33,10 @@ void fault_injector::play(const fault_plan& plan) {
 
 void fault_injector::start(const fault& planned, std::optional<host_id> source) {
   if (actions_.is_healed()) return;
+  if (planned.aim == fault_aim::role) {
+    without_leader_.insert(planned.start);
+    return start_at_leader(planned);
+  }
   const fault f = aimed(planned, source);
   world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
     return absl::StrCat(
@@ -43,7 +47,20 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
         f.group,
         f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "");
   });
-  begin(f);
+  if (share_) share_(f);
+  if (f.kind == fault_kind::cut) return actions_.partition(f, blocked_by(f, actions_.hosts(), {}));
+  if (!needs_processes(f.kind)) begin(f);
+}
+
+// In an event of its own, so that all faults of one moment see the same leader.
+void fault_injector::start_at_leader(const fault& f) {
+  if (const auto leader = cluster_.leader()) {
+    without_leader_.erase(without_leader_.find(f.start));
+    const fault placed = counted_from(*leader, f, cluster_.replicas());
+    return actions_.schedule(0, [this, placed] { start(placed, std::nullopt); });
+  }
+  if (world_.now() < f.start + wait_for_leader)
+    actions_.schedule(20 * millisecond, [this, f] { start_at_leader(f); });
 }
 
 std::optional<std::size_t> fault_injector::replica_for(

@@ -32,6 +32,11 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   /// Schedules all its faults. None begins after `fault_actions::heal`.
   void play(const fault_plan& plan);
 
+  /// `listener` is offered every fault that begins, for users' processes.
+  void share_with(std::function<void(const fault&)> listener) { share_ = std::move(listener); }
+  /// The planned starts of the faults that found no leader.
+  [[nodiscard]] const std::multiset<sim_time>& missed() const { return without_leader_; }
+
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
   /// How often each fault point was reached.
@@ -52,6 +57,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   [[nodiscard]] std::optional<std::size_t> replica_for(
       fault_aim aim, std::optional<host_id> source) const;
   [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
+  void start_at_leader(const fault& f);
   void begin(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
   void hunt(const fault& f) { hunts_.emplace_back(world_, cluster_, actions_, f); }
@@ -68,6 +74,8 @@ class fault_injector final : public fault_point_listener, public step_watcher {
                            }};
   node_id successor_;  // see `fault_aim`
   node_id learner_;
+  std::multiset<sim_time> without_leader_;
+  std::function<void(const fault&)> share_;
   fault_point_listener* listener_before_;
   std::vector<passed_point> points_;    // a dozen, reached a thousand times a second
   std::map<std::size_t, armed> armed_;  // replicas that will crash at a fault point

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <functional>
 #include <utility>
 
 namespace atomix::sim {
@@ -89,6 +90,14 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::maintenance, "maintenance", 1, 1},
     {fault_kind::late_keep_alive, "late-keep-alive", 1, 1},
     {fault_kind::greedy_client, "greedy-client", 1, 1},
+    {fault_kind::process_killed, "process-killed", 20, 6'000},
+    {fault_kind::process_stopped, "process-stopped", 20, 6'000},
+    {fault_kind::process_power_loss, "process-power-loss", 20, 6'000},
+    {fault_kind::process_failed_sync, "process-failed-sync", 500, 3'000},
+    {fault_kind::process_failed_write, "process-failed-write", 500, 3'000},
+    {fault_kind::process_full_disk, "process-full-disk", 200, 4'000},
+    {fault_kind::process_slow_disk, "process-slow-disk", 200, 6'000},
+    {fault_kind::cut, "cut", 1, 1},
 };
 
 const known_kind& facts_of_kind(fault_kind kind) {
@@ -163,6 +172,7 @@ std::string aim_text(const fault& f) {
   std::string text;
   if (f.aim != fault_aim::target)
     text = " aim=" + fault_aim_names()[static_cast<std::size_t>(f.aim)];
+  if (f.others != 0) absl::StrAppendFormat(&text, " others=%x", f.others);
   if (!f.trigger) return text;
   return absl::StrFormat(
       "%s at=%s skip=%d delay=%s length=%s",
@@ -206,14 +216,12 @@ void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
     for (std::uint64_t times = is_repeated ? chance.between(1, 3) : 1; times > 0; --times)
       plan.faults.push_back(draw_fault(chance, kind, chance.below(limits.duration), limits));
   }
-  std::stable_sort(plan.faults.begin(), plan.faults.end(), [](const fault& a, const fault& b) {
-    return a.start < b.start;
-  });
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
 }  // namespace
 
-const std::vector<fault_kind>& all_fault_kinds() {
+const std::vector<fault_kind>& known_fault_kinds() {
   static const std::vector<fault_kind> all = [] {
     std::vector<fault_kind> kinds;
     for (const known_kind& each : known_kinds)
@@ -223,13 +231,20 @@ const std::vector<fault_kind>& all_fault_kinds() {
   return all;
 }
 
+const std::vector<fault_kind>& all_fault_kinds() {
+  static const std::vector<fault_kind> all{
+      known_fault_kinds().begin(), std::ranges::find_if(known_fault_kinds(), needs_processes)};
+  return all;
+}
+
 std::string_view to_string(fault_kind kind) {
   return facts_of_kind(kind).name;
 }
 
 absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
-  const auto& all = all_fault_kinds();
-  if (text == "all") return std::set<fault_kind>{all.begin(), all.end()};
+  if (text == "all") return std::set(all_fault_kinds().begin(), all_fault_kinds().end());
+  std::vector<fault_kind> all = known_fault_kinds();
+  std::erase(all, fault_kind::cut);
   std::set<fault_kind> chosen;
   if (text == "none") return chosen;
   for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
@@ -250,7 +265,8 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
 }
 
 const std::vector<std::string>& fault_aim_names() {
-  static const std::vector<std::string> all{"target", "leader", "source", "successor", "learner"};
+  static const std::vector<std::string> all{
+      "target", "leader", "source", "successor", "learner", "role"};
   return all;
 }
 
@@ -264,7 +280,8 @@ std::optional<sim_time> fault_plan::end() const {
   sim_time last = 0;
   for (const fault& f : faults) {
     if (costs_replicas(f.kind)) return std::nullopt;
-    if (!f.lasting) last = std::max(last, f.start + f.duration);
+    const sim_duration wait = f.aim == fault_aim::role ? wait_for_leader : 0;
+    if (!f.lasting) last = std::max(last, f.start + wait + f.duration);
   }
   return last;
 }
@@ -331,6 +348,24 @@ std::optional<fault> draw_lasting_fault(prng chance, const plan_limits& limits, 
   f.detail = chance.below(64);
   f.lasting = true;
   return f;
+}
+
+fault counted_from(std::size_t leader, fault f, std::size_t replicas) {
+  const std::uint64_t all = (std::uint64_t{1} << replicas) - 1;
+  for (std::uint64_t* hosts : {&f.group, &f.others}) {
+    const std::uint64_t shifted = (*hosts & all) << leader;
+    *hosts = (*hosts & ~all) | ((shifted | shifted >> replicas) & all);
+  }
+  f.target = (f.target + leader) % replicas;
+  f.aim = fault_aim::target;
+  return f;
+}
+
+void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan) {
+  plan_limits own = limits;
+  std::erase_if(own.kinds, std::not_fn(aims_at_client));
+  draw_accidents(chance, own, plan);
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
 fault_plan draw_fault_plan(prng chance, const plan_limits& limits) {

@@ -81,8 +81,21 @@ enum class fault_kind : std::uint8_t {
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
   late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
   greedy_client,       ///< after the faults: one client sends many slow commands and queries
+  // Of users' processes, on the machine of one client.
+  process_killed,
+  process_stopped,
+  process_power_loss,
+  process_failed_sync,
+  process_failed_write,
+  process_full_disk,
+  process_slow_disk,
+  // Only in plan files.
+  cut,  ///< `group` does not reach `others`; nor the other way round, if `detail` is 0
 };
+/// Those that every run can draw.
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
+/// With those of processes and of plan files.
+[[nodiscard]] const std::vector<fault_kind>& known_fault_kinds();
 [[nodiscard]] std::string_view to_string(fault_kind kind);
 /// Faults that destroy a replica: rare, or all others would meet small clusters only.
 [[nodiscard]] constexpr bool costs_replicas(fault_kind kind) {
@@ -101,13 +114,18 @@ enum class fault_kind : std::uint8_t {
 }
 /// Faults that only runs with an operator have.
 [[nodiscard]] constexpr bool needs_operator(fault_kind kind) {
-  return kind >= fault_kind::slow_disks;
+  return kind >= fault_kind::slow_disks && kind < fault_kind::process_killed;
+}
+/// Faults that only runs with users' processes have.
+[[nodiscard]] constexpr bool needs_processes(fault_kind kind) {
+  return kind >= fault_kind::process_killed && kind < fault_kind::cut;
 }
 
 /// Whether `fault::target` is a client.
 [[nodiscard]] constexpr bool aims_at_client(fault_kind kind) {
   return kind == fault_kind::client_cut || kind == fault_kind::client_paused
-         || kind == fault_kind::client_fading || kind == fault_kind::client_reset;
+         || kind == fault_kind::client_fading || kind == fault_kind::client_reset
+         || needs_processes(kind);
 }
 
 /// "all", "none", or names separated by commas. Errors: invalid_argument, with the names there are.
@@ -120,7 +138,10 @@ enum class fault_aim : std::uint8_t {
   source,     ///< the one that reached the probe; the leader, if a client cannot have this fault
   successor,  ///< the replica that a leader last began to hand over to
   learner,    ///< the replica that was last seen without a vote
+  role,       ///< replicas are counted from the leader on: see `counted_from`
 };
+/// A fault that aims at a role waits so long for a leader.
+inline constexpr sim_duration wait_for_leader = 5 * second;
 /// In the order of `fault_aim`.
 [[nodiscard]] const std::vector<std::string>& fault_aim_names();
 
@@ -144,11 +165,15 @@ struct fault {
   fault_aim aim = fault_aim::target;
   /// With a trigger, `start` and `duration` are the window in which it waits, happens and ends.
   std::optional<fault_trigger> trigger = {};
+  std::uint64_t others = 0;  ///< bits: the other side of a `cut`
   [[nodiscard]] fault with_duration(sim_duration other) const {
-    return {kind, start, other, target, group, detail, lasting, aim, trigger};
+    return {kind, start, other, target, group, detail, lasting, aim, trigger, others};
   }
   friend bool operator==(const fault&, const fault&) = default;
 };
+
+/// `f`, whose replica 0 stands for the leader, with the real positions.
+[[nodiscard]] fault counted_from(std::size_t leader, fault f, std::size_t replicas);
 
 struct fault_plan {
   std::vector<fault> faults;  ///< by start
@@ -179,6 +204,9 @@ struct plan_limits {
 /// there is no minority.
 [[nodiscard]] std::optional<fault> draw_lasting_fault(
     prng chance, const plan_limits& limits, sim_time start);
+
+/// Adds faults of those `limits.kinds` that hit users' processes or their machines.
+void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan);
 
 /// Swarm testing (Groce et al., ISSTA 2012): each run first drops half of the kinds, so that rare
 /// mixes and long undisturbed runs of one kind come up too.

@@ -20,6 +20,15 @@ host_pairs across(std::uint64_t group, host_id bridge, const host_counts& hosts)
   });
 }
 
+host_pairs between_groups(const fault& f, const host_counts& hosts) {
+  const auto is_cut = [&f](host_id one, host_id other) {
+    return ((f.group >> one) & (f.others >> other) & 1U) != 0;
+  };
+  return only(all_pairs(hosts), [&](host_id from, host_id to) {
+    return is_cut(from, to) || (f.detail == 0 && is_cut(to, from));
+  });
+}
+
 // Whether two replicas reach each other in a ring, chain or star.
 bool are_joined(const fault& f, host_id one, host_id other, std::size_t replicas) {
   const std::size_t apart = one > other ? one - other : other - one;
@@ -98,6 +107,8 @@ host_pairs blocked_by(const fault& f, const host_counts& hosts, std::optional<ho
       });
     case fault_kind::partial:
       return some_of(f, hosts);
+    case fault_kind::cut:
+      return between_groups(f, hosts);
     case fault_kind::halves:
       return across(f.group, nobody, hosts);
     default:

@@ -67,7 +67,7 @@ void fault_free_checks::follow_time(const committed_entry& last, const committed
 void fault_free_checks::check_calls() {
   for (std::size_t i = 0; i < book_.calls().size(); ++i) {
     const recorded_call& call = book_.calls()[i];
-    if (call.called < quiet_.begin) continue;
+    if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
     if (!quiet_.is_too_long(call.called, until, promptness)) continue;
     found_.push_back(violation_by_call(
@@ -110,7 +110,7 @@ bool fault_free_checks::may_expire(sim_duration timeout, sim_time at) const {
 void fault_free_checks::check_sessions(const std::map<session_id, reference_session>& sessions) {
   for (const recorded_session& s : book_.sessions()) {
     const auto log = sessions.find(s.id);
-    if (s.state != session_state::expired || log == sessions.end()) continue;
+    if (s.is_disturbed || s.state != session_state::expired || log == sessions.end()) continue;
     if (log->second.let_go || may_expire(log->second.timeout_ms * millisecond, s.state_since))
       continue;
     found_.push_back(

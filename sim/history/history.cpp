@@ -88,6 +88,24 @@ void history::add_event(std::size_t session, recorded_event heard) {
   s.events.push_back(std::move(heard));
 }
 
+// Clients that are idle, or still wait for the first election, are no reason.
+std::string history::lack_of_successes(sim_time end) const {
+  constexpr sim_duration usual_wait = 3 * second;
+  std::vector<sim_time> told{0, end};
+  for (const recorded_call& c : calls_)
+    if (c.ok() && c.returned_at < end) told.push_back(c.returned_at);
+  std::ranges::sort(told);
+  const auto gap = std::ranges::adjacent_find(
+      told, [end](sim_time from, sim_time to) { return to - from > end / 10 * 9; });
+  if (gap == told.end()) return {};
+  const auto is_in_vain = [from = gap[0], to = gap[1]](const recorded_call& c) {
+    return c.called + usual_wait < to && (!c.returned || c.returned_at > from);
+  };
+  if (std::ranges::none_of(calls_, is_in_vain)) return {};
+  return "no call succeeded from " + show_time(gap[0]) + " to " + show_time(gap[1])
+         + ", which is over nine tenths of the time with faults";
+}
+
 void history::add_barrier(std::size_t session, client_writes covers, index_t index) {
   if (!closed_) barriers_.push_back({session, std::move(covers), index, order_, now_()});
 }

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -80,6 +81,8 @@ struct recorded_session {
   // By its client's clock, if that is known:
   std::uint64_t state_since_ms = 0;
   std::uint64_t left_ms = 0;
+  /// It may end at any time, by a test or with its process. Only its answers are checked.
+  bool is_disturbed = false;
   index_t seen;
   std::vector<std::size_t> calls;  ///< positions in `history::calls`, in the order of the calls
   std::vector<recorded_event> events;
@@ -100,6 +103,7 @@ class history {
   std::size_t add_session(std::size_t client);
   void session_changed(std::size_t session, session_id id, session_state state);
   void session_left(std::size_t session);
+  void disturb(std::size_t session) { sessions_[session].is_disturbed = true; }
   /// Returns the position of the call.
   std::size_t add_call(recorded_call call);
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);
@@ -121,6 +125,10 @@ class history {
     return clients_[session.client];
   }
   [[nodiscard]] sim_time now() const { return now_(); }
+  /// Expires with this history. A user's test may keep a handle for longer.
+  [[nodiscard]] std::weak_ptr<void> life() const { return life_; }
+  /// Why the calls until `end` show too little for a verdict; empty if they do not.
+  [[nodiscard]] std::string lack_of_successes(sim_time end) const;
 
  private:
   struct client_processes {
@@ -144,6 +152,7 @@ class history {
   std::set<std::string> barrier_types_;
   std::uint64_t order_ = 0;
   bool closed_ = false;
+  std::shared_ptr<void> life_ = std::make_shared<bool>();
   index_t told_;                // highest index that any client was told
   std::size_t told_first_ = 0;  // the call that was
 };

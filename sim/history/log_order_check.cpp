@@ -54,6 +54,7 @@ class log_order_check {
       // A session that its client never heard of did nothing.
       if (found == replayed_.sessions().end()) continue;
       check_commands(s, found->second);
+      if (s.is_disturbed) continue;
       for (history_violation& o : judge_events(book_, s, found->second, log_, around_))
         add(std::move(o));
       for (history_violation& o : judge_end(book_, s, found->second, log_, around_))

@@ -19,6 +19,10 @@ bool tells_who_asked(std::string_view type) {
          || type == map<std::string, std::string>::type_name;
 }
 
+absl::Status run_has_ended() {
+  return absl::FailedPreconditionError("this handle belongs to a run that has ended");
+}
+
 }  // namespace
 
 recording_invoker::recording_invoker(
@@ -34,12 +38,16 @@ recording_invoker::recording_invoker(
                          s = std::weak_ptr<actors::session>(session_)](session_state state) {
     const auto alive = s.lock();
     to.session_changed(*number, alive == nullptr ? session_id{} : alive->id(), state);
-    if (state == session_state::expired && reopens) *number = to.add_session(client);
+    if (state != session_state::expired || !reopens) return;
+    const bool is_disturbed = to.sessions()[*number].is_disturbed;
+    *number = to.add_session(client);
+    if (is_disturbed) to.disturb(*number);
   });
 }
 
 void recording_invoker::command(
     const resource_name& resource, std::string operation, completion done) {
+  if (book_life_.expired()) return done(run_has_ended());
   recorded_call call;
   call.resource = resource;
   completion told = record(std::move(call), operation, std::move(done));
@@ -61,6 +69,7 @@ void recording_invoker::command(
 
 void recording_invoker::query(
     const resource_name& resource, std::string operation, consistency level, completion done) {
+  if (book_life_.expired()) return done(run_has_ended());
   // It asks about clients, not about the state of the cluster.
   if (operation == until_events_are_handled) {
     book_.add_barrier_type(resource.type);
@@ -85,6 +94,11 @@ std::shared_ptr<direct_port> recording_invoker::direct() {
 void recording_invoker::leave() {
   book_.session_left(*number_);
   session_->close({});
+}
+
+void recording_invoker::expire() {
+  disturb();
+  session_->expire();
 }
 
 completion recording_invoker::record(

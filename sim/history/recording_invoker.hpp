@@ -17,7 +17,7 @@
 namespace atomix::sim {
 
 /// Writes each session of the client down as one of its own. Keeps it alive, as a handle would.
-/// Used by one thread; `book` outlives the session.
+/// Used by one thread; `book` outlives the session's actor.
 class recording_invoker final : public invoker {
  public:
   /// `reopens`: another session follows by itself if this one expires.
@@ -35,8 +35,16 @@ class recording_invoker final : public invoker {
   void forget(listener_id listener) override;
   void when_there_is_room(std::function<void(const absl::Status&)> then) override;
   [[nodiscard]] std::shared_ptr<direct_port> direct() override;
+  void finish_before_close(const std::weak_ptr<background_work>& work) override {
+    session_->finish_before_close(work);
+  }
+
   /// Closes the session.
   void leave();
+  /// Gives the session up, as after an outage.
+  void expire();
+  /// See `recorded_session::is_disturbed`. It holds for the following sessions too.
+  void disturb() { book_.disturb(*number_); }
 
  private:
   /// Who listens to a resource in this session, and what the cluster knows of it.
@@ -57,6 +65,7 @@ class recording_invoker final : public invoker {
   const std::shared_ptr<listener_set>& hear(const std::string& resource);
 
   history& book_;
+  std::weak_ptr<void> book_life_ = book_.life();
   std::shared_ptr<actors::session> session_;
   std::shared_ptr<std::size_t> number_;  // of the present session, in the book
   std::shared_ptr<client_writes> writes_ = std::make_shared<client_writes>();

@@ -15,6 +15,24 @@ constexpr sim_duration dial_patience = 1 * second;
 constexpr sim_duration keep_alive_idle = 10 * second;
 constexpr sim_duration keep_alive_patience = 3 * second;
 
+bool is_wildcard(const net::address& at) {
+  return at.host == "0.0.0.0" || at.host == "::";
+}
+
+bool is_of_this_machine(const net::address& at) {
+  return at.host == "127.0.0.1" || at.host == "::1" || at.host == "localhost";
+}
+
+std::string wildcard_key(host_id host, std::uint16_t port) {
+  return absl::StrCat("*", host, ":", port);
+}
+
+// Programs that use loopback expect to share one machine, so all hosts share its ports.
+std::string listener_key(host_id host, const net::address& at) {
+  if (is_of_this_machine(at)) return absl::StrCat("localhost:", at.port);
+  return is_wildcard(at) ? wildcard_key(host, at.port) : at.to_string();
+}
+
 std::string show_connection(net::connection_id id) {
   return absl::StrCat("connection ", id.value());
 }
@@ -49,15 +67,17 @@ absl::StatusOr<net::address> network::listen(
     endpoint& owner, const net::address& local, net::connection_handler& handler) {
   net::address bound = local;
   if (bound.port == 0) bound.port = next_port_++;
-  const std::string name = bound.to_string();
-  if (listeners_.contains(name))
-    return absl::AlreadyExistsError(absl::StrCat("Somebody listens on ", name, " already."));
+  const std::string name = listener_key(owner.host_, bound);
+  if (listeners_.contains(name)) {
+    return absl::AlreadyExistsError(
+        absl::StrCat("Somebody listens on ", bound.to_string(), " already."));
+  }
   listeners_[name] = {&owner, &handler, bound, false, {}};
   return bound;
 }
 
 void network::stop_listening(const endpoint& owner, const net::address& bound) {
-  const auto found = listeners_.find(bound.to_string());
+  const auto found = listeners_.find(listener_key(owner.host_, bound));
   if (found == listeners_.end() || found->second.owner != &owner) return;
   arrive_queue(found->second);
   const net::connection_handler* const gone = found->second.handler;
@@ -67,6 +87,16 @@ void network::stop_listening(const endpoint& owner, const net::address& bound) {
     if (one != nullptr && one->ends[1].is_new && one->ends[1].handler == gone)
       close(*one->ends[1].owner, end_ref{number, 1}.id());
   }
+}
+
+host_id network::host_at(host_id from, const net::address& remote) const {
+  if (!is_of_this_machine(remote) && !is_wildcard(remote)) return links_.find(remote.host);
+  if (listeners_.contains(wildcard_key(from, remote.port))) return from;
+  for (const auto& [key, at] : listeners_) {
+    if (at.local.port == remote.port && (is_of_this_machine(at.local) || is_wildcard(at.local)))
+      return at.owner->host_;
+  }
+  return from;
 }
 
 net::connection_id network::dial(
@@ -82,7 +112,7 @@ net::connection_id network::dial(
   connections_.push_back(std::move(made));
   ++counts_.connections;
 
-  const host_id to = links_.find(remote.host);
+  const host_id to = host_at(owner.host_, remote);
   if (to == links_.hosts()) {
     tell_closed(
         dialled, 5 * millisecond, absl::UnavailableError("No host is called " + remote.host));
@@ -96,7 +126,7 @@ net::connection_id network::dial(
 void network::arrive_dial(end_ref from, const net::address& remote) {
   side* const dialled = find_open(from);
   if (dialled == nullptr) return forget_if_over(from.connection);
-  const host_id to = links_.find(remote.host);
+  const host_id to = host_at(dialled->host, remote);
   const bool there = links_.passes(dialled->host, to);
   if (!there || !links_.passes(to, dialled->host)) {
     ++(there ? links_.counts(to, dialled->host) : links_.counts(dialled->host, to)).swallowed;
@@ -107,7 +137,8 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     return;
   }
   const sim_duration back = links_.delay(to, dialled->host);
-  const auto listening = listeners_.find(remote.to_string());
+  auto listening = listeners_.find(listener_key(to, remote));
+  if (listening == listeners_.end()) listening = listeners_.find(wildcard_key(to, remote.port));
   if (listening == listeners_.end()) {
     tell_closed(
         from,

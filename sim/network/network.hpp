@@ -142,6 +142,9 @@ class network {
     return {id.value() / 2, static_cast<unsigned>(id.value() % 2)};
   }
 
+  /// `links::hosts()` if there is none of that name.
+  [[nodiscard]] host_id host_at(host_id from, const net::address& remote) const;
+
   // What endpoints do.
   absl::StatusOr<net::address> listen(
       endpoint& owner, const net::address& local, net::connection_handler& handler);

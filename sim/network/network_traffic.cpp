@@ -28,6 +28,11 @@ std::size_t first_frame_size(std::string_view bytes) {
   return std::min<std::size_t>(net::frame_header_bytes + length, bytes.size());
 }
 
+/// Users' programs rely on TCP: their frames are late, or the connection breaks, and nothing else.
+bool is_of_channel(std::string_view bytes) {
+  return bytes.size() > 4 && bytes[4] == static_cast<char>(net::frame_type::user_message);
+}
+
 void flip_a_bit(std::string& frame, prng& chance) {
   // Every other time in the header, where a parser has the least to go by.
   const std::size_t header = std::min(net::frame_header_bytes, frame.size());
@@ -58,6 +63,11 @@ void network::flush(end_ref from) {
   if (sender == nullptr) return;
   sender->flush_posted = false;
   if (sender->outgoing.empty() || sender->is_dialling) return;
+  if (is_of_channel(sender->outgoing) && !links_.passes(sender->host, find(from.other())->host)) {
+    sender->flush_posted = true;
+    world_.after(200 * millisecond, sender->process, [this, from] { flush(from); });
+    return watch_for_break(from);
+  }
   transmit(from, std::exchange(sender->outgoing, {}));
 }
 
@@ -73,7 +83,7 @@ void network::transmit(end_ref from, std::string bytes) {
     return;
   }
   ++links_.counts(sender.host, receiver.host).carried;
-  if (links_.quality(sender.host, receiver.host).harms_frames()) {
+  if (links_.quality(sender.host, receiver.host).harms_frames() && !is_of_channel(bytes)) {
     send_frames_apart(from, bytes);
     return;
   }
@@ -166,7 +176,7 @@ void network::arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, 
   side* const receiver = find(to);
   if (receiver == nullptr) return;
   const side& sender = *find(to.other());
-  if (!links_.passes(sender.host, receiver->host)) {
+  if (!links_.passes(sender.host, receiver->host) && !is_of_channel(bytes)) {
     ++counts_.writes_swallowed;
     ++links_.counts(sender.host, receiver->host).swallowed;
     receiver->misses = true;

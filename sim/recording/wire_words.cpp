@@ -211,6 +211,8 @@ std::string frame_words(const net::frame& f, const more_words& more) {
       return "message to another client";
     case net::frame_type::direct_reply:
       return "answer of another client";
+    case net::frame_type::user_message:
+      return "message of a program";
     case net::frame_type::requests:
       return batch_words(
           f, wire::RequestBatch{}, [&](const wire::Request& r) { return request_words(r, more); });

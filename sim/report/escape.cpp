@@ -3,6 +3,11 @@
 
 #include "raft/base/utf8.hpp"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -131,6 +136,14 @@ std::string hexadecimal(std::uint64_t number) {
   for (std::size_t i = out.size(); i-- > 0; number >>= 4U)
     out[i] = digits[number & 15U];
   return out;
+}
+
+std::string shell_word(const std::string& word) {
+  const bool is_plain = std::all_of(word.begin(), word.end(), [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || absl::StrContains("_@%+=:,./-", c);
+  });
+  if (is_plain && !word.empty()) return word;
+  return absl::StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
 }
 
 }  // namespace atomix::sim

@@ -30,4 +30,7 @@ namespace atomix::sim {
 /// 16 digits.
 [[nodiscard]] std::string hexadecimal(std::uint64_t number);
 
+/// One word of a POSIX shell.
+[[nodiscard]] std::string shell_word(const std::string& word);
+
 }  // namespace atomix::sim

@@ -147,7 +147,9 @@ const std::string& value_of(const history_line& line, const call_bar& call) {
 }
 
 void write_results(const run_record& record, text_sink& out) {
-  out.write(record.valid ? "{:valid? true,\n" : "{:valid? false,\n");
+  const bool is_unknown = !record.findings.empty() && record.findings.front().check == "doubt";
+  const std::string otherwise = is_unknown ? ":unknown" : "false";
+  out.write("{:valid? " + (record.valid ? "true" : otherwise) + ",\n");
   out.write(" :seed " + edn_integer(record.seed) + ",\n");
   out.write(" :title " + edn_string(record.title) + ",\n");
   out.write(" :command " + edn_string(record.command) + ",\n");

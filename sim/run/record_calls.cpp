@@ -208,9 +208,11 @@ class writer {
       const call_bar& other = record_.calls[b];
       return std::tie(one.call, one.call_position) < std::tie(other.call, other.call_position);
     });
-    const auto clients = static_cast<std::uint64_t>(std::count_if(
-        record_.lanes.begin(), record_.lanes.end(), [](const lane& l) { return !l.replica; }));
-    const std::uint64_t first = record_.lanes.size() - clients;
+    // Programs that embed a replica make their calls on its lane.
+    auto first = static_cast<std::size_t>(std::ranges::count(record_.lanes, true, &lane::replica));
+    for (const call_bar& bar : record_.calls)
+      first = std::min(first, bar.lane);
+    const std::size_t clients = record_.lanes.size() - first;
     std::map<std::size_t, std::vector<std::optional<ending>>> busy;  // by lane, by process
     for (const std::size_t i : order) {
       call_bar& bar = record_.calls[i];

@@ -4,6 +4,7 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/cluster/core_drill.hpp"
 #include "sim/disk/storage_drill.hpp"
+#include "sim/engine/numbered_names.hpp"
 #include "sim/faults/fault_injector.hpp"
 #include "sim/history/history.hpp"
 #include "sim/history/log_order_check.hpp"
@@ -11,10 +12,10 @@
 #include "sim/recording/recorder.hpp"
 #include "sim/run/callback_check.hpp"
 #include "sim/run/check_calls.hpp"
+#include "sim/run/invariant_check.hpp"
 #include "sim/run/record_calls.hpp"
 #include "sim/run/run_record.hpp"
-
-#include "raft/base/check.hpp"
+#include "sim/workload/user_processes.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -34,25 +35,12 @@ constexpr std::size_t configurations_max = 20'000;
 /// more are quiet for so long.
 constexpr sim_duration time_to_miss_others = 15 * second;
 
-/// Thrown out of the step that broke an invariant; the finding says which.
-struct broken_invariant : check_abort {};
-
-/// A broken invariant ends the run and not the process.
-class invariants final : public check_listener {
- public:
-  explicit invariants(findings& f) : findings_(f), before_(listen_to_checks(this)) {}
-  invariants(const invariants&) = delete;
-  invariants& operator=(const invariants&) = delete;
-  ~invariants() override { listen_to_checks(before_); }
-  [[noreturn]] void on_broken(std::string_view where, std::string_view sentence) override {
-    findings_.add("invariant", std::string{sentence}, std::string{where});
-    throw broken_invariant{};
-  }
-
- private:
-  findings& findings_;
-  check_listener* before_;
-};
+/// Users' handles go on in the next session, as they do by default in production.
+cluster_options cluster_for(const scenario& what, const run_options& options) {
+  cluster_options chosen = what.cluster;
+  if (options.about != nullptr) chosen.clients_reopen = 1;
+  return chosen;
+}
 
 /// The parts of a run, in the order in which they are made.
 class simulation {
@@ -63,18 +51,20 @@ class simulation {
         about_(options.about == nullptr ? catalog_topic() : *options.about),
         world_(what.seed),
         recorder_(recorder_if_asked()),
-        book_([this] { return world_.now(); }, names_of_clients(what.cluster.clients)),
+        book_([this] { return world_.now(); }, names_of_callers()),
         network_(world_, findings_),
         cluster_(
             world_,
             network_,
             findings_,
-            what.cluster,
+            cluster_for(what, options),
             {system_->machines(), system_->older_machines()}),
         workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
         faults_(world_, network_, cluster_),
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
-        injector_(world_, cluster_, faults_, operator_) {
+        injector_(world_, cluster_, faults_, operator_),
+        processes_({world_, network_, cluster_, findings_, book_, *system_}, faults_) {
+    injector_.share_with([this](const fault& f) { processes_.on_fault(f); });
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     world_.set_visit_time(what.cluster.step / 5);
@@ -84,7 +74,11 @@ class simulation {
     if (options.mark_after) world_.trace().mark_after(*options.mark_after);
     if (options.until_event != 0) world_.halt_at(options.until_event);
   }
-  ~simulation() { cluster_.kill_all(); }
+  ~simulation() {
+    if (options_.about != nullptr) muted_.emplace();
+    allow_blocking(could_block_);
+    cluster_.kill_all();
+  }
   simulation(const simulation&) = delete;
   simulation& operator=(const simulation&) = delete;
 
@@ -159,15 +153,15 @@ class simulation {
     for (std::size_t i = 0; i < cluster_.replicas(); ++i)
       cluster_.start(i);
     workload_.start(*system_, about_.programs.size());
+    processes_.start();
     run_checked(scenario_.time);
     if (options_.calm_end) calm();
   }
 
-  static std::vector<std::string> names_of_clients(std::size_t count) {
-    std::vector<std::string> names;
-    names.reserve(count);
-    for (std::size_t i = 0; i < count; ++i)
-      names.push_back(absl::StrCat("c", i + 1));
+  [[nodiscard]] std::vector<std::string> names_of_callers() const {
+    std::vector<std::string> names = numbered_names("c", scenario_.cluster.clients);
+    for (std::size_t i = 0; about_.embeds_replicas && i < scenario_.cluster.replicas; ++i)
+      names.push_back(absl::StrCat("n", i + 1));
     return names;
   }
 
@@ -194,7 +188,7 @@ class simulation {
     run_record calls;
     for (std::size_t i = 0; i < cluster_.replicas(); ++i)
       calls.lanes.push_back({absl::StrCat("n", i + 1), true});
-    for (std::string& name : names_of_clients(scenario_.cluster.clients))
+    for (std::string& name : numbered_names("c", scenario_.cluster.clients))
       calls.lanes.push_back({std::move(name), false});
     record_calls(book_, places, calls, system_->words());
     checker::search_limits limits;
@@ -236,9 +230,12 @@ class simulation {
 
   void run_to_rest(const char* what) {
     const sim_time limit = world_.now() + options_.calm_limit;
-    while (!world_.halted() && !workload_.at_rest() && world_.now() < limit)
+    const auto is_at_rest = [this] {
+      return workload_.at_rest() && processes_.unsettled().empty();
+    };
+    while (!world_.halted() && !is_at_rest() && world_.now() < limit)
       run_checked(std::min(limit, world_.now() + 100 * millisecond));
-    if (world_.halted() || workload_.at_rest()) return;
+    if (world_.halted() || is_at_rest()) return;
     findings_.add(
         "liveness",
         absl::StrCat(
@@ -246,7 +243,7 @@ class simulation {
             " have not ended ",
             options_.calm_limit / second,
             " s after the last fault; waiting: ",
-            workload_.not_at_rest(),
+            workload_.at_rest() ? processes_.unsettled() : workload_.not_at_rest(),
             oldest_pending_call(),
             cluster_.leader() ? "" : "; there is no leader"),
         "clients");
@@ -268,12 +265,15 @@ class simulation {
   void calm() {
     if (world_.halted()) return;
     faults_.heal();
+    processes_.heal();
     workload_.stop();
     operator_.after_faults();
     run_to_rest("the pending calls");
     if (world_.halted()) return;
     workload_.check_outcome();
     run_to_rest("the last reads");
+    processes_.stop();
+    run_to_rest("the processes");
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
@@ -323,6 +323,8 @@ class simulation {
   void fill(run_report& report) {
     report.violations = findings_.all();
     report.judged = !report.ok() || !world_.halted();
+    report.doubt = missed_steps_text(injector_.missed());
+    if (report.doubt.empty()) report.doubt = book_.lack_of_successes(scenario_.time);
     faults_.effects().close_all();
     report.fired = faults_.effects().fired();
     report.mattered = faults_.effects().mattered();
@@ -348,10 +350,12 @@ class simulation {
   const scenario& scenario_;
   const fault_free_window quiet_ = scenario_.fault_free_window_until(scenario_.time);
   const topic& about_;
+  const bool could_block_ = allow_blocking(options_.about == nullptr);
+  std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   world world_;
   std::unique_ptr<recorder> recorder_;  // null unless the run is written down
   findings findings_{world_};
-  invariants invariants_{findings_};
+  invariant_check invariants_{findings_};
   callback_check callbacks_{findings_};
   std::unique_ptr<system_under_test> system_ = about_.begin(findings_);
   history book_;  // hears the last of sessions that end with the cluster
@@ -361,6 +365,7 @@ class simulation {
   fault_actions faults_;
   cluster_operator operator_;
   fault_injector injector_;
+  user_processes processes_;
 };
 
 }  // namespace
@@ -368,24 +373,6 @@ class simulation {
 run_report run(const scenario& what, const run_options& options) {
   simulation one{what, options};
   return one.carry_out();
-}
-
-scenario scenario_of(const run_options& options) {
-  return draw_scenario(
-      {options.seed,
-       options.time,
-       options.nodes,
-       options.clients,
-       options.faults,
-       options.disks_lie,
-       options.about == nullptr ? 0 : options.about->programs.size(),
-       options.focus,
-       options.about != nullptr && options.about->has_versions,
-       options.about != nullptr && options.about->has_upgrade});
-}
-
-run_report run(const run_options& options) {
-  return run(scenario_of(options), options);
 }
 
 }  // namespace atomix::sim

@@ -51,6 +51,7 @@ struct run_options {
   std::optional<std::uint64_t> mark_after;
   /// Writes the run down for a report: costs time and memory, and changes nothing.
   bool record = false;
+  std::shared_ptr<const fitted_plan> plan = nullptr;  ///< see `scenario_limits`
 };
 
 struct run_report {
@@ -74,6 +75,7 @@ struct run_report {
   sim_duration simulated = 0;
   std::shared_ptr<run_record> record;  ///< if asked for
   bool judged = true;                  ///< false: `until_event` ended it before it could be judged
+  std::string doubt;                   ///< why it shows too little; empty if it does not
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };
 

@@ -222,9 +222,28 @@ void complete(scenario_limits& limits, prng size) {
   } else if (limits.kinds.size() == all_fault_kinds().size()) {
     // Tests of users' machines have an operator only if they name its faults.
     std::erase_if(limits.kinds, needs_operator);
+    for (const fault_kind kind : known_fault_kinds())
+      if (limits.has_processes && needs_processes(kind)) limits.kinds.insert(kind);
   }
-  // An upgrade needs all members.
-  if (limits.has_upgrade) std::erase_if(limits.kinds, costs_replicas);
+  // An upgrade needs all members, and so do programs that embed them.
+  if (limits.has_upgrade || limits.embeds_replicas) std::erase_if(limits.kinds, costs_replicas);
+}
+
+void follow_plan(scenario_limits& limits) {
+  limits.nodes = limits.plan->world().servers;
+  limits.clients = limits.plan->world().clients;
+  limits.time = limits.plan->world().time;
+  limits.kinds.clear();
+  limits.focus = run_focus::none;
+}
+
+fault_plan draw_faults(
+    const world& w, const scenario_limits& limits, run_focus focus, sim_duration time) {
+  if (limits.plan) return limits.plan->faults(w.chance_for("faults"));
+  const plan_limits plan{time, limits.nodes, limits.clients, limits.kinds};
+  fault_plan drawn = draw_fault_plan(w.chance_for("faults"), plan);
+  if (limits.has_processes) add_process_faults(w.chance_for("process faults"), plan, drawn);
+  return draw_focus_faults(w.chance_for("focus faults"), focus, plan, std::move(drawn));
 }
 
 std::string counted_noun(std::size_t n, std::string_view one) {
@@ -270,10 +289,11 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
 
 scenario draw_scenario(scenario_limits limits) {
   const world w{limits.seed};
+  if (limits.plan) follow_plan(limits);
   const bool own_programs = limits.programs != 0;
   // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
   prng lulls = w.chance_for("quiet");
-  const bool may_be_quiet = lulls.chance(1, 6) && !limits.has_upgrade;
+  const bool may_be_quiet = lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan;
   scenario drawn;
   limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
   draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
@@ -298,13 +318,7 @@ scenario draw_scenario(scenario_limits limits) {
     draw_comparison(w.chance_for("comparison"), drawn.cluster);
   draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
-  const plan_limits plan{
-      quiet ? limits.time / 4 : limits.time, limits.nodes, limits.clients, limits.kinds};
-  drawn.faults = draw_focus_faults(
-      w.chance_for("focus faults"),
-      drawn.focus,
-      plan,
-      draw_fault_plan(w.chance_for("faults"), plan));
+  drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   const auto& faults = drawn.faults.faults;
@@ -317,8 +331,9 @@ scenario draw_scenario(scenario_limits limits) {
   if (std::any_of(
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
-  draw_beginning(w, limits, !quiet && !own_programs, drawn);
-  if (!own_programs) draw_access_rules(w.chance_for("access rules"), drawn);
+  if (limits.plan || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
+  draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
+  if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))

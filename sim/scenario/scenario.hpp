@@ -8,6 +8,7 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fitted_plan.hpp"
 #include "sim/history/fault_free_window.hpp"
 #include "sim/network/links.hpp"
 #include "sim/scenario/focus.hpp"
@@ -57,8 +58,12 @@ struct scenario_limits {
   std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
   /// Empty: drawn, if all kinds of faults are allowed.
   std::optional<run_focus> focus = run_focus::none;
-  bool has_versions = false;  ///< these two as in `topic`
+  bool has_versions = false;  ///< these four as in `topic`
   bool has_upgrade = false;
+  bool has_processes = false;
+  bool embeds_replicas = false;
+  /// Gives the faults, the time and the sizes. Null: they are drawn.
+  std::shared_ptr<const fitted_plan> plan = nullptr;
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

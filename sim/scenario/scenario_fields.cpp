@@ -86,6 +86,7 @@ constexpr number_field number_fields[] = {
     {"duration_ns", 0, duration_max, needed},
     {"target", 0, machines_max*(machines_max + 1) - 1, needed},
     {"group", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, needed},
+    {"others", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, may_be_absent},
     {"detail", 0, 63, needed},
     // Of its trigger.
     {"skip", 0, no_limit, needed},

@@ -65,6 +65,7 @@ ordered_json json_of(const fault& f) {
   j["target"] = f.target;
   j["group"] = f.group;
   j["detail"] = f.detail;
+  if (f.others != 0) j["others"] = f.others;
   if (f.lasting) j["lasting"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
   if (!f.trigger) return j;
@@ -113,7 +114,7 @@ fault read_fault(const json& j, std::string place) {
   scenario_fields fields{j, std::move(place)};
   fault f;
   const std::string kind = fields.text("kind");
-  const auto& kinds = all_fault_kinds();
+  const auto& kinds = known_fault_kinds();
   std::vector<std::string> names(kinds.size());
   std::transform(kinds.begin(), kinds.end(), names.begin(), [](fault_kind each) {
     return std::string{to_string(each)};
@@ -127,6 +128,7 @@ fault read_fault(const json& j, std::string place) {
   fields.read("group", f.group);
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
+  if (fields.has("others")) fields.read("others", f.others);
   if (fields.has("aim")) f.aim = read_aim(fields);
   if (fields.has("probe")) f.trigger = read_trigger(fields);
   fields.expect_no_others();

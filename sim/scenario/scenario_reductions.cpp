@@ -138,6 +138,7 @@ sim_time first_start(const scenario& s) {
 scenario without_client(scenario s, std::size_t client) {
   for (fault& f : s.faults.faults) {
     f.group = without_bit(f.group, s.cluster.replicas + client);
+    f.others = without_bit(f.others, s.cluster.replicas + client);
     if (!aims_at_client(f.kind)) continue;
     f.target %= s.cluster.clients;
     if (f.target > client) --f.target;
@@ -153,6 +154,7 @@ scenario without_last_replica(scenario s) {
   for (fault& f : s.faults.faults) {
     if (!aims_at_client(f.kind)) f.target %= s.cluster.replicas;
     f.group = without_bit(f.group, s.cluster.replicas - 1);
+    f.others = without_bit(f.others, s.cluster.replicas - 1);
   }
   --s.cluster.replicas;
   s.core = ~std::uint64_t{0};

@@ -53,13 +53,16 @@ class client {
   client& operator=(const client&) = delete;
   virtual ~client() = default;
 
-  /// A handle, bound to the session of this moment: take a new one for each call of the program.
-  /// Await its futures; `.get()` on one that is not ready would wait for ever.
+  /// A handle. After an outage it goes on in the next session. Await its futures: `.get()` on one
+  /// that is not ready throws.
   template <class Handle>
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
   }
   [[nodiscard]] virtual std::shared_ptr<invoker> session() const = 0;
+  /// Gives the session up, as after a long outage: pending calls fail, `on_lost` is called, and the
+  /// next session is opened. The cluster releases what the old one held after its timeout.
+  virtual void end_session() {}
   /// Whether the session is in touch with the cluster.
   [[nodiscard]] virtual bool is_connected() const = 0;
 

@@ -29,6 +29,13 @@ absl::StatusOr<environment> read_environment() {
   if (absl::Status s = read_number("ATOMIX_RUNS", read.runs); !s.ok()) return s;
   if (const char* trace = std::getenv("ATOMIX_TRACE")) read.trace = trace;
   if (const char* report = std::getenv("ATOMIX_REPORT")) read.report = report;
+  if (const char* plan = std::getenv("ATOMIX_PLAN")) read.plan = plan;
+  if (const char* world = std::getenv("ATOMIX_WORLD")) {
+    const std::string name = world;
+    read.is_real = name == "real";
+    if (!read.is_real && !name.empty() && name != "simulated")
+      return absl::InvalidArgumentError("ATOMIX_WORLD is \"" + name + "\", not real or simulated");
+  }
   const char* const path = std::getenv("ATOMIX_REPLAY");
   if (path == nullptr || *path == '\0') return read;
   std::ifstream file{path};

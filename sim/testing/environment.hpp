@@ -17,6 +17,8 @@ struct environment {
   std::string replay;                 ///< that name
   std::string trace;                  ///< ATOMIX_TRACE: a file to write
   std::string report;                 ///< ATOMIX_REPORT: a directory for what to look at
+  std::string plan;                   ///< ATOMIX_PLAN: a file
+  bool is_real = false;               ///< ATOMIX_WORLD
 };
 
 /// Errors: invalid_argument, with the variable and what it should be.

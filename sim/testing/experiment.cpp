@@ -18,6 +18,22 @@ experiment& experiment::callbacks(std::string name, callback_body each_call) {
   return *this;
 }
 
+experiment& experiment::process(std::string name, program_function main) {
+  processes_.push_back({std::move(name), std::move(main), false});
+  return *this;
+}
+
+experiment& experiment::process_with_replica(std::string name, program_function main) {
+  processes_.push_back({std::move(name), std::move(main), true});
+  return *this;
+}
+
+experiment& experiment::log_invariant(
+    std::string claim, std::function<bool(const log_line&)> holds) {
+  log_claims_.push_back({std::move(claim), std::move(holds)});
+  return *this;
+}
+
 experiment& experiment::in_the_end(last_look look) {
   look_ = std::move(look);
   return *this;
@@ -56,7 +72,8 @@ bool experiment::has_versions() const {
 }
 
 std::string experiment::mistake() const {
-  if (programs_.empty()) return "an experiment needs a program that makes calls";
+  if (programs_.empty() && processes_.empty())
+    return "an experiment needs a program that makes calls";
   for (const auto& [id, type] : classes_) {
     const std::string name{type->name()};
     const bool is_older = older_types_.contains(name) && older_types_.at(name) == type;

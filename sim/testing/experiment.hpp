@@ -3,6 +3,7 @@
 /// must hold whatever the world does to them.
 #pragma once
 
+#include "actors/program/context.hpp"
 #include "sim/checker/models/machine_model.hpp"
 #include "sim/checker/models/model.hpp"
 #include "sim/testing/checked_machine.hpp"
@@ -24,6 +25,12 @@
 #include <vector>
 
 namespace atomix::testing {
+
+/// A call of `context::log`.
+struct log_line {
+  std::string process;  ///< `context::name`
+  std::string text;
+};
 
 /// A value. Serves one run: what its programs share (through what they capture) is made with it.
 class experiment {
@@ -78,6 +85,15 @@ class experiment {
   /// Every client has all programs. Each run leaves out some of them, if there are several.
   experiment& program(std::string name, body each_call);
   experiment& callbacks(std::string name, callback_body each_call);
+  /// Runs `main` as a process on the machine of each client, with a session and a disk of its own.
+  /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
+  /// asked to stop after `in_the_end`.
+  experiment& process(std::string name, program_function main);
+  /// The same in the process of each replica, with which it starts, pauses and ends.
+  experiment& process_with_replica(std::string name, program_function main);
+  /// `holds` gets the lines of all processes, in the order in which they were written. It may keep
+  /// state. This works on real processes too, which share no memory with the test.
+  experiment& log_invariant(std::string claim, std::function<bool(const log_line&)> holds);
   /// Every client does this once faults and programs have ended.
   experiment& in_the_end(last_look look);
 
@@ -107,6 +123,13 @@ class experiment {
     body coroutine;  // one of both
   };
   [[nodiscard]] const std::vector<named_program>& programs() const { return programs_; }
+  struct named_process {
+    std::string name;
+    program_function main;
+    bool embeds_replica = false;
+  };
+  [[nodiscard]] const std::vector<named_process>& processes() const { return processes_; }
+  [[nodiscard]] const std::vector<claim_on<log_line>>& log_claims() const { return log_claims_; }
   [[nodiscard]] const last_look& look() const { return look_; }
   [[nodiscard]] const std::map<std::string, model_maker>& models() const { return models_; }
   [[nodiscard]] resources::machine_registry machines(const claim_listener& broken) const;
@@ -138,6 +161,8 @@ class experiment {
   std::map<std::string, std::shared_ptr<machine_type>> types_;        // those that replicas run
   std::map<std::string, std::shared_ptr<machine_type>> older_types_;  // and before the upgrade
   std::vector<named_program> programs_;
+  std::vector<named_process> processes_;
+  std::vector<claim_on<log_line>> log_claims_;
   last_look look_;
   std::map<std::string, model_maker> models_;
 };

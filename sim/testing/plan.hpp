@@ -30,6 +30,8 @@ struct options {
   std::size_t shrink_runs = 1'500;
   /// Where the file that replays a failure is written; empty: nowhere.
   std::string directory = ".";
+  /// A file as in docs/fault_plans.md. It takes the place of `faults` and `time`.
+  std::string plan_file = {};
 };
 
 /// A value.

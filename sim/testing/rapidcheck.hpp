@@ -9,6 +9,7 @@
 ///     });
 #pragma once
 
+#include "sim/testing/linearizability.hpp"
 #include "sim/testing/testing.hpp"
 
 #include <rapidcheck.h>

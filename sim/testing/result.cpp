@@ -16,18 +16,27 @@ std::string show(const finding& f) {
   return absl::StrCat("  ", sim::show_time(at), "  ", f.where, ": ", f.sentence, "\n");
 }
 
-std::string show(const tally& sums, std::uint64_t runs) {
+std::string show_sums(const result& r) {
+  const tally& sums = r.sums;
   std::string text = absl::StrFormat(
-      "%d runs, %d simulated seconds: %d calls (%d acknowledged, %d failed, %d unknown), %d "
-      "elections, %d restarts\n",
-      runs,
+      "%d runs, %d %s seconds: %d calls (%d acknowledged, %d failed, %d unknown)",
+      r.runs,
       sums.simulated.count() / 1'000'000'000,
+      r.is_real ? "real" : "simulated",
       sums.calls,
       sums.acknowledged,
       sums.failed,
-      sums.unknown,
-      sums.elections,
-      sums.restarts);
+      sums.unknown);
+  if (!r.is_real)
+    absl::StrAppend(&text, ", ", sums.elections, " elections, ", sums.restarts, " restarts");
+  text += "\n";
+  if (r.inconclusive != 0) {
+    absl::StrAppend(
+        &text,
+        "  unknown: ",
+        r.inconclusive,
+        " runs had too few successful calls, or a step that hit nobody\n");
+  }
   std::string faults;
   for (const auto& [kind, count] : sums.faults)
     absl::StrAppend(&faults, faults.empty() ? "  faults: " : ", ", kind, " ", count);
@@ -38,7 +47,9 @@ std::string show(const tally& sums, std::uint64_t runs) {
 
 std::string result::text() const {
   std::string text;
-  if (found) {
+  if (found && found->claim == inconclusive_claim) {
+    text = "the verdict is unknown: " + found->sentence + "\n" + again;
+  } else if (found) {
     absl::StrAppend(
         &text,
         "\"",
@@ -52,7 +63,7 @@ std::string result::text() const {
     text += again;
   }
   if (!report.empty()) absl::StrAppend(&text, "report: ", report, "\n");
-  return text + show(sums, runs);
+  return text + show_sums(*this);
 }
 
 std::ostream& operator<<(std::ostream& out, const result& r) {

@@ -13,6 +13,9 @@
 
 namespace atomix::testing {
 
+/// The claim of a finding that says: no check has failed, but no run shows enough.
+inline constexpr const char* inconclusive_claim = "unknown verdict";
+
 struct finding {
   /// The claim, or one of the simulator's own checks: "linearizability". If that was renamed, this
   /// is its first name, so that programs can go on comparing it.
@@ -52,6 +55,9 @@ struct result {
   /// Commands for a shell that play the last run again, and what it was shrunk to, each below a
   /// line that says which. Empty for a plan that was drawn elsewhere.
   std::string again = {};
+  std::uint64_t inconclusive =
+      0;                 ///< runs with too few successful calls, or a step that hit nobody
+  bool is_real = false;  ///< it ran on real processes
 
   [[nodiscard]] bool ok() const { return !found.has_value(); }
   /// What was found, in how many calls and faults it shows, and how to see it again.

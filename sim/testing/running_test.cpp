@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/running_test.hpp"
 
+#include "sim/report/escape.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
@@ -44,14 +46,7 @@ std::string working_directory() {
 /// Read before `main`.
 const std::string started_in = working_directory();
 
-/// One word of a POSIX shell.
-std::string shell_word(const std::string& word) {
-  const bool is_plain = std::all_of(word.begin(), word.end(), [](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || absl::StrContains("_@%+=:,./-", c);
-  });
-  if (is_plain && !word.empty()) return word;
-  return absl::StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
-}
+using sim::shell_word;
 
 /// The program and its arguments, as they were given.
 std::vector<std::string> command_line() {
@@ -84,6 +79,10 @@ std::string command_again(const std::string& variable, const std::string& value)
   // A shard of the tests may not have this one.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)
     absl::StrAppend(&command, " -u GTEST_TOTAL_SHARDS");
+  for (const char* kept : {"ATOMIX_PLAN", "ATOMIX_WORLD"}) {
+    if (const char* text = std::getenv(kept))
+      absl::StrAppend(&command, " ", kept, "=", shell_word(text));
+  }
   if (!variable.empty()) absl::StrAppend(&command, " ", variable, "=", shell_word(value));
   const std::string test = running_test();
   const std::vector<std::string> words = command_line();

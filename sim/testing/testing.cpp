@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/testing.hpp"
 
-#include "sim/report/check_names.hpp"
 #include "sim/report/store.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/shrink.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/testing/environment.hpp"
+#include "sim/testing/real_run.hpp"
 #include "sim/testing/repro_file.hpp"
 #include "sim/testing/running_test.hpp"
 #include "sim/testing/user_subject.hpp"
@@ -18,15 +18,11 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <stdexcept>
 #include <utility>
 
 namespace atomix::testing {
 namespace {
-
-finding finding_of(const sim::violation& v) {
-  const std::string claim{sim::first_name_of(v.property)};
-  return {claim, v.sentence, v.where, std::chrono::nanoseconds{v.moment()}, v.property};
-}
 
 /// Runs of one experiment, adding up to one result.
 class campaign {
@@ -51,9 +47,10 @@ class campaign {
   [[nodiscard]] std::shared_ptr<const sim::scenario> draw(const options& how) {
     const auto kinds = sim::parse_fault_kinds(how.faults);
     if (!kinds.ok()) give_up(kinds.status());
-    if (how.nodes > 9 || how.clients > 9)
-      give_up("from 1 to 9 nodes and clients can run, or 0 to draw how many");
-    if (how.time < std::chrono::milliseconds{100}) give_up("a run takes 100 ms at least");
+    if (const absl::Status valid = check_options(how); !valid.ok()) give_up(valid);
+    if (kinds.ok() && !topic_->has_processes && std::ranges::any_of(*kinds, sim::needs_processes))
+      give_up("faults of processes hit nobody: the experiment has none on the clients' machines");
+    if (!how.plan_file.empty() && !play_.plan && !is_over()) read_plan(how);
     if (is_over()) return nullptr;
     sim::run_options drawn = play_;
     drawn.seed = how.seed;
@@ -83,6 +80,8 @@ class campaign {
     result_.seed = what.seed;
     result_.trace_hash = once_.trace_hash = report.trace_hash;
     once_.checkpoints = report.checkpoints;
+    if (report.ok() && !report.doubt.empty()) ++result_.inconclusive;
+    doubt_ = report.doubt;
     if (report.ok()) return;
     first_ = report.violations.front();
     result_.found = finding_of(first_);
@@ -108,6 +107,7 @@ class campaign {
     const tally before = *sums_;
     sim::shrink_limits limits;
     limits.tries_max = how.shrink_runs;
+    play_.trace = nullptr;
     const sim::shrunk small = sim::shrink(failed, first_, play_, limits);
     *sums_ = before;
     result_.smallest.emplace(std::make_shared<const sim::scenario>(small.smallest));
@@ -117,15 +117,29 @@ class campaign {
     write_repro(how.directory);
   }
 
+  /// Experiments with neither processes nor a plan have always passed in this case, and still do.
+  void doubt_if_inconclusive() {
+    const bool is_strict = play_.plan || topic_->has_processes || topic_->embeds_replicas;
+    if (is_strict && !is_over() && result_.runs != 0 && result_.inconclusive == result_.runs)
+      result_.found = finding{inconclusive_claim, doubt_, "the experiment"};
+  }
+
+  /// For a failure that RapidCheck shrinks.
+  void keep_repro() {
+    result_.repro = sim::to_json({*last_, "", first_.property, first_.sentence}, *topic_);
+  }
+
   /// Finds the commands that play the last run again, and what it was shrunk to.
   void tell_again(const environment& chosen) {
     if (result_.runs == 0) return;
     if (chosen.repro) return tell("the same file", "ATOMIX_REPLAY", path_from_start(chosen.replay));
     // Not deterministic: only the first of several seeds is played twice.
-    if (is_over() && first_.property.empty()) return tell("that seed, twice", "ATOMIX_RUNS", "1");
+    if (result_.found && result_.found->claim == "determinism")
+      return tell("that seed, twice", "ATOMIX_RUNS", "1");
     if (!result_.repro_file.empty())
       tell("what it was shrunk to", "ATOMIX_REPLAY", path_from_start(result_.repro_file));
     tell("all of it", "ATOMIX_SEED", absl::StrCat(result_.seed));
+    if (chosen.seed) command_ = command_again("ATOMIX_SEED", absl::StrCat(result_.seed));
   }
   /// No variable chooses what it plays: the test does, always the same.
   void tell_again() {
@@ -138,6 +152,7 @@ class campaign {
     const tally before = *sums_;
     sim::run_options play = play_;
     play.record = true;
+    play.trace = nullptr;
     sim::run_record record = *sim::run(what, play).record;
     *sums_ = before;
     record.command = command_;
@@ -148,8 +163,8 @@ class campaign {
         written.ok() ? place.path_of(record) + "/timeline.html" : std::string(written.message());
   }
   /// What to look at: the smallest that fails, or else the last one played.
-  [[nodiscard]] const sim::scenario* to_show() const {
-    return result_.smallest ? &result_.smallest->what() : last_.get();
+  [[nodiscard]] const sim::scenario* to_show(const environment& chosen) const {
+    return result_.smallest && !chosen.seed ? &result_.smallest->what() : last_.get();
   }
 
   [[nodiscard]] result take() {
@@ -160,6 +175,13 @@ class campaign {
  private:
   void give_up(std::string sentence) {
     if (!is_over()) result_.found = finding{"options", std::move(sentence), "the experiment", {}};
+  }
+
+  void read_plan(const options& how) {
+    const auto plan = sim::fitted_plan::fit(
+        sim::read_plan(how.plan_file), {how.nodes, how.clients, 0, false, topic_->has_processes});
+    if (!plan.ok()) return give_up(plan.status());
+    play_.plan = *plan;
   }
 
   void add(const sim::run_report& report) {
@@ -207,6 +229,7 @@ class campaign {
   sim::run_report once_;  // hashes of the last run, to compare another play with
   std::shared_ptr<const sim::scenario> last_;  // that was played
   sim::violation first_;
+  std::string doubt_;  // about the last run
   result result_;
   std::string command_;  // that shows it again
 };
@@ -226,11 +249,9 @@ void play_one(campaign& all, const std::shared_ptr<const sim::scenario>& what) {
   if (what != nullptr && !all.is_over()) all.play(*what);
 }
 
-}  // namespace
-
-result check(const experiment_maker& what, const options& how) {
+result carry_out(
+    const experiment_maker& what, const options& how, absl::StatusOr<environment> chosen) {
   campaign all{what};
-  auto chosen = read_environment();
   if (!chosen.ok()) {
     all.give_up(chosen.status());
     return all.take();
@@ -239,18 +260,36 @@ result check(const experiment_maker& what, const options& how) {
   options adapted = how;
   adapted.runs = static_cast<std::size_t>(chosen->runs.value_or(how.runs));
   adapted.seed = chosen->seed.value_or(how.seed);
+  if (!chosen->plan.empty()) adapted.plan_file = chosen->plan;
+  if (chosen->is_real) return run_for_real(what, adapted, *chosen);
   if (chosen->seed || chosen->repro) all.write_trace(chosen->trace);
   if (chosen->repro) {
     play_one(all, all.read(*chosen->repro));
   } else if (chosen->seed) {
-    play_one(all, all.draw(adapted));
+    const auto drawn = all.draw(adapted);
+    play_one(all, drawn);
+    if (drawn != nullptr) all.shrink(*drawn, adapted);
   } else {
     run_seeds(all, adapted);
   }
+  if (!chosen->repro) all.doubt_if_inconclusive();
   all.tell_again(*chosen);
   const bool looks = chosen->repro || chosen->seed || all.is_over();
-  if (looks && all.to_show() != nullptr) all.write_report(*all.to_show(), chosen->report);
+  if (const auto* shown = all.to_show(*chosen); looks && shown != nullptr)
+    all.write_report(*shown, chosen->report);
   return all.take();
+}
+
+}  // namespace
+
+result check(const experiment_maker& what, const options& how) {
+  return carry_out(what, how, read_environment());
+}
+
+result torture(const experiment_maker& what, const options& how) {
+  auto chosen = read_environment();
+  if (chosen.ok()) chosen->is_real = true;
+  return carry_out(what, how, std::move(chosen));
 }
 
 result run(const experiment_maker& what, const options& how) {
@@ -262,7 +301,12 @@ result run(const experiment_maker& what, const options& how) {
 
 result run(const experiment_maker& what, const plan& how) {
   campaign one{what};
-  if (!one.is_over()) one.play(how.what());
+  if (one.is_over()) return one.take();
+  one.play(how.what());
+  if (!one.is_over()) return one.take();
+  one.keep_repro();
+  // Each smaller plan that fails replaces the report of the one before.
+  one.write_report(how.what(), read_environment().value_or(environment{}).report);
   return one.take();
 }
 
@@ -276,6 +320,7 @@ result replay(const experiment_maker& what, std::string_view repro) {
 plan draw_plan(const experiment_maker& what, const options& how) {
   campaign one{what};
   const auto drawn = one.draw(how);
+  if (drawn == nullptr && !how.plan_file.empty()) throw std::invalid_argument(one.take().text());
   return plan{drawn == nullptr ? std::make_shared<const sim::scenario>() : drawn};
 }
 

@@ -33,19 +33,26 @@ namespace atomix::testing {
 /// The environment decides first: ATOMIX_SEED=N runs only that seed, ATOMIX_REPLAY=FILE only what a
 /// failure left behind, ATOMIX_RUNS=N another number of them; ATOMIX_TRACE=FILE writes the trace of
 /// that run there. ATOMIX_REPORT=DIR leaves a page to look at, and a history, of it or of a
-/// failure.
+/// failure. ATOMIX_PLAN=FILE sets `options::plan_file`. With ATOMIX_WORLD=real this is `torture`.
 ///
 /// Requires: `what` gives the same experiment every time. Options within their ranges; else the
 /// result says which is not.
 [[nodiscard]] result check(const experiment_maker& what, const options& how = {});
 
-/// One run of the plan that a seed draws, or of this one. Nothing is made small, no variable read.
+/// One run against real processes on this machine, in real time: replicas and `experiment::process`
+/// are copies of this program, while clients and claims stay in it. Data are kept below the working
+/// directory, and stay after a failure, with a report. Nothing is shrunk.
+/// Requires: this program runs no other thread.
+[[nodiscard]] result torture(const experiment_maker& what, const options& how = {});
+
+/// One run of the plan that a seed draws, or of this one. Nothing is made small. The second form
+/// reads ATOMIX_REPORT for a failure; no other variable counts.
 [[nodiscard]] result run(const experiment_maker& what, const options& how);
 [[nodiscard]] result run(const experiment_maker& what, const plan& how);
 /// Plays what `result::repro` holds: a failure of old, kept as a test.
 [[nodiscard]] result replay(const experiment_maker& what, std::string_view repro);
 
-/// The plan that `how.seed` draws.
+/// The plan that `how.seed` draws. Throws std::invalid_argument for a wrong `plan_file`.
 [[nodiscard]] plan draw_plan(const experiment_maker& what, const options& how);
 
 }  // namespace atomix::testing

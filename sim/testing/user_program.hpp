@@ -30,6 +30,7 @@ class user_program final : public sim::program, public client {
 
   // As the user sees it.
   [[nodiscard]] std::shared_ptr<invoker> session() const override { return session_; }
+  void end_session() override { parts().expire(); }
   [[nodiscard]] bool is_connected() const override { return connected(); }
   [[nodiscard]] std::string_view who() const override { return who_; }
   [[nodiscard]] std::size_t number() const override { return number_; }

@@ -4,6 +4,8 @@
 #include "sim/testing/call_book.hpp"
 #include "sim/testing/user_program.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <optional>
@@ -12,6 +14,13 @@
 
 namespace atomix::testing {
 namespace {
+
+// The last look is taken by a client's first program, so there must be one.
+experiment with_a_program(experiment what) {
+  if (what.programs().empty() && !what.processes().empty())
+    what.callbacks(what.processes().front().name, [](client&, const auto& done) { done(); });
+  return what;
+}
 
 class user_subject final : public sim::system_under_test {
  public:
@@ -36,6 +45,21 @@ class user_subject final : public sim::system_under_test {
       std::size_t position, sim::program_parts parts, sim::client_holdings&) override {
     return std::make_unique<user_program>(
         std::move(parts), experiment_.programs()[position], experiment_.look(), calls_);
+  }
+
+  [[nodiscard]] std::vector<sim::process_program> processes() const override {
+    std::vector<sim::process_program> all;
+    for (const auto& [name, main, embeds_replica] : experiment_.processes())
+      all.push_back({name, main, embeds_replica});
+    return all;
+  }
+
+  void on_log(const std::string& machine, const std::string& line) override {
+    for (const claim_on<log_line>& each : experiment_.log_claims()) {
+      bool holds = false;
+      resources::run_callback({"A log invariant"}, [&] { holds = each.holds({machine, line}); });
+      if (!holds) found_.add(each.claim, "does not hold at the line: " + visible(line), machine);
+    }
   }
 
   void judge(const sim::history& book) override {
@@ -70,13 +94,15 @@ class user_subject final : public sim::system_under_test {
 std::shared_ptr<const sim::topic> topic_of(
     const experiment_maker& make, const std::shared_ptr<tally>& sums) {
   const auto made = std::make_shared<sim::topic>();
-  const experiment once = make();
+  const experiment once = with_a_program(make());
   for (const experiment::named_program& each : once.programs())
     made->programs.push_back(each.name);
+  for (const experiment::named_process& each : once.processes())
+    (each.embeds_replica ? made->embeds_replicas : made->has_processes) = true;
   made->has_versions = once.has_versions();
   made->has_upgrade = once.has_upgrade();
   made->begin = [make, sums](sim::findings& f) -> std::unique_ptr<sim::system_under_test> {
-    return std::make_unique<user_subject>(make(), f, sums);
+    return std::make_unique<user_subject>(with_a_program(make()), f, sums);
   };
   return made;
 }

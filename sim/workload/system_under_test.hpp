@@ -3,6 +3,7 @@
 /// them. Either the catalog and our own programs, or those of a user (`sim/testing`).
 #pragma once
 
+#include "actors/program/context.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/history/history.hpp"
 #include "sim/resources/operation_words.hpp"
@@ -19,6 +20,13 @@
 
 namespace atomix::sim {
 
+/// A user's program that runs as a process on each machine of a client, or of a replica.
+struct process_program {
+  std::string name;
+  program_function main;
+  bool embeds_replica = false;
+};
+
 /// Of one run. Outlives its programs and machines.
 class system_under_test {
  public:
@@ -34,6 +42,9 @@ class system_under_test {
   /// The program at that position of `topic::programs`, for one client.
   [[nodiscard]] virtual std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) = 0;
+  [[nodiscard]] virtual std::vector<process_program> processes() const { return {}; }
+  /// One of them has written to its log.
+  virtual void on_log(const std::string& /*machine*/, const std::string& /*line*/) {}
   /// For reports: operations of types that are not of the catalog. None: all are.
   [[nodiscard]] virtual more_words words() const { return {}; }
   /// The run is over. What is added to the findings now counts, unless there are some already.
@@ -46,8 +57,10 @@ struct topic {
   /// Names of former programs in old plans, and which take their place.
   std::map<std::string, std::string> replaced = {};
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
-  bool has_versions = false;  ///< a user's type has a version above 0
-  bool has_upgrade = false;   ///< all runs upgrade a user's type
+  bool has_versions = false;     ///< a user's type has a version above 0
+  bool has_upgrade = false;      ///< all runs upgrade a user's type
+  bool has_processes = false;    ///< on the machines of the clients
+  bool embeds_replicas = false;  ///< processes on those of the replicas
 };
 
 /// The resources of the catalog: a program for each type, and one for all of them.

@@ -128,7 +128,9 @@ workload::workload(
     added->number = i;
     clients_.push_back(std::move(added));
   }
-  book_.know_clocks([this](std::size_t one) { return machines_.shown_to_client(one); });
+  book_.know_clocks([this](std::size_t one) {
+    return one < clients_.size() ? machines_.shown_to_client(one) : 0;
+  });
   holdings_.may_err = [this](const std::string& name) {
     return std::any_of(clients_.begin(), clients_.end(), [&](const auto& each) {
       return machines_.name_of_client(each->number) == name && machines_.is_behind(each->number);
@@ -160,6 +162,9 @@ program_parts workload::parts_of(client& c, std::size_t position) {
   parts.position = position;
   parts.leave = [this, &c] {
     leave(c);
+  };
+  parts.expire = [&c] {
+    c.session->expire();
   };
   return parts;
 }

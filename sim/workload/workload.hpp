@@ -42,12 +42,13 @@ struct program_parts {
   workload_counts& counts;
   process_id process;
   std::string client;
-  std::string host = {};             ///< of the client
-  std::size_t number = 0;            ///< of the client
-  std::size_t clients = 1;           ///< how many there are
-  std::size_t position = 0;          ///< of the program, in `topic::programs`
-  prng chance{0};                    ///< of the call under way
-  std::function<void()> leave = {};  ///< closes the client's session; it gets another one
+  std::string host = {};              ///< of the client
+  std::size_t number = 0;             ///< of the client
+  std::size_t clients = 1;            ///< how many there are
+  std::size_t position = 0;           ///< of the program, in `topic::programs`
+  prng chance{0};                     ///< of the call under way
+  std::function<void()> leave = {};   ///< closes the client's session; it gets another one
+  std::function<void()> expire = {};  ///< gives it up instead
 };
 
 /// One client's use of one kind of resource: the calls that are planned, one at a time, until told

@@ -11,5 +11,5 @@ foreach(way installed subproject headers mistakes)
     PROPERTIES LABELS e2e TIMEOUT 600
                ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 endforeach()
-set_tests_properties(examples.installed PROPERTIES RUN_SERIAL ON)
+set_tests_properties(examples.installed PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
 set_tests_properties(examples.headers PROPERTIES TIMEOUT 1800)  # tools/test runs it at the lowest priority

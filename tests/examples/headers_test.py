@@ -25,7 +25,8 @@ PRECOMPILED = (
 FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
-                "versioned_machine", "batch_order", "migration_context", "revocation")
+                "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
+                "linearizability")
 
 
 def setUpModule():
@@ -54,7 +55,7 @@ class Headers(unittest.TestCase):
             folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
             ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
             for header, reached in zip(headers, pool.map(lambda header: self.reached_from(header, ready), headers)):
-                hidden = ["/caf/", "/asio"]
+                hidden = ["/asio"] if header == "atomix/caf.hpp" else ["/caf/", "/asio"]
                 if os.path.basename(header)[:-4] not in FOR_MACHINES:
                     hidden.append("google/protobuf")
                 for library in hidden:

@@ -23,6 +23,7 @@ PREFIX = os.path.join(WORK, "prefix")
 EXAMPLES = os.path.join(WORK, "examples")
 DOCUMENTED = os.path.join(WORK, "documented")
 USER_PROJECT = os.path.join(WORK, "user_project")
+SCHEDULER = os.path.join(WORK, "scheduler")
 ROUNDS = 3
 
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
@@ -33,7 +34,7 @@ import semaphore_cases  # noqa: E402
 
 def build_with_package(sources, build, *targets):
     # One project keeps the default linker, for which the order of libraries matters.
-    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, semaphore_cases.BUILT) and shutil.which("mold") else []
+    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, SCHEDULER, semaphore_cases.BUILT) and shutil.which("mold") else []
     run("cmake", "-S", sources, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}",
         f"-DCMAKE_PREFIX_PATH={PREFIX}", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
         f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}", *linker)
@@ -48,6 +49,7 @@ def setUpModule():
     builds = [(os.path.join(SOURCE, "examples"), EXAMPLES, "leader_election", "distributed_value", "distributed_lock",
                "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank"),
               (os.path.join(SOURCE, "examples", "semaphore"), semaphore_cases.BUILT, "all"),
+              (os.path.join(SOURCE, "examples", "scheduler"), SCHEDULER, "all"),
               (DOCUMENTED, os.path.join(DOCUMENTED, "build"), "all"),
               (os.path.join(SOURCE, "tests", "examples", "user_project"), USER_PROJECT, "app")]
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -55,8 +57,8 @@ def setUpModule():
 
 
 def write_documented_project():
-    """The CMakeLists.txt of docs/testing_your_own.md, beside the files of examples/ that it names."""
-    with open(os.path.join(SOURCE, "docs", "testing_your_own.md"), encoding="utf-8") as file:
+    """The CMakeLists.txt of docs/testing_resources.md, beside the files of examples/ that it names."""
+    with open(os.path.join(SOURCE, "docs", "testing_resources.md"), encoding="utf-8") as file:
         (shown,) = re.findall(r"^```cmake\n(.*?)^```$", file.read(), re.S | re.M)
     os.makedirs(DOCUMENTED, exist_ok=True)
     for name in ("bank.hpp", "bank.proto", "bank_test.cpp"):
@@ -189,7 +191,7 @@ class Examples(unittest.TestCase):
         self.assertIn("lock: ", run(os.path.join(USER_PROJECT, "app")))
 
     def test_a_test_of_a_resource_of_ones_own(self):
-        document = os.path.join(SOURCE, "docs", "testing_your_own.md")
+        document = os.path.join(SOURCE, "docs", "testing_resources.md")
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             said = subprocess.run(
                 [sys.executable, "-B", os.path.join(SOURCE, "tests", "docs", "run_readme.py"), document,
@@ -197,7 +199,7 @@ class Examples(unittest.TestCase):
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
 
     def test_what_the_document_shows_is_what_is_compiled(self):
-        with open(os.path.join(SOURCE, "docs", "testing_your_own.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs", "testing_resources.md"), encoding="utf-8") as file:
             shown = re.findall(r"^```cpp\n(.*?)^```$", file.read(), re.S | re.M)
         with open(os.path.join(SOURCE, "examples", "bank_test.cpp"), encoding="utf-8") as file:
             compiled = file.read()
@@ -229,6 +231,35 @@ class Examples(unittest.TestCase):
 
 class Semaphore(semaphore_cases.Semaphore):
     """In this module, so that setUpModule runs first."""
+
+
+class Scheduler(unittest.TestCase):
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
+
+    def experiment(self, name, **variables):
+        command = [os.path.join(SCHEDULER, "scheduler_test"), "--gtest_also_run_disabled_tests", f"--gtest_filter=*{name}"]
+        return subprocess.run(command, cwd=self.folder, env={**os.environ, **variables}, capture_output=True, text=True, check=False).stdout
+
+    def test_three_processes(self):
+        members = [f"{name}=127.0.0.1:{port}" for name, port in zip("abc", free_ports(3))]
+        running = [self.enterContext(Process(os.path.join(SCHEDULER, "scheduler"), name, f"{self.folder}/{name}", *members)) for name in "abc"]
+        for each in running:
+            each.line_with("did job")
+
+    def test_the_correct_program_passes(self):
+        self.assertIn("[  PASSED  ] 1 test", self.experiment("survives_faults", ATOMIX_RUNS="30"))
+
+    def test_each_bug_is_found_and_shrunk(self):
+        for name, claim in (("leadership", "a former leader plans nothing"), ("missing_sync", "reported work is on disk"),
+                            ("repeated_submit", "each job is one task")):
+            self.assertRegex(self.experiment(name), f'(?s)"{claim}" is violated.*shrunk to')
+
+    def test_one_plan_in_both_worlds(self):
+        plan = os.path.join(PREFIX, "share", "atomix", "plans", "leader_cut_off.toml")
+        for world in ("simulated", "real"):
+            said = self.experiment("survives_faults", ATOMIX_RUNS="3", ATOMIX_PLAN=plan, ATOMIX_WORLD=world)
+            self.assertRegex(said, f"(?s){world} seconds.*faults: cut.*PASSED  . 1 test")
 
 
 if __name__ == "__main__":

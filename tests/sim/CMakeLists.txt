@@ -1,7 +1,7 @@
 # Tests of sim/.
 atomix_find_sources(sources *_test.cpp)
 list(FILTER sources EXCLUDE REGEX "^(checker/|report/|run/run_test|testing/)")
-atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_sim nlohmann_json::nlohmann_json LABELS sim)
+atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_real nlohmann_json::nlohmann_json LABELS sim)
 add_executable(sim_one_seed run/one_seed.cpp)
 target_link_libraries(sim_one_seed PRIVATE atomix_sim atomix_options)
 atomix_compile_as(sim_one_seed library)

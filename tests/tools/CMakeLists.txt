@@ -35,10 +35,3 @@ atomix_test(
           "${PROJECT_SOURCE_DIR}/tools/os/process_tree.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/waiting_command.cpp"
   DEPENDS atomix_command_line atomix_net absl::span rapidcheck_gtest)
-
-atomix_test(
-  torture_test
-  SOURCES torture/judgement_test.cpp
-          "${PROJECT_SOURCE_DIR}/tools/torture/judgement.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/torture/member_logs.cpp"
-  DEPENDS atomix_sim atomix_checker)

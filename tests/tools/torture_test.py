@@ -10,6 +10,7 @@ import unittest
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
 VALID, INVALID, BAD_ARGUMENTS = 0, 1, 254
 PATIENCE = 110
+PLANS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "examples", "plans")
 
 
 def torture(*arguments, directory=None):
@@ -52,6 +53,25 @@ class Torture(unittest.TestCase):
         self.assertEqual(
             set(os.listdir(os.path.dirname(page))),
             {"history.edn", "plan", "results.edn", "timeline.html", "trace"})
+
+    def test_a_plan(self):
+        self.assertIn("3 stopped", self.check_valid("--plan", f"{PLANS}/rolling_restart.toml"))
+        code, said = torture("--plan", f"{PLANS}/power_cut.toml")
+        self.assertEqual(code, BAD_ARGUMENTS)
+        self.assertIn("line 2: only the simulator can inject 'power-cut'", said)
+
+    def test_the_simulator_plays_all_plans(self):
+        for plan in os.listdir(PLANS):
+            subprocess.run([PROGRAM, "sim", "--seeds", "1..5", "--plan", f"{PLANS}/{plan}"], check=True)
+
+    def test_a_run_without_successes_is_unknown_in_both_worlds(self):
+        plan = f"{self.place}/plan.toml"
+        with open(plan, "w", encoding="utf-16") as file:
+            file.write('time = "6s"\r\n[[step]]\r\nat = "0s"\r\nisolate = "clients"\r\nfor = "6s"\r\n')
+        for world in ("sim", "torture"):
+            done = subprocess.run([PROGRAM, world, "--plan", plan], capture_output=True, text=True, check=False, cwd=self.place)
+            self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
+            self.assertIn("no call succeeded", done.stdout)
 
     def test_bad_arguments(self):
         for flags in (["--time", "soon"], ["--faults", "clock-jump"], ["--bug", "nonsense"]):

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix bench write|read|mixed|type|snapshot|failover`
+#include "sim/real/local_cluster.hpp"
+
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
-#include "tools/cli/local_cluster.hpp"
 #include "tools/cli/members.hpp"
 #include "tools/cli/quantities.hpp"
+#include "tools/cli/server_launcher.hpp"
 #include "tools/cli/strict_arguments.hpp"
 
 namespace atomix::tools::bench_command {
@@ -20,11 +23,18 @@ using std::chrono::milliseconds;
 struct arguments : call_arguments {
   load_options load;
   std::uint64_t value_bytes = 256;
-  local_cluster_options local;
+  sim::real::local_cluster_options local;
+  std::vector<std::string> server_flags;
   std::size_t threads = 0;  // 0: one for each session
   std::size_t trials = 30;
   std::string signal = "both";
 };
+
+auto start_local_cluster(arguments& a) {
+  const std::vector<std::string> command{std::filesystem::read_symlink("/proc/self/exe"), "server"};
+  a.local.launcher = std::make_shared<server_launcher>(command, a.server_flags);
+  return sim::real::local_cluster::start(a.local);
+}
 
 double micros(std::uint64_t nanoseconds) {
   return static_cast<double>(nanoseconds) / 1000;
@@ -98,7 +108,7 @@ int run_op(const std::string& op, arguments& a) {
     return fail(
         "Local servers have no TLS: leave out the --tls options and ATOMIX_TLS_* variables.");
   }
-  const auto cluster = local_cluster::start(a.local);
+  const auto cluster = start_local_cluster(a);
   if (!cluster.ok()) return fail(cluster.status());
   const auto leader = (*cluster)->wait_until_in_sync(milliseconds{20'000});
   if (!leader.ok()) return fail(leader.status());
@@ -126,7 +136,7 @@ record report_of(const std::string& signal, std::vector<std::chrono::microsecond
 
 int run_failover(arguments& a) {
   if (a.local.members == 0) a.local.members = 3;
-  const auto cluster = local_cluster::start(a.local);
+  const auto cluster = start_local_cluster(a);
   if (!cluster.ok()) return fail(cluster.status());
   const std::vector<std::pair<std::string, int>> kinds{
       {"KILL", SIGKILL}, {"STOP", SIGSTOP}, {"TERM", SIGTERM}};
@@ -150,7 +160,7 @@ void add_local(CLI::App& command, arguments& a) {
       ->check(in_range(0, 9));
   command.add_option("--dir,--data", a.local.directory, "Where local servers keep their data")
       ->type_name("DIR");
-  command.add_option("--server-flag", a.local.flags, "One more argument for local servers")
+  command.add_option("--server-flag", a.server_flags, "One more argument for local servers")
       ->type_name("FLAG")
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);

@@ -7,7 +7,6 @@
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <absl/strings/strip.h>
-#include <iconv.h>
 
 #include <algorithm>
 #include <optional>
@@ -150,22 +149,6 @@ absl::StatusOr<std::vector<config_entry>> read_config_entries(const std::string&
   for (config_entry& entry : *entries)
     entry.key.insert(0, prefixes[entry.line - 1]);
   return entries;
-}
-
-std::string without_byte_order_mark(std::string text) {
-  if (text.starts_with("\xEF\xBB\xBF")) return text.substr(3);
-  if (!text.starts_with("\xFF\xFE") && !text.starts_with("\xFE\xFF")) return text;
-  std::string converted(2 * text.size(), '\0');
-  char* from = text.data();
-  char* to = converted.data();
-  std::size_t from_left = text.size();
-  std::size_t to_left = converted.size();
-  auto* const converter = ::iconv_open("UTF-8", "UTF-16");
-  if (reinterpret_cast<std::intptr_t>(converter) == -1) return text;
-  ::iconv(converter, &from, &from_left, &to, &to_left);
-  ::iconv_close(converter);
-  converted.resize(converted.size() - to_left);
-  return from_left == 0 ? converted : text;
 }
 
 std::string toml_string(const std::string& value) {

@@ -22,9 +22,6 @@ struct config_entry {
 [[nodiscard]] absl::StatusOr<std::vector<config_entry>> read_config_entries(
     const std::string& text);
 
-/// The text in UTF-8, without a byte order mark. A mark of UTF-16 is followed.
-[[nodiscard]] std::string without_byte_order_mark(std::string text);
-
 /// `value` as a string of TOML, with its quotes.
 [[nodiscard]] std::string toml_string(const std::string& value);
 

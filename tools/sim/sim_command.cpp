@@ -104,7 +104,7 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   if (!report.ok() && flags.shrink) small = make_small(report, options, flags);
   if (options.record && !write_reports(report, small, options, flags)) return exit_internal_error;
   if (!report.ok()) return exit_violation;
-  return report.judged ? exit_valid : exit_unknown;
+  return report.judged && report.doubt.empty() ? exit_valid : exit_unknown;
 }
 
 bool plant_bug(const std::string& name) {
@@ -163,7 +163,8 @@ int sim_command(const sim_flags& flags) {
         "--bug: '", flags.bug, "' cannot be planted; --list-bugs lists those that can"));
   }
   sim::run_options options;
-  if (!parse_time(flags.time, options.time))
+  if (!flags.plan.empty()) options.time = 0;
+  if ((flags.plan.empty() || !flags.time.empty()) && !parse_time(flags.time, options.time))
     return refuse_sim("--time wants a duration from 1 ms to 4 hours, such as 60s or 1.5m");
   if (flags.nodes > 9)
     return refuse_sim("--nodes wants a number from 1 to 9, or 0 for a random one");
@@ -171,6 +172,16 @@ int sim_command(const sim_flags& flags) {
     return refuse_sim("--clients wants a number from 1 to 9, or 0 for a random one");
   const auto kinds = sim::parse_fault_kinds(flags.faults);
   if (!kinds.ok()) return refuse_sim(std::string{kinds.status().message()});
+  if (std::ranges::any_of(*kinds, sim::needs_processes)) {
+    return refuse_sim(
+        "--faults: faults of processes are for experiments with programs of your own");
+  }
+  if (!flags.plan.empty()) {
+    const auto plan = sim::fitted_plan::fit(
+        sim::read_plan(flags.plan), {flags.nodes, flags.clients, options.time});
+    if (!plan.ok()) return refuse_sim(std::string{plan.status().message()});
+    options.plan = *plan;
+  }
   const auto focus = sim::parse_focus(flags.focus);
   if (!focus.ok()) return refuse_sim(std::string{focus.status().message()});
   options.seed = flags.seed;
@@ -197,8 +208,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "sim",
       "Run simulated clusters with faults from a seed and check what their clients see.\n"
-      "Exit codes: 0 valid, 1 a violation, 2 unknown (ended by --until, or an interrupted "
-      "campaign), "
+      "Exit codes: 0 valid, 1 a violation, 2 unknown (too few calls succeeded, or it was ended "
+      "early), "
       "254 wrong arguments, 255 internal error.");
   command->add_option("--seed", flags->seed, "Seed of the run")->capture_default_str();
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");
@@ -216,6 +227,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
           flags->focus,
           "random, none, forming, members, transfers, snapshots, sessions, one-type or rules")
       ->capture_default_str();
+  command->add_option("--plan", flags->plan, "Play the faults of this TOML file")
+      ->excludes("--faults", "--focus", "--replay");
   command->add_option("--jobs", flags->jobs, "Threads of a campaign")->capture_default_str();
   command->add_flag("--stop-at-first", flags->stop_at_first, "End a campaign at its first failure");
   command->add_option(
@@ -243,6 +256,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
   command->callback([flags, command, &exit_code] {
     if (!flags->replay.empty()) warn_of_unused_flags(*command);
+    if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
     exit_code = sim_command(*flags);
   });
 }

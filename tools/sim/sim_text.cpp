@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_text.hpp"
 
+#include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -26,7 +27,8 @@ std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed) {
 }
 
 std::string settings_text(const sim_flags& flags) {
-  std::string text = absl::StrCat(" --time ", flags.time);
+  std::string text = flags.time.empty() ? "" : " --time " + flags.time;
+  if (!flags.plan.empty()) absl::StrAppend(&text, " --plan ", sim::shell_word(flags.plan));
   if (flags.nodes != 0) absl::StrAppend(&text, " --nodes ", flags.nodes);
   if (flags.clients != 0) absl::StrAppend(&text, " --clients ", flags.clients);
   if (flags.faults != "all") absl::StrAppend(&text, " --faults ", flags.faults);
@@ -101,9 +103,10 @@ std::string focus_line(sim::run_focus focus) {
   return absl::StrCat("  focus        ", std::string{sim::to_string(focus)}, "\n");
 }
 
-std::string_view verdict_word(const sim::run_report& report) {
+std::string verdict_word(const sim::run_report& report) {
   if (!report.ok()) return "VIOLATION";
-  return report.judged ? "valid" : "unknown: --until ended the run before it was checked";
+  if (!report.judged) return "unknown: --until ended the run before it was checked";
+  return report.doubt.empty() ? "valid" : "unknown: " + report.doubt;
 }
 
 }  // namespace
@@ -125,7 +128,7 @@ std::string show_run(
       "  faults       %s\n"
       "  repeat with  %s\n",
       report.played.seed,
-      std::string{verdict_word(report)},
+      verdict_word(report),
       show_violations(report.violations),
       report.trace_hash,
       simulated,

@@ -16,6 +16,7 @@ struct sim_flags {
   std::uint64_t seed = 1;
   std::string seeds;
   std::string replay;
+  std::string plan;
   std::string time = "60s";
   std::size_t nodes = 0;
   std::size_t clients = 0;

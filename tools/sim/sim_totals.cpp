@@ -48,7 +48,7 @@ counts_by_name by_name(const std::map<sim::fault_kind, std::uint64_t>& kinds) {
 
 std::map<sim::fault_kind, std::uint64_t> by_kind(const counts_by_name& named) {
   std::map<sim::fault_kind, std::uint64_t> kinds;
-  for (const sim::fault_kind kind : sim::all_fault_kinds()) {
+  for (const sim::fault_kind kind : sim::known_fault_kinds()) {
     const auto found = named.find(std::string{sim::to_string(kind)});
     if (found != named.end()) kinds.emplace(kind, found->second);
   }
@@ -58,6 +58,7 @@ std::map<sim::fault_kind, std::uint64_t> by_kind(const counts_by_name& named) {
 campaign_totals read_totals(const json& j) {
   campaign_totals t;
   each_number(t, [&](const char* name, std::uint64_t& number) { j.at(name).get_to(number); });
+  t.inconclusive = j.value("inconclusive", std::uint64_t{0});
   t.fired = by_kind(j.at("fired").get<counts_by_name>());
   t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
   j.at("points").get_to(t.points);
@@ -71,6 +72,7 @@ campaign_totals read_totals(const json& j) {
 
 void campaign_totals::add(const sim::run_report& run, double seconds) {
   ++runs;
+  if (run.ok() && !run.doubt.empty()) ++inconclusive;
   ++runs_by_focus[std::string{sim::to_string(run.played.focus)}];
   simulated_ms += run.simulated / sim::millisecond;
   speeds.push_back(static_cast<double>(run.simulated) / 1e9 / seconds);
@@ -106,6 +108,7 @@ std::string campaign_totals::failures_text() const {
 std::string campaign_totals::to_json() const {
   json j;
   each_number(*this, [&](const char* name, std::uint64_t number) { j[name] = number; });
+  j["inconclusive"] = inconclusive;
   j["fired"] = by_name(fired);
   j["mattered"] = by_name(mattered);
   j["points"] = points;

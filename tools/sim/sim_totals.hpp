@@ -17,7 +17,8 @@ namespace atomix::tools {
 
 struct campaign_totals {
   std::uint64_t runs = 0;
-  std::uint64_t found = 0;  ///< runs with violations
+  std::uint64_t found = 0;         ///< runs with violations
+  std::uint64_t inconclusive = 0;  ///< runs that show too little
   std::vector<std::uint64_t> failed_seeds;
   std::uint64_t simulated_ms = 0;
   std::uint64_t wall_ms = 0;  ///< before this process

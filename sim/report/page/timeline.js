@@ -2,8 +2,9 @@
 // Fills the page once, connects buttons and keys, and starts.
 
 function fillSummary() {
-  document.title = (record.valid ? 'Valid' : 'Violation') + ' – ' + (record.title || 'seed ' + record.seed);
-  $('verdict').textContent = record.valid ? '✓ Valid' : '× Violation';
+  const isUnknown = record.findings.length > 0 && record.findings.every((f) => f.check === 'doubt');
+  document.title = (record.valid ? 'Valid' : isUnknown ? 'Unknown' : 'Violation') + ' – ' + (record.title || 'seed ' + record.seed);
+  $('verdict').textContent = record.valid ? '✓ Valid' : isUnknown ? '? Unknown' : '× Violation';
   $('verdict').className = record.valid ? 'valid' : 'invalid';
   $('title').textContent = record.title || 'Simulated run';
   $('title').append(element('small', {}, ' seed ' + record.seed));
@@ -52,6 +53,8 @@ function clues() {
   const list = [];
   const row = (id, title, ...what) => list.push(element('p', {class: 'clue', id}, element('b', {}, title), ...what));
   if (record.planted) row('planted', 'Planted on purpose', record.planted);
+  const cause = likelyCause();
+  if (cause) row('likely-cause', 'Likely cause', jump(cause.at, cause.words));
   const c = record.impossible[0];
   const jumpToCall = (o) => jump(o.ret < Infinity ? o.ret : o.call, laneName(record, o.lane) + ' ' + o.resource + ' ' + callText(o));
   if (c) row('what-client-saw', 'What a client saw', jumpToCall(c), c.why);

@@ -68,10 +68,24 @@ function violationTime() {
   return record.findings.length > 0 ? record.findings[0].at : 0;
 }
 
+// A check at the end of a run knows no moment. Then the likely cause is a call that hangs or has an
+// unknown outcome, or else the last fault.
+function likelyCause() {
+  const [f] = record.findings;
+  if (!f || record.impossible.length > 0 || record.calm === null || f.at < record.calm) return null;
+  const c = record.calls.find((o) => o.outcome === (f.check === 'liveness' ? 'open' : 'info') && o.call < record.calm);
+  if (c) {
+    const what = c.outcome === 'open' ? ' was never answered' : ' has an unknown outcome';
+    return {at: c.call, words: laneName(record, c.lane) + ' ' + c.resource + ' ' + c.f + what};
+  }
+  const fault = record.faults.findLast((o) => o.from < record.calm);
+  return fault ? {at: fault.from, words: faultText(record, fault)} : null;
+}
+
 function showViolation() {
   view.dismissed.clear();
   const c = record.impossible[0];
-  const at = violationTime();
+  const at = likelyCause()?.at ?? violationTime();
   const span = Math.min(record.duration, clamp(record.duration / 20, 0.2 * SECOND, 2 * SECOND));
   const end = c && c.ret < Infinity ? Math.max(at, c.ret) : at;
   showWindow(end - span * 0.72, end + span * 0.28);

@@ -15,6 +15,7 @@ atomix_test(
           bug_test.cpp
           machine_test.cpp
           options_test.cpp
+          process_test.cpp
           property_test.cpp
           task_test.cpp
           upgrade_test.cpp

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/client_options.hpp"
+
+#include "actors/base/name_check.hpp"
+#include "actors/handler_thread.hpp"
+#include "actors/runtime/reactor.hpp"
+
+#include "net/address.hpp"
+#include "resources/host/session_table.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+namespace atomix::actors {
+
+absl::StatusOr<session_options> session_options_from(const client_options& options) {
+  // What the cluster can remember of one session (resources/host/session_table.hpp).
+  constexpr std::size_t outstanding_limit = resources::session_limits{}.replies_max;
+  session_options out;
+  auto servers = net::parse_addresses(absl::StrJoin(options.servers, ","));
+  if (!servers.ok()) return servers.status();
+  out.servers = std::move(*servers);
+  if (auto ok = check_name("cluster", options.cluster); !ok.ok()) return ok;
+  out.cluster = options.cluster;
+  const auto timeout = options.session_timeout.count();
+  if (timeout < 500 || timeout > 3'600'000) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("a session timeout of ", timeout, " ms is outside of 500 ms to 1 h"));
+  }
+  out.timeout_ms = static_cast<std::uint64_t>(timeout);
+  if (options.outstanding_max < 1 || options.outstanding_max > outstanding_limit) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "outstanding_max is ", options.outstanding_max, ", not within 1 and ", outstanding_limit));
+  }
+  out.outstanding_max = options.outstanding_max;
+  out.ends_if_rejected = true;
+  out.ends_if_refused = options.end_if_refused;
+  out.reopen = options.reopen_session;
+  out.new_thread = new_handler_thread;
+  out.time_of_day = time_of_day;
+  return out;
+}
+
+}  // namespace atomix::actors

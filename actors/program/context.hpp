@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a program is given. `atomix::run` runs a program for real, and
+/// `testing::experiment::process` runs the same function in the simulator.
+#pragma once
+
+#include "actors/program/channel.hpp"
+#include "actors/program/task.hpp"
+
+#include "resources/handle/invoker.hpp"
+
+#include "raft/base/prng.hpp"
+#include "raft/storage/file_system.hpp"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace caf {
+class actor_system;
+}  // namespace caf
+
+namespace atomix {
+
+/// The world of one process. Tasks, callbacks and actors of the program all run on one thread,
+/// which also keeps the session alive: they need no locks, and must not block. Use the context on
+/// that thread only.
+class context {
+ public:
+  context() = default;
+  context(const context&) = delete;
+  context& operator=(const context&) = delete;
+  virtual ~context() = default;
+
+  /// Of this process; the same after a restart.
+  [[nodiscard]] virtual const std::string& name() const = 0;
+
+  /// A handle, as `client::get`. After an outage it goes on in the next session.
+  template <class Handle>
+  [[nodiscard]] Handle get(const std::string& resource) const {
+    return Handle{session(), resource};
+  }
+  [[nodiscard]] virtual std::shared_ptr<invoker> session() const = 0;
+
+  /// Since the start of this process, by its own monotonic clock.
+  [[nodiscard]] virtual std::chrono::nanoseconds now() const = 0;
+  /// Ready after `duration`; with cancelled if a stop is requested meanwhile.
+  [[nodiscard]] future<void> after(std::chrono::nanoseconds duration);
+  /// Waits for `after`.
+  task<> sleep(std::chrono::nanoseconds duration);
+  /// `call`, which is cancelled after `patience`, or if a stop is requested meanwhile: see
+  /// `future::cancel`.
+  template <class T>
+  [[nodiscard]] future<T> within(std::chrono::nanoseconds patience, future<T> call) {
+    const std::function<void()> forget = at_timeout(patience, [call] {
+      if (!call.is_ready()) call.cancel();
+    });
+    call.then([forget](const auto&) { forget(); });
+    return call;
+  }
+
+  /// Runs `work` beside the caller, until its end or that of the program. The result is ready at
+  /// its end. An exception that leaves it ends the program.
+  virtual future<void> spawn(task<> work) = 0;
+  /// The same for a lambda, whose captures then live as long as its task.
+  future<void> spawn(std::function<task<>()> work);
+
+  /// From the seed in the simulator, from the operating system otherwise. Not for secrets.
+  [[nodiscard]] virtual prng& random() = 0;
+
+  /// Ready when the program should return: after SIGINT, SIGTERM or `request_stop`.
+  [[nodiscard]] virtual future<void> stop_requested() = 0;
+  [[nodiscard]] virtual bool stopping() const = 0;
+  virtual void request_stop() = 0;
+
+  /// Writes one line. Tests see it: `testing::experiment::log_invariant`.
+  virtual void log(std::string_view line) = 0;
+  /// Unless `holds`, the program ends with an error at its next wait, and a test fails. `claim` is
+  /// a short text that does not vary; `detail` says what was seen.
+  virtual void require(bool holds, std::string_view claim, std::string_view detail = {}) = 0;
+
+  /// For the files of this process. It is created when it is first used.
+  [[nodiscard]] virtual const std::string& directory() const = 0;
+  /// Runs `work` on a helper thread, after all earlier work. It may block, and must not touch what
+  /// the program uses meanwhile. Errors: those of `work`; failed_precondition – no directory.
+  [[nodiscard]] virtual future<void> with_files(
+      std::function<absl::Status(raft::file_system&)> work) = 0;
+  /// The whole file of that name in `directory`. Errors: not_found; those of the disk.
+  [[nodiscard]] future<std::string> read_file(const std::string& file);
+  /// Replaces the file, by way of "FILE.new". After a crash it has the old content or the new one;
+  /// after ok, the new one. Errors: those of the disk.
+  [[nodiscard]] future<void> write_file(const std::string& file, std::string content);
+
+  /// Listens at "host:port"; port 0 picks a free one.
+  /// Errors: invalid_argument – no address of this machine; already_exists – the port is in use.
+  [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<channel_listener>> listen(
+      std::string_view address) = 0;
+  /// Errors: invalid_argument – no address; unavailable, deadline_exceeded – no connection.
+  [[nodiscard]] virtual future<std::shared_ptr<channel>> connect(std::string_view address) = 0;
+
+  /// For the program's own actors, which must be neither blocking nor detached. In the simulator
+  /// the seed schedules them, and their clock is virtual. `caf::aout` writes to the log. An
+  /// exception that leaves an actor ends the program.
+  [[nodiscard]] virtual caf::actor_system& actor_system() = 0;
+
+ private:
+  /// Calls `act` when `after(duration)` would be ready. The result takes that back.
+  virtual std::function<void()> at_timeout(
+      std::chrono::nanoseconds duration, std::function<void()> act) = 0;
+};
+
+/// The main function of a process. An error asks for a restart, as a non-zero exit code does.
+using program_function = std::function<task<absl::Status>(context&)>;
+
+}  // namespace atomix

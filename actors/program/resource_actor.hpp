@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Resources for CAF actors: any handle becomes a typed actor. Calls are requests, events are
+/// messages, and errors keep their certainty. Link with `atomix::caf`.
+///
+///     const auto hits = atomix::spawn_resource(system, context.get<atomix::counter>("hits"));
+///     atomix::request(self, hits, [](auto& counter) { return counter.add_and_get(2); })
+///         .then([](const absl::StatusOr<std::int64_t>& sum) { ... });
+///
+/// It works in the actor system of a `context`, and in any other one of this process.
+#pragma once
+
+#include "resources/handle/future.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/send.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include <functional>
+#include <memory>
+#include <type_traits>
+#include <utility>
+
+namespace atomix {
+
+/// The message that `request` sends.
+template <class Handle>
+struct resource_call {
+  std::function<void(const Handle&, const caf::strong_actor_ptr& caller, caf::message_id)> run;
+};
+
+/// Ends with its last reference. It makes the calls of one sender in their order.
+template <class Handle>
+using resource_actor = caf::typed_actor<caf::reacts_to<resource_call<Handle>>>;
+
+/// What a listener was called with: see `as_events`. `Tag` tells events of one type apart.
+template <class T, class Tag = void>
+struct resource_event {
+  T value;
+};
+
+/// Work for an actor, such as an `assigned_task`: see `as_work`. It fails if `done` is dropped.
+template <class T>
+struct resource_work {
+  T value;
+  promise<void> done;
+};
+
+}  // namespace atomix
+
+// These messages stay within one process.
+template <class Handle>
+struct caf::allowed_unsafe_message_type<atomix::resource_call<Handle>> : std::true_type {};
+template <class T, class Tag>
+struct caf::allowed_unsafe_message_type<atomix::resource_event<T, Tag>> : std::true_type {};
+template <class T>
+struct caf::allowed_unsafe_message_type<atomix::resource_work<T>> : std::true_type {};
+template <class T>
+struct caf::allowed_unsafe_message_type<absl::StatusOr<T>> : std::true_type {};
+template <>
+struct caf::allowed_unsafe_message_type<absl::Status> : std::true_type {};
+
+namespace atomix {
+namespace resources {
+
+template <class T>
+future<T> reply_for(future<T> returned, const caf::strong_actor_ptr& /*caller*/) {
+  return returned;
+}
+
+template <std::copy_constructible T>
+future<T> reply_for(T returned, const caf::strong_actor_ptr& /*caller*/) {
+  return ready_future<T>(std::move(returned));
+}
+
+// A subscription, a worker or the like.
+template <class T>
+future<std::shared_ptr<T>> reply_for(T returned, const caf::strong_actor_ptr& caller) {
+  using kept = std::shared_ptr<T>;
+  const kept made = std::make_shared<T>(std::move(returned));
+  caller->get()->attach_functor([made] {});
+  if constexpr (requires { made->ready(); }) {
+    return transform<kept>(made->ready(), [weak = std::weak_ptr{made}](const absl::Status& how) {
+      return how.ok() ? absl::StatusOr<kept>{weak.lock()} : absl::StatusOr<kept>{how};
+    });
+  } else {
+    return ready_future<kept>(made);
+  }
+}
+
+// A listener does not keep its actor alive.
+template <class Message>
+void send_if_alive(const caf::actor_addr& to, Message message) {
+  if (const auto alive = caf::actor_cast<caf::actor>(to)) caf::anon_send(alive, std::move(message));
+}
+
+}  // namespace resources
+
+template <class Handle>
+[[nodiscard]] resource_actor<Handle> spawn_resource(caf::actor_system& system, Handle handle) {
+  using actor = resource_actor<Handle>;
+  const auto serve = [](typename actor::pointer self, const Handle& own) {
+    return typename actor::behavior_type{[self, own](const resource_call<Handle>& call) {
+      caf::message_id& id = self->current_mailbox_element()->mid;
+      call.run(own, self->current_sender(), id.response_id());
+      id.mark_as_answered();
+    }};
+  };
+  return system.spawn(serve, std::move(handle));
+}
+
+/// Sends `call`, a function of the handle, as a request of `self`. Go on with CAF's `then` or
+/// `await`. `call` runs later, so it captures by value. The type of the reply follows from its own:
+///
+/// - `future<T>`, or a plain `T`: `absl::StatusOr<T>`; for `future<void>`, `absl::Status`.
+/// - A subscription, a worker or the like: `absl::StatusOr<std::shared_ptr<T>>`, when it is ready.
+///   It lives until `self` ends, or until it is cancelled through that pointer.
+///
+/// After `timeout` CAF's error handler is called instead, and the call goes on: see `status_of`.
+template <
+    class Self,
+    class Handle,
+    std::invocable<const Handle&> Call,
+    class Timeout = caf::duration>
+auto request(
+    Self&& self, const resource_actor<Handle>& resource, Call call, const Timeout& timeout = {}) {
+  using returned = std::invoke_result_t<Call, const Handle&>;
+  using reply = typename decltype(resources::reply_for(std::declval<returned>(), {}))::result;
+  const auto run = [call](const Handle& h, const caf::strong_actor_ptr& to, caf::message_id id) {
+    // Not by a response promise: that may only be used by its actor's thread.
+    const auto answer = [to, id](reply result) {
+      to->enqueue(nullptr, id, caf::make_message(std::move(result)), nullptr);
+    };
+    const absl::Status thrown = resources::try_callback({"A call of an actor"}, [&] {
+      resources::reply_for(std::invoke(call, h), to).then(answer);
+    });
+    if (!thrown.ok()) answer(thrown);
+  };
+  using signature = typename caf::replies_to<resource_call<Handle>>::template with<reply>;
+  return self->request(
+      caf::actor_cast<caf::typed_actor<signature>>(resource), timeout, resource_call<Handle>{run});
+}
+
+/// A listener for any call of a handle. It sends `to` a `resource_event<T, Tag>` for each `T` that
+/// it is called with; for a call without an argument, `T` is `caf::unit_t`.
+template <class Tag = void>
+[[nodiscard]] auto as_events(const caf::actor_addr& to) {
+  return [to]<class T = caf::unit_t>(const T& value = {}) {
+    resources::send_if_alive(to, resource_event<T, Tag>{value});
+  };
+}
+
+/// A handler for `tasks::work`. It sends `to` a `resource_work<assigned_task<T>>` for each task.
+[[nodiscard]] inline auto as_work(const caf::actor_addr& to) {
+  return [to]<class T>(const T& value) {
+    const promise<void> done;
+    resources::send_if_alive(to, resource_work<T>{value, done});
+    return done.get_future();
+  };
+}
+
+/// For the error of a request, such as its timeout. Certainty: unknown.
+[[nodiscard]] inline absl::Status status_of(const caf::error& error) {
+  if (error == caf::sec::request_timeout)
+    return unknown_outcome(absl::DeadlineExceededError("the request has timed out"));
+  return unknown_outcome(absl::AbortedError("the request has failed: " + to_string(error)));
+}
+
+}  // namespace atomix

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One life of a user's program. The same class runs it in production and in the simulator.
+///
+///   running --returns, throws, or ignores a stop request--> closing its session --> ended
+#pragma once
+
+#include "actors/base/world.hpp"
+#include "actors/program/channel_table.hpp"
+#include "actors/program/context.hpp"
+#include "actors/program/scheduled_calls.hpp"
+#include "actors/session/session.hpp"
+
+#include <deque>
+#include <list>
+#include <optional>
+#include <vector>
+
+namespace atomix::actors {
+
+/// A bug of the program, as opposed to an error that it returns.
+struct broken_claim {
+  std::string claim;
+  std::string detail;
+};
+/// The claim for which a program was ended with `result`.
+[[nodiscard]] std::optional<broken_claim> broken_claim_in(const absl::Status& result);
+
+struct program_setup {
+  std::string name;
+  std::string directory;
+  std::chrono::milliseconds stop_timeout{10'000};
+  std::shared_ptr<actors::session> session;
+  std::shared_ptr<invoker> calls;  ///< for handles: `session`, or a recorder in front of it
+  std::function<void(std::string_view line)> log;
+  // Neither of these may destroy the program.
+  std::function<void(const absl::Status&)> on_result;
+  std::function<void()> on_end;  ///< later, when the session is closed
+};
+
+/// Used on the actors' thread. Requires: destroyed when no actor runs any more, before the actor
+/// system, and with `muted_callbacks`.
+class running_program final : public context {
+ public:
+  running_program(
+      caf::actor_system& system, const world& world, program_setup setup, program_function main);
+  ~running_program() override;
+
+  [[nodiscard]] const std::string& name() const override { return setup_.name; }
+  [[nodiscard]] std::shared_ptr<invoker> session() const override { return setup_.calls; }
+  [[nodiscard]] std::chrono::nanoseconds now() const override { return calls_.now() - started_; }
+  using context::spawn;
+  future<void> spawn(task<> work) override;
+  [[nodiscard]] prng& random() override { return random_; }
+  [[nodiscard]] future<void> stop_requested() override;
+  [[nodiscard]] bool stopping() const override { return is_stopping_; }
+  void request_stop() override;
+  void log(std::string_view line) override;
+  void require(bool holds, std::string_view claim, std::string_view detail) override;
+  [[nodiscard]] const std::string& directory() const override { return setup_.directory; }
+  [[nodiscard]] future<void> with_files(
+      std::function<absl::Status(raft::file_system&)> work) override;
+  [[nodiscard]] absl::StatusOr<std::shared_ptr<channel_listener>> listen(
+      std::string_view address) override {
+    return channels_->listen(address);
+  }
+  [[nodiscard]] future<std::shared_ptr<channel>> connect(std::string_view address) override {
+    return channels_->connect(address);
+  }
+  [[nodiscard]] caf::actor_system& actor_system() override { return system_; }
+
+  /// Ends it in order, wherever it waits. Only the first result counts.
+  void finish(const absl::Status& result);
+  /// The process is dead: its destructors log nothing and write nothing.
+  void kill();
+
+ private:
+  struct spawned_task {
+    task<> work;
+    promise<void> done;
+  };
+
+  std::function<void()> at_timeout(
+      std::chrono::nanoseconds duration, std::function<void()> act) override;
+  [[nodiscard]] task<> run_main();
+  void start(std::list<spawned_task>::iterator which);
+  void on_printed(const std::string& line);
+  void on_stop();
+  void halt_tasks();
+  void close_session();
+
+  caf::actor_system& system_;
+  const world world_;
+  program_setup setup_;
+  const program_function main_;
+  prng random_;
+  scheduled_calls calls_;
+  const std::chrono::nanoseconds started_ = calls_.now();
+  std::shared_ptr<channel_table> channels_;
+  bool is_stopping_ = false;
+  std::vector<promise<void>> stop_waiters_;
+  // These end early at a stop request.
+  std::shared_ptr<scheduled_calls> timeouts_ = std::make_shared<scheduled_calls>(system_);
+  std::deque<promise<void>> file_jobs_;
+  bool has_directory_ = false;  // of the helper thread
+  bool has_result_ = false;
+  bool is_dead_ = false;
+  std::list<spawned_task> tasks_;
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Runs a program for real: on TCP, the disk and the clock of this machine.
+#pragma once
+
+#include "actors/client.hpp"
+#include "actors/program/context.hpp"
+#include "actors/replica.hpp"
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace atomix {
+
+struct run_options {
+  /// `callback_threads` and `task_grace` do not count. After `connect_timeout` without a session
+  /// the log says why, and the program goes on waiting.
+  client_options client = {};
+  std::string name = {};       ///< `context::name`; empty: that of the replica, or of the machine
+  std::string directory = {};  ///< `context::directory`; empty: the program has no files
+  /// Gets the lines of the log, on the program's thread. Empty: they go to standard error.
+  std::function<void(std::string_view line)> log = {};
+  /// A program that has not returned so long after a stop request is ended.
+  std::chrono::milliseconds stop_timeout{10'000};
+  /// SIGINT and SIGTERM request a stop, and a second one ends the program. Afterwards both signals
+  /// have their default action.
+  bool handle_signals = true;
+  std::optional<future<void>> stop = {};  ///< requests a stop when it is ready
+};
+
+/// Runs `program` on a thread of its own until it returns, then closes its session.
+/// Errors: that of the program; invalid_argument – a wrong option; failed_precondition – the
+/// cluster refuses it; internal – it threw, or `context::require` failed; deadline_exceeded,
+/// cancelled – it was ended after a stop request.
+[[nodiscard]] absl::Status run(const run_options& options, const program_function& program);
+
+/// The same with a replica in this process. The session goes to that replica's cluster, with its
+/// TLS files, unless `options.client` names servers. If the replica fails, a stop is requested.
+/// Errors: also those of `replica::start` and `replica::wait`.
+[[nodiscard]] absl::Status run(
+    const replica_options& member, run_options options, const program_function& program);
+
+}  // namespace atomix

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/run.hpp"
+
+#include <future>
+
+namespace atomix {
+namespace {
+
+// With TLS, only the addresses that the others use are in the certificates.
+std::vector<std::string> servers_of(const replica_options& member, const replica& running) {
+  std::vector<std::string> servers = member.join;
+  if (!member.address.empty()) servers.push_back(member.address);
+  for (const std::string& each : member.members)
+    servers.push_back(each.substr(each.find('=') + 1));
+  if (!member.tls.is_on() || servers.empty()) servers.insert(servers.begin(), running.address());
+  return servers;
+}
+
+}  // namespace
+
+absl::Status run(
+    const replica_options& member, run_options options, const program_function& program) {
+  absl::StatusOr<replica> running = replica::start(member);
+  if (!running.ok()) return running.status();
+  if (options.name.empty()) options.name = member.name;
+  if (options.client.servers.empty()) {
+    options.client.servers = servers_of(member, *running);
+    options.client.cluster = member.cluster;
+    options.client.tls = member.tls;
+  }
+  const promise<void> stop;
+  if (options.stop) options.stop->then([stop](const absl::Status& why) { stop.set(why); });
+  options.stop = stop.get_future();
+  const auto watch = std::async(std::launch::async, [&] { stop.set(running->wait()); });
+  const absl::Status result = run(options, program);
+  running->stop();
+  watch.wait();
+  absl::Status first_error = running->wait();
+  first_error.Update(result);
+  return first_error;
+}
+
+}  // namespace atomix

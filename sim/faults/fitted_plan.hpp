@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A plan file that fits a world and its sizes, and the faults that it gives for a seed.
+#pragma once
+
+#include "sim/faults/plan_file.hpp"
+
+#include <memory>
+
+namespace atomix::sim {
+
+/// Those that can be brought about on real processes, without privileges.
+[[nodiscard]] const std::set<fault_kind>& real_fault_kinds();
+
+struct plan_world {
+  // 0: as the file says, or else as its steps need.
+  std::size_t servers = 0;
+  std::size_t clients = 0;
+  sim_duration time = 0;
+  bool is_real = false;
+  bool has_processes = false;  ///< of a user, on the machines of the clients
+};
+
+class fitted_plan {
+ public:
+  /// Errors: invalid_argument – a step can hit nobody, or this world lacks its fault.
+  [[nodiscard]] static absl::StatusOr<std::shared_ptr<const fitted_plan>> fit(
+      absl::StatusOr<plan_file> file, plan_world world);
+
+  /// With all its sizes.
+  [[nodiscard]] const plan_world& world() const { return world_; }
+  /// Both worlds get the same faults from the same `chance`.
+  [[nodiscard]] fault_plan faults(prng chance) const;
+
+ private:
+  fitted_plan(plan_file file, plan_world world) : file_(std::move(file)), world_(world) {}
+
+  plan_file file_;
+  plan_world world_;
+};
+
+/// Why a run with faults that found no leader says little; empty if there are none.
+[[nodiscard]] std::string missed_steps_text(const std::multiset<sim_time>& starts);
+
+}  // namespace atomix::sim

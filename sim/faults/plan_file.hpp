@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A fault plan as people write it, in TOML: docs/fault_plans.md.
+#pragma once
+
+#include "sim/faults/fault_plan.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::sim {
+
+/// A duration is drawn between both.
+struct duration_range {
+  sim_duration least = 0;
+  sim_duration most = 0;
+};
+
+/// A name in a plan: "n2", "leader", "any-client".
+struct plan_target {
+  enum class among : std::uint8_t { servers, leader, followers, clients };
+  enum class pick : std::uint8_t { one, any, each, all };
+
+  std::string name;
+  among hosts = among::servers;
+  pick which = pick::one;
+  std::size_t number = 0;  ///< for `one`, from 0
+};
+
+struct plan_action {
+  enum class form : std::uint8_t {
+    targets,    ///< a name or a list of names
+    partition,  ///< lists of names
+    one_way,    ///< two lists of names
+    random,     ///< names of kinds
+  };
+
+  const char* key = "";
+  form takes = form::targets;
+  fault_kind of_server = fault_kind::cut;
+  std::optional<fault_kind> of_client = fault_kind::cut;
+  std::uint64_t detail = 0;
+};
+
+struct plan_step {
+  std::size_t line = 0;
+  plan_action action;
+  std::vector<std::vector<plan_target>> lists;
+  std::set<fault_kind> kinds;  ///< for `random`
+  duration_range at{2 * second, 2 * second};
+  duration_range length{2 * second, 2 * second};
+  std::optional<duration_range> every;
+  std::optional<std::size_t> times;
+};
+
+struct plan_file {
+  std::string path;
+  // 0: the file does not say.
+  std::size_t servers = 0;
+  std::size_t clients = 0;
+  sim_duration time = 0;
+  std::vector<plan_step> steps;
+};
+
+/// "PATH, line N: `what`".
+[[nodiscard]] absl::Status plan_error(
+    const std::string& path, std::size_t line, const std::string& what);
+
+/// Errors: invalid_argument, with the line and what is expected there.
+[[nodiscard]] absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path);
+[[nodiscard]] absl::StatusOr<plan_file> read_plan(const std::string& path);
+
+}  // namespace atomix::sim

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/real/forking_launcher.hpp"
+
+#include "actors/run.hpp"
+#include "sim/real/process_events.hpp"
+
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdio>
+#include <thread>
+
+namespace atomix::sim::real {
+namespace {
+
+sigset_t awaited_signals() {
+  sigset_t all;
+  sigemptyset(&all);
+  sigaddset(&all, SIGTERM);
+  sigaddset(&all, stop_programs_signal);
+  return all;
+}
+
+pid_t fork_dependent() {
+  const pid_t parent = ::getpid();
+  const pid_t child = ::fork();
+  if (child != 0) return child;
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() != parent) ::_exit(1);
+  return 0;
+}
+
+void exit_on_error(const absl::Status& result) {
+  if (result.ok()) return;
+  std::fprintf(stderr, "%s\n", result.ToString().c_str());
+  ::_exit(1);
+}
+
+void supervise(
+    const local_process& self, const process_program& program, const future<void>& stop) {
+  const event_writer events{self.directory, self.name, program.name};
+  atomix::run_options options{
+      .name = self.name,
+      .directory = self.directory + "/files/" + self.name + "/" + program.name,
+      .log = [&events](std::string_view line) { events.on_log(line); },
+      .handle_signals = false,
+      .stop = stop};
+  for (const absl::string_view member : absl::StrSplit(self.members, ','))
+    options.client.servers.emplace_back(member.substr(member.find('=') + 1));
+  const std::chrono::milliseconds pause{restart_after_error / millisecond};
+  for (bool goes_on = true; goes_on;) {
+    events.on_start();
+    const absl::Status result = atomix::run(options, program.main);
+    events.on_result(result);
+    goes_on = !result.ok() && !stop.get_for(pause);
+  }
+}
+
+replica start_member(const local_process& self, system_under_test& system) {
+  replica_options options;
+  options.name = self.name;
+  options.members = absl::StrSplit(self.members, ',');
+  options.listen = self.listen;
+  options.directory = self.data();
+  options.segment_bytes = 1U << 20U;
+  options.machines = std::make_shared<resources::machine_registry>(system.machines());
+  auto started = replica::start(options);
+  exit_on_error(started.status());
+  return *std::move(started);
+}
+
+[[noreturn]] void live(const local_process& self, const topic& about) {
+  const int output = ::open(self.output().c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
+  if (output < 0) ::_exit(1);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(output, STDERR_FILENO);
+  // The test checks the invariants of machines itself, when it replays the log.
+  world unused{0};
+  findings ignored{unused};
+  const auto system = about.begin(ignored);
+  std::optional<replica> member;
+  if (!self.listen.empty()) {
+    const replica& running = member.emplace(start_member(self, *system));
+    std::thread{[&running] {
+      exit_on_error(running.wait());
+    }}.detach();
+  }
+  const promise<void> stop;
+  std::vector<std::jthread> programs;
+  for (const process_program& each : system->processes()) {
+    if (each.embeds_replica == member.has_value())
+      programs.emplace_back(supervise, self, each, stop.get_future());
+  }
+  const sigset_t awaited = awaited_signals();
+  for (int signal = 0; signal != SIGTERM;) {
+    ::sigwait(&awaited, &signal);
+    stop.set(absl::OkStatus());
+  }
+  programs.clear();
+  if (member) member->stop();
+  ::_exit(0);
+}
+
+}  // namespace
+
+forking_launcher::forking_launcher(const topic& about) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
+  std::fflush(nullptr);
+  first_copy_ = fork_dependent();
+  socket_ = first_copy_ == 0 ? ends[1] : ends[0];
+  ::close(first_copy_ == 0 ? ends[0] : ends[1]);
+  try {
+    if (first_copy_ == 0) serve(about);
+  } catch (...) {
+    std::terminate();  // a copy must not go on with the tests
+  }
+}
+
+forking_launcher::~forking_launcher() {
+  ::close(socket_);
+  if (first_copy_ > 0) ::waitpid(first_copy_, nullptr, 0);
+}
+
+// A request is a process id to reap, or the fields of a `local_process`. -1 answers "none".
+void forking_launcher::serve(const topic& about) {
+  const sigset_t blocked = awaited_signals();
+  ::sigprocmask(SIG_BLOCK, &blocked, nullptr);
+  ::signal(SIGCHLD, SIG_DFL);
+  std::array<char, 8192> request{};
+  for (;;) {
+    const ssize_t size = TEMP_FAILURE_RETRY(::recv(socket_, request.data(), request.size(), 0));
+    if (size <= 0) ::_exit(0);
+    const std::vector<std::string> f = absl::StrSplit(
+        absl::string_view{request.data(), static_cast<std::size_t>(size)}, absl::MaxSplits(' ', 3));
+    const bool starts = f.size() > 1;
+    const int answer =
+        starts ? fork_dependent() : process_launcher::reap(std::stoi(f[0])).value_or(-1);
+    if (starts && answer == 0) live({f[0], f[1], f[2], f[3]}, about);
+    ::send(socket_, &answer, sizeof answer, MSG_NOSIGNAL);
+  }
+}
+
+int forking_launcher::ask(const std::string& request) const {
+  int answer = -1;
+  ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
+  TEMP_FAILURE_RETRY(::recv(socket_, &answer, sizeof answer, 0));
+  return answer;
+}
+
+absl::StatusOr<pid_t> forking_launcher::start(const local_process& what) {
+  const pid_t made =
+      ask(absl::StrJoin({what.name, what.members, what.listen, what.directory}, " "));
+  if (made < 0) return absl::ResourceExhaustedError("no process can be started for " + what.name);
+  return made;
+}
+
+std::optional<int> forking_launcher::reap(pid_t process) {
+  const int code = ask(std::to_string(process));
+  return code < 0 ? std::nullopt : std::optional{code};
+}
+
+}  // namespace atomix::sim::real

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs whose scenario is drawn from their options.
+#include "sim/run/run.hpp"
+
+namespace atomix::sim {
+
+scenario scenario_of(const run_options& options) {
+  scenario_limits limits{
+      options.seed,
+      options.time,
+      options.nodes,
+      options.clients,
+      options.faults,
+      options.disks_lie};
+  limits.focus = options.focus;
+  limits.plan = options.plan;
+  if (const topic* const about = options.about.get()) {
+    limits.programs = about->programs.size();
+    limits.has_versions = about->has_versions;
+    limits.has_upgrade = about->has_upgrade;
+    limits.has_processes = about->has_processes;
+    limits.embeds_replicas = about->embeds_replicas;
+  }
+  return draw_scenario(limits);
+}
+
+run_report run(const run_options& options) {
+  return run(scenario_of(options), options);
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file An experiment on real processes, and what it shares with simulated runs.
+#pragma once
+
+#include "sim/engine/violations.hpp"
+#include "sim/faults/fitted_plan.hpp"
+#include "sim/testing/environment.hpp"
+#include "sim/testing/experiment.hpp"
+#include "sim/testing/result.hpp"
+
+namespace atomix::testing {
+
+[[nodiscard]] finding finding_of(const sim::violation& v);
+/// Errors: invalid_argument – which option is out of its range.
+[[nodiscard]] absl::Status check_options(const options& how);
+[[nodiscard]] result run_for_real(
+    const experiment_maker& what, const options& how, const environment& chosen);
+
+}  // namespace atomix::testing

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Judges how the lives of a user's process end, in the simulator and on real processes.
+#pragma once
+
+#include "actors/program/running_program.hpp"
+#include "sim/engine/violations.hpp"
+
+namespace atomix::sim {
+
+/// A program that has returned an error is started again after this time.
+inline constexpr sim_duration restart_after_error = 1 * second;
+
+class process_health {
+ public:
+  process_health(findings& f, std::string program, std::string machine)
+      : findings_(f), program_(std::move(program)), machine_(std::move(machine)) {}
+
+  void on_start() { settles_at_ = now() + time_to_settle; }
+  void on_healed() { is_healed_ = true; }
+  /// The stop at the end of the run, which no fault hinders.
+  void on_last_stop() { is_last_stop_ = true; }
+
+  void on_result(const absl::Status& result) {
+    if (const auto broken = actors::broken_claim_in(result))
+      return findings_.add(broken->claim, broken->detail, machine_);
+    if (result.ok()) return;
+    settles_at_ = ~sim_time{0};
+    const std::string text = program_ + ": " + std::string{result.message()};
+    if (is_last_stop_ && absl::IsDeadlineExceeded(result))
+      return findings_.add("processes stop", text, machine_);
+    if (is_healed_ && !is_last_stop_ && ++errors_ == errors_max)
+      findings_.add("processes recover", "fails at every start: " + text, machine_);
+  }
+
+  /// Its present life has not failed, and is no longer new.
+  [[nodiscard]] bool is_settled() const { return now() >= settles_at_; }
+
+ private:
+  static constexpr sim_duration time_to_settle = 1 * second;
+  static constexpr unsigned errors_max = 15;  // they outlast any session of an earlier life
+
+  [[nodiscard]] sim_time now() const { return findings_.where().now(); }
+
+  findings& findings_;
+  std::string program_;
+  std::string machine_;
+  sim_time settles_at_ = ~sim_time{0};
+  unsigned errors_ = 0;
+  bool is_healed_ = false;
+  bool is_last_stop_ = false;
+};
+
+}  // namespace atomix::sim

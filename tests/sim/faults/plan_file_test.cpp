@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/faults/fitted_plan.hpp"
+#include "sim/faults/partition_shapes.hpp"
+
+#include <gtest/gtest.h>
+
+namespace atomix::sim::plan_file_test {
+namespace {
+
+auto fitted(const std::string& step, plan_world world = {}) {
+  return fitted_plan::fit(parse_plan("[[step]]\n" + step, "p.toml"), world);
+}
+
+TEST(plan_file, a_bridge_is_counted_from_the_leader) {
+  const auto plan = fitted("partition = [['leader', 'follower1'], ['follower1', 'follower2']]");
+  ASSERT_TRUE(plan.ok()) << plan.status();
+  const auto faults = (*plan)->faults(prng{1}).faults;
+  ASSERT_EQ(faults.size(), 1U);
+  EXPECT_EQ(blocked_by(counted_from(2, faults[0], 3), {3, 3}, {}), (host_pairs{{1, 2}, {2, 1}}));
+}
+
+TEST(plan_file, each_takes_the_servers_in_turn) {
+  const auto faults = fitted("stop = 'each'\nevery = '4s'").value()->faults(prng{1}).faults;
+  ASSERT_EQ(faults.size(), 3U);
+  EXPECT_EQ(faults[2].target, 2U);
+  EXPECT_EQ(faults[2].start, 10 * second);
+}
+
+TEST(plan_file, mistakes_are_named_with_their_line) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"kil = 'n1'", "line 2: a step has no key 'kil'"},
+      {"kill = 'boss'", "nobody is called 'boss'"},
+      {"kill = 'n1'\nat = 2", "line 3: 'at' takes a duration"},
+      {"kill = 'n1'\nstop = 'n2'", "a step has one fault"},
+      {"kill = 'n4'", "the number of servers is 3"},
+      {"kill = 'c1'", "needs an experiment with processes"},
+      {"kill = 'n1'\nat = '1m'", "the faults end at"},
+      {"partition = ['n1', 'n1']", "cut no link"},
+      {"partition = ['n1', 'leader']", "not both"},
+      {"isolate = 'c1'", "real clients share one link"}};
+  for (const auto& [step, words] : cases) {
+    const std::string said = fitted(step, {3, 3, 10 * second, true}).status().ToString();
+    EXPECT_NE(said.find(words), std::string::npos) << said;
+  }
+}
+
+}  // namespace
+}  // namespace atomix::sim::plan_file_test

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Starts the members of a local cluster as `atomix server`.
+#pragma once
+
+#include "sim/real/process_launcher.hpp"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tools/os/child_process.hpp"
+
+namespace atomix::tools {
+
+class server_launcher final : public sim::real::process_launcher {
+ public:
+  /// `command` runs a server; `flags` follow the arguments that make it a member.
+  server_launcher(std::vector<std::string> command, std::vector<std::string> flags)
+      : command_(std::move(command)), flags_(std::move(flags)) {}
+
+  [[nodiscard]] absl::StatusOr<pid_t> start(const sim::real::local_process& p) override {
+    child_setup setup;
+    setup.command = command_;
+    setup.command.insert(
+        setup.command.end(),
+        {"--id", p.name, "--cluster", p.members, "--listen", p.listen, "--data", p.data()});
+    setup.command.insert(setup.command.end(), flags_.begin(), flags_.end());
+    setup.output = p.output();
+    // A Ctrl-C is for this process, which then stops them.
+    setup.own_group = true;
+    // Sockets of this process that a server held too would never end for the other side.
+    setup.keeps_no_files = true;
+    return start_child(setup);
+  }
+
+ private:
+  std::vector<std::string> command_;
+  std::vector<std::string> flags_;
+};
+
+}  // namespace atomix::tools

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+// `atomix torture`: real processes under faults, and whether their clients were lied to.
+#include "sim/real/torture_run.hpp"
+#include "sim/report/escape.hpp"
+#include "sim/run/bug_zoo.hpp"
+
+#include <CLI/CLI.hpp>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "tools/cli/output.hpp"
+#include "tools/cli/quantities.hpp"
+#include "tools/cli/server_launcher.hpp"
+#include "tools/cli/simulator_commands.hpp"
+#include "tools/cli/strict_arguments.hpp"
+#include "tools/cli/verdict_codes.hpp"
+#include "tools/os/stop_signals.hpp"
+#include "tools/sim/sim_text.hpp"
+
+namespace atomix::tools {
+namespace {
+
+using sim::real::torture_options;
+using sim::real::torture_report;
+
+struct torture_flags {
+  torture_options options;
+  std::string time = "20s";
+  std::string faults = "all";
+  std::string plan;
+  std::string bug;
+  std::string server;
+  bool trace = false;
+};
+
+int refuse_torture(const std::string& sentence) {
+  std::cerr << "atomix torture: " << sentence << "\n";
+  return exit_bad_arguments;
+}
+
+std::string show_checks(const torture_report& report) {
+  if (report.log_entries == 0) return report.checked.to_string();
+  return absl::StrCat(
+      report.checked.to_string(), "; log of ", report.log_entries, " entries checked");
+}
+
+std::string show(const torture_flags& flags, const torture_report& report) {
+  const torture_options& o = flags.options;
+  const auto seconds = [](sim::sim_duration d) {
+    return static_cast<double>(d) / static_cast<double>(sim::second);
+  };
+  std::string text = absl::StrFormat(
+      "seed %d: %s, %d servers, %d clients, %s%s\n",
+      o.seed,
+      verdict_name(report.answer()),
+      o.members,
+      o.clients,
+      to_text(o.time),
+      flags.bug.empty() ? "" : absl::StrCat(", with the bug ", flags.bug));
+  absl::StrAppendFormat(
+      &text,
+      "  calls        %d: %d acknowledged, %d refused, %d unknown; %d sessions\n",
+      report.counts.calls,
+      report.counts.acknowledged,
+      report.counts.failed,
+      report.counts.unknown,
+      report.counts.sessions);
+  absl::StrAppend(&text, "  faults       ", show_faults(report.fired), "\n");
+  absl::StrAppendFormat(
+      &text,
+      "  network      %d connections, %d KiB, %d reset, %d bits flipped\n",
+      report.network.connections,
+      report.network.bytes / 1024,
+      report.network.resets,
+      report.network.flips);
+  absl::StrAppendFormat(
+      &text,
+      "  silence      %.2f s without a success, from %.2f s on; this process stalled for %d ms\n",
+      seconds(report.longest_silence),
+      seconds(report.silent_from),
+      report.longest_stall.count());
+  absl::StrAppend(&text, "  checked      ", show_checks(report), "\n");
+  text += show_violations(report.violations);
+  for (const std::string& doubt : report.doubts)
+    absl::StrAppend(&text, "  doubt        ", doubt, "\n");
+  if (!report.kept_in.empty())
+    absl::StrAppend(&text, "  kept         logs and data in ", report.kept_in, "\n");
+  if (!report.page.empty()) absl::StrAppend(&text, "  report       ", report.page, "\n");
+  return text;
+}
+
+std::string beside_this(const char* program) {
+  const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe");
+  return (self.parent_path() / program).string();
+}
+
+std::shared_ptr<server_launcher> launcher_of(const std::vector<std::string>& command) {
+  return std::make_shared<server_launcher>(
+      command, std::vector<std::string>{"--segment-size", "1MiB"});
+}
+
+absl::Status choose_plan(torture_flags& flags, const CLI::App& given) {
+  if (flags.plan.empty()) return absl::OkStatus();
+  torture_options& o = flags.options;
+  sim::plan_world world{.is_real = true};
+  if (given.count("--servers") != 0) world.servers = o.members;
+  if (given.count("--clients") != 0) world.clients = o.clients;
+  if (given.count("--time") != 0)
+    world.time = static_cast<sim::sim_duration>(o.time.count()) * sim::millisecond;
+  const auto plan = sim::fitted_plan::fit(sim::read_plan(flags.plan), world);
+  if (plan.ok()) o.follow(*plan);
+  return plan.status();
+}
+
+std::string command_to_repeat(const torture_flags& flags) {
+  const torture_options& o = flags.options;
+  std::string text = absl::StrFormat(
+      "atomix torture --seed %d --time %dms --servers %d --clients %d",
+      o.seed,
+      o.time.count(),
+      o.members,
+      o.clients);
+  if (flags.faults != "all") text += " --faults " + flags.faults;
+  if (!flags.plan.empty()) text += " --plan " + sim::shell_word(flags.plan);
+  return flags.bug.empty() ? text : text + " --bug " + flags.bug;
+}
+
+absl::Status choose_server(torture_flags& flags) {
+  if (flags.bug.empty()) {
+    flags.options.launcher =
+        launcher_of({flags.server.empty() ? beside_this("atomix") : flags.server, "server"});
+    return absl::OkStatus();
+  }
+  const sim::zoo_entry* const found = sim::find_bug(flags.bug);
+  if (found == nullptr || !found->pending.empty()) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "--bug: '", flags.bug, "' cannot be planted; atomix sim --list-bugs lists those that can"));
+  }
+  flags.options.launcher = launcher_of({beside_this("atomix-sim"), "server", "--bug", flags.bug});
+  return absl::OkStatus();
+}
+
+int torture_command(torture_flags& flags, const CLI::App& given) {
+  const auto time = parse_seconds(flags.time);
+  if (!time.ok() || time->count() < 1)
+    return refuse_torture("--time wants a duration such as 20s or 1.5m");
+  flags.options.time = *time;
+  if (absl::Status chosen = flags.options.choose_faults(flags.faults); !chosen.ok())
+    return refuse_torture("--faults: " + std::string{chosen.message()});
+  if (absl::Status chosen = choose_plan(flags, given); !chosen.ok())
+    return refuse_torture(std::string{chosen.message()});
+  flags.options.command = command_to_repeat(flags);
+  if (absl::Status chosen = choose_server(flags); !chosen.ok())
+    return refuse_torture(std::string{chosen.message()});
+  const stop_signals signals;
+  flags.options.interrupted = [&signals] {
+    return signals.take().has_value() || is_reader_gone();
+  };
+  std::mutex printing;
+  if (flags.trace) {
+    flags.options.trace = [&printing](const std::string& line) {
+      const std::lock_guard lock{printing};
+      std::cout << line << "\n";
+    };
+  }
+  const torture_report report = torture(flags.options);
+  std::cout << show(flags, report) << std::flush;
+  return verdict_code(report.answer());
+}
+
+}  // namespace
+
+void add_torture_command(CLI::App& app, int& exit_code) {
+  auto flags = std::make_shared<torture_flags>();
+  torture_options& o = flags->options;
+  CLI::App* const command = app.add_subcommand(
+      "torture",
+      "Run a cluster of real servers on this machine under faults (kill -9, pauses, cut, slow and\n"
+      "broken connections) and check what their clients see.\n"
+      "Exit codes: 0 valid, 1 a violation, 2 unknown, 254 wrong arguments, 255 internal error.");
+  command->add_option("--seed", o.seed, "Seed of the faults and calls")->capture_default_str();
+  command->add_option("--time", flags->time, "Duration of the faults and calls")
+      ->capture_default_str();
+  command->add_option("--servers", o.members, "1 to 7")
+      ->check(in_range(1, 7))
+      ->capture_default_str();
+  command->add_option("--clients", o.clients, "1 to 16")
+      ->check(in_range(1, 16))
+      ->capture_default_str();
+  command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
+      ->capture_default_str();
+  command->add_option(
+      "--dir", o.directory, "Directory for data and logs; default: a temporary one here");
+  command->add_option("--plan", flags->plan, "Play the faults of this TOML file")
+      ->excludes("--faults");
+  command->add_option("--report", o.report, "Write the report of the run below this directory");
+  command->add_option("--server", flags->server, "Another program to run the servers");
+  command->add_option(
+      "--bug", flags->bug, "Run the servers with this bug of atomix sim --list-bugs");
+  command->add_flag("--trace", flags->trace, "Print faults, sessions and the results of calls");
+  command->callback(
+      [flags, command, &exit_code] { exit_code = torture_command(*flags, *command); });
+}
+
+}  // namespace atomix::tools
