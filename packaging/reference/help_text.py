@@ -81,6 +81,9 @@ def entries(lines: str) -> list[tuple[str, str]]:
 
 
 def read_option(name: str, text: str) -> Option:
+    name, _, excluded = name.partition(" Excludes: ")
+    if excluded:
+        text = f"{text} (not with {', '.join(excluded.split())})"
     match = OPTION.fullmatch(name)
     if match is None:
         raise ValueError(f"not understood in --help: {name!r}")
