@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/posix_file_system.hpp"
 
+#include "raft/base/permanent_error.hpp"
 #include "raft/storage/mapped_bytes.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -45,6 +46,10 @@ absl::Status failure(
       return absl::PermissionDeniedError(absl::StrCat(
           what,
           " Look for disk errors in the system's log, then mount the file system for writing."));
+    case ENOTDIR:
+    case ENAMETOOLONG:
+    case ELOOP:
+      return permanent(absl::UnavailableError(absl::StrCat(what, " Correct the path.")));
     case ENOSPC:
     case EDQUOT:
       return absl::ResourceExhaustedError(absl::StrCat(what, " Free some space on that disk."));

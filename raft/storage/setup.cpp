@@ -139,7 +139,8 @@ absl::Status check_log_options(const log_options& o) {
   names.insert(names.end(), {o.cluster, o.node});
   for (const std::string& name : names) {
     if (name.find('\n') == std::string::npos) continue;
-    return absl::InvalidArgumentError("A cluster's or member's name cannot contain a line break.");
+    return permanent(
+        absl::InvalidArgumentError("A cluster's or member's name cannot contain a line break."));
   }
   return absl::OkStatus();
 }

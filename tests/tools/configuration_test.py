@@ -64,6 +64,19 @@ class Files(unittest.TestCase):
                 self.assertEqual(call(*command, *wrong).returncode, 2, wrong)
             self.assertEqual(call(*command, "--admin", cluster.ports["n1"]).returncode, 1, "the port may become free")
 
+    def test_wrong_paths_and_ports_need_no_restart(self):
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "file").touch()
+            Path(folder, "loop").symlink_to("loop")
+            for name in ("file", "file/below", "loop", "x" * 300):
+                done = call("server", "--id", "a", "--cluster", "a=127.0.0.1:1", "--listen", "127.0.0.1:0", "--data", Path(folder, name))
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn("Correct the path", done.stderr)
+            for admin in ("7001", "localhost:7001"):
+                done = call("server", "--id", "a", "--cluster", "a=127.0.0.1:7001", "--data", Path(folder, "data"), "--admin", admin)
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn("the member itself listens at port 7001", done.stderr)
+
 
 class Text(unittest.TestCase):
     def test_text_is_shown_and_values_are_exact(self):

@@ -2,6 +2,7 @@
 #include "tools/admin/admin_server.hpp"
 
 #include "actors/base/version.hpp"
+#include "actors/replica_options.hpp"
 
 #include "net/address.hpp"
 #include "net/tcp_lookup.hpp"
@@ -9,12 +10,14 @@
 
 #include "raft/base/permanent_error.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
 #include <httplib.h>
 
 #include <atomic>
 #include <mutex>
+#include <set>
 
 #include "tools/admin/background_health.hpp"
 #include "tools/admin/http_port.hpp"
@@ -43,6 +46,17 @@ bool is_addressed_to(const std::string& own, const Request& in) {
   const std::string header = in.get_header_value("Host");
   const std::string host = net::parse_address(header).value_or(net::address{header, 0}).host;
   return host == own || host == "localhost" || host == "127.0.0.1" || host == "::1";
+}
+
+bool is_port_of_member(const net::address& admin, const replica_options& options) {
+  const auto setup = actors::setup_from(options);
+  if (!setup.ok() || admin.port == 0 || admin.port != setup->listen.port) return false;
+  const auto host_of = [](const net::address& a) {
+    return a.host == "localhost" ? "127.0.0.1" : a.host;
+  };
+  const std::set<std::string> hosts{host_of(admin), host_of(setup->listen)};
+  const bool has_ipv6 = absl::StrContains(admin.host + setup->listen.host, ':');
+  return hosts.size() == 1 || hosts.contains("::") || (hosts.contains("0.0.0.0") && !has_ipv6);
 }
 
 }  // namespace
@@ -169,6 +183,10 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
   if (!address.ok()) {
     return permanent(
         absl::InvalidArgumentError(absl::StrCat("--admin: ", address.status().message())));
+  }
+  if (is_port_of_member(*address, p.options)) {
+    return permanent(absl::InvalidArgumentError(absl::StrCat(
+        "--admin: the member itself listens at port ", address->port, ". Choose another one.")));
   }
   p.address = *address;
   p.is_on_loopback = net::is_loopback(address->host);
