@@ -121,9 +121,13 @@ class [[nodiscard]] task {
   ~task() { drop(); }
 
   [[nodiscard]] bool await_ready() const { return false; }
-  [[nodiscard]] std::coroutine_handle<> await_suspend(std::coroutine_handle<> waiting) const {
+  // Not by returning `frame_`: without optimisation that is no tail call, and a loop over tasks
+  // that end at once would overflow the stack.
+  [[nodiscard]] bool await_suspend(std::coroutine_handle<> waiting) const {
+    frame_.resume();
+    if (frame_.done()) return false;
     frame_.promise().awaiting = waiting;
-    return frame_;
+    return true;
   }
   T await_resume() const {
     if (frame_.promise().failure) std::rethrow_exception(frame_.promise().failure);

@@ -44,6 +44,19 @@ TEST(task, does_not_suspend_for_what_is_there) {
   EXPECT_EQ(stored, 3);
 }
 
+TEST(task, needs_no_more_stack_for_a_million_tasks_that_end_at_once) {
+  const auto sum = []() -> task<int> {
+    const future<int> one = atomix::ready_future<int>(1);
+    int total = 0;
+    for (int i = 0; i < 1'000'000; ++i)
+      total += co_await twice(one);
+    co_return total;
+  };
+  task<int> t = sum();
+  t.start(nullptr);
+  EXPECT_EQ(t.result(), 2'000'000);
+}
+
 TEST(task, passes_on_what_the_inner_one_throws) {
   const promise<int> number;
   int stored = 0;
