@@ -45,6 +45,13 @@ struct resource_work {
   promise<void> done;
 };
 
+/// A message of a bus or a group: see `as_questions`. It fails if `answer` is dropped.
+template <class T, class Tag = void>
+struct resource_question {
+  T value;
+  promise<std::string> answer;
+};
+
 }  // namespace atomix
 
 // These messages stay within one process.
@@ -56,6 +63,8 @@ template <class T>
 struct caf::allowed_unsafe_message_type<atomix::resource_work<T>> : std::true_type {};
 template <class T>
 struct caf::allowed_unsafe_message_type<absl::StatusOr<T>> : std::true_type {};
+template <class T, class Tag>
+struct caf::allowed_unsafe_message_type<atomix::resource_question<T, Tag>> : std::true_type {};
 template <>
 struct caf::allowed_unsafe_message_type<absl::Status> : std::true_type {};
 
@@ -155,6 +164,17 @@ template <class Tag = void>
     const promise<void> done;
     resources::send_if_alive(to, resource_work<T>{value, done});
     return done.get_future();
+  };
+}
+
+/// A handler for `bus::consume_async` and `group::join_with_handler`. It sends `to` a
+/// `resource_question<T, Tag>` for each message: `T` is `std::string` or `group_message`.
+template <class Tag = void>
+[[nodiscard]] auto as_questions(const caf::actor_addr& to) {
+  return [to]<class T>(const T& value) {
+    const promise<std::string> answer;
+    resources::send_if_alive(to, resource_question<T, Tag>{value, answer});
+    return answer.get_future();
   };
 }
 

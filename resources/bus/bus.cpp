@@ -2,9 +2,9 @@
 #include "resources/bus/bus.hpp"
 
 #include "resources/bus/machine.hpp"
-#include "resources/handle/callback_guard.hpp"
 #include "resources/handle/direct_errors.hpp"
 #include "resources/handle/direct_port.hpp"
+#include "resources/handle/pending_answer.hpp"
 #include "resources/handle/port_registry.hpp"
 #include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
@@ -37,11 +37,7 @@ route_list routes_of(const bus_proto::Consumers& reply) {
 }
 
 // Each error says that the consumer ran, so that no other one gets the message.
-absl::StatusOr<std::string> ask_consumer(
-    const callback_site& site, const bus::consumer& answer, const std::string& message) {
-  absl::StatusOr<std::string> said = std::string{};
-  const absl::Status thrown = resources::try_callback(site, [&] { said = answer(message); });
-  if (!thrown.ok()) said = thrown;
+absl::StatusOr<std::string> checked_answer(absl::StatusOr<std::string> said) {
   const std::size_t bytes = said.ok() ? said->size() : said.status().message().size();
   const std::uint64_t bytes_max = bytes_limit(resources::answer_bytes_max);
   if (bytes > bytes_max) {
@@ -172,6 +168,12 @@ future<std::string> bus::open(const std::string& address) const {
 }
 
 bus_consumer bus::consume(const std::string& topic, consumer answer) const {
+  return consume_async(topic, [answer = std::move(answer)](const std::string& message) {
+    return ready_future<std::string>(answer(message));
+  });
+}
+
+bus_consumer bus::consume_async(const std::string& topic, async_consumer answer) const {
   bus_proto::Consume op;
   op.set_topic(topic);
   listening service;
@@ -184,7 +186,10 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
         service_name,
         [answer = std::move(answer), of = name(), log = callbacks()](
             const std::string& message, const auto& reply) {
-          reply(ask_consumer({"A consumer", of, log.get()}, answer, message));
+          resources::await_answer(
+              {"A consumer", of, log.get()},
+              [&] { return answer(message); },
+              [reply](auto said) { reply(checked_answer(std::move(said))); });
         });
     service = listening{[port, service_name, number] {
       port->registry().remove(*port, service_name, number);

@@ -54,6 +54,7 @@ class bus : public handle {
  public:
   static constexpr std::string_view type_name = "bus";
   using consumer = std::function<absl::StatusOr<std::string>(const std::string& message)>;
+  using async_consumer = std::function<future<std::string>(const std::string& message)>;
 
   bus(const std::shared_ptr<invoker>& session, const std::string& name);
 
@@ -65,6 +66,8 @@ class bus : public handle {
   /// consumers of the topic, the newest gets them. Requires: this client has opened the bus, by any
   /// handle.
   [[nodiscard]] bus_consumer consume(const std::string& topic, consumer answer) const;
+  /// The same for a consumer that answers later. The next message does not wait for that.
+  [[nodiscard]] bus_consumer consume_async(const std::string& topic, async_consumer answer) const;
 
   /// Sends a message to one consumer and returns its answer. One that is not reached is passed
   /// over. Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;

@@ -80,6 +80,16 @@ group::group(const std::shared_ptr<invoker>& session, const std::string& name)
 }
 
 future<group_member> group::join(group_membership as) const {
+  async_handler handler;
+  if (as.on_message) {
+    handler = [answer = std::exchange(as.on_message, nullptr)](const group_message& message) {
+      return ready_future<std::string>(answer(message));
+    };
+  }
+  return join_with_handler(std::move(as), std::move(handler));
+}
+
+future<group_member> group::join_with_handler(group_membership as, async_handler handler) const {
   if (as.stays.count() < 0) {
     return ready_future<group_member>(absl::InvalidArgumentError(
         "How long a member stays must not be negative; zero means as long as its session."));
@@ -93,7 +103,7 @@ future<group_member> group::join(group_membership as) const {
   const promise<group_member> joined{callbacks()};
   send_command(
       resources::encode_op<group_machine::commands>(op),
-      [here = presence_, op, joined, handler = std::move(as.on_message)](const auto& reply) {
+      [here = presence_, op, joined, handler = std::move(handler)](const auto& reply) {
         const absl::StatusOr<group_proto::Joined> answer = parse_reply<group_proto::Joined>(reply);
         if (!answer.ok()) return joined.set(answer.status());
         here->joined(op, *answer, handler);

@@ -76,6 +76,7 @@ struct group_reply {
 class group : public handle {
  public:
   static constexpr std::string_view type_name = "group";
+  using async_handler = std::function<future<std::string>(const group_message&)>;
 
   group(const std::shared_ptr<invoker>& session, const std::string& name);
 
@@ -87,6 +88,10 @@ class group : public handle {
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
   [[nodiscard]] future<group_member> join(group_membership as = {}) const;
+  /// The same, with a handler that answers later in place of `as.on_message`. It gets the messages
+  /// in order, also while earlier ones are unanswered.
+  [[nodiscard]] future<group_member> join_with_handler(
+      group_membership as, async_handler handler) const;
   /// False if this handle is no member.
   [[nodiscard]] future<bool> leave() const;
   /// Replaces the data of this member. False if this handle is none.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/presence.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/pending_answer.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
@@ -18,8 +18,7 @@ using presence_machine = resources::group::machine;
 using resources::decode_as;
 using resources::parse_reply;
 
-void group::presence::joined(
-    proto_join as, const proto_joined& answer, decltype(group_membership::on_message) handler) {
+void group::presence::joined(proto_join as, const proto_joined& answer, async_handler handler) {
   is_member_ = true;
   joins_again_ = false;
   membership_ = std::move(as);
@@ -105,21 +104,24 @@ void group::presence::handle(const proto_message& m) {
   const auto [known, fresh] = received_.try_emplace(message);
   if (by == nullptr || (!fresh && !known->second)) return;
   if (!fresh) return answer(*known->second);
-  const auto queue = by->callbacks();
-  run_on(queue, [this, alive = shared_from_this(), queue, handler = on_message_, m] {
-    absl::StatusOr<std::string> said = std::string{};
-    const absl::Status thrown =
-        resources::try_callback({"A message handler", name(), queue.get()}, [&] {
-          said = handler ? handler({m.topic(), m.content(), index_t{m.message()}})
-                         : absl::UnimplementedError("The member takes no messages.");
-        });
-    if (!thrown.ok()) said = thrown;
+  const auto reply = [this, alive = shared_from_this(), message, member = m.member()](
+                         const absl::StatusOr<std::string>& said) {
     presence_proto::Reply op;
-    op.set_message(m.message());
-    op.set_member(m.member());
+    op.set_message(message.value());
+    op.set_member(member);
     op.set_failed(!said.ok());
     op.set_content(said.ok() ? *said : std::string(said.status().message()));
     answer(op);
+  };
+  const auto queue = by->callbacks();
+  run_on(queue, [this, reply, queue, handler = on_message_, m] {
+    if (!handler) return reply(absl::UnimplementedError("The member takes no messages."));
+    resources::await_answer(
+        {"A message handler", name(), queue.get()},
+        [&] {
+          return handler({m.topic(), m.content(), index_t{m.message()}});
+        },
+        reply);
   });
 }
 

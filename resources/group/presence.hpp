@@ -33,7 +33,7 @@ struct group::presence final : resources::resource_observer {
           notices, resource, "An on_removed listener")),
         lost(std::make_shared<resources::loss_notifier<index_t>>(notices, resource)) {}
 
-  void joined(proto_join as, const proto_joined& answer, decltype(group_membership::on_message));
+  void joined(proto_join as, const proto_joined& answer, async_handler handler);
   void left();
   void resigned(index_t at);
   void updated(std::string data) { membership_.set_data(std::move(data)); }
@@ -61,7 +61,7 @@ struct group::presence final : resources::resource_observer {
   bool is_member_ = false;
   proto_join membership_;  // how to join again
   index_t stands_since_;   // its last join or resignation: earlier terms are over
-  decltype(group_membership::on_message) on_message_;
+  async_handler on_message_;
   bool joins_again_ = false;  // the session expired: in the next one
   bool is_joining_ = false;   // the command for that is in flight
   std::map<index_t, handled_listener> sent_;

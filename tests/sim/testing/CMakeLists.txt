@@ -11,7 +11,8 @@ atomix_compile_as(example_bank_protos test)
 
 atomix_test(
   testing_test
-  SOURCES bank_test.cpp
+  SOURCES actor_test.cpp
+          bank_test.cpp
           bug_test.cpp
           machine_test.cpp
           options_test.cpp
@@ -19,7 +20,7 @@ atomix_test(
           property_test.cpp
           task_test.cpp
           upgrade_test.cpp
-  DEPENDS atomix_testing example_bank_protos
+  DEPENDS atomix_testing atomix::caf example_bank_protos
   TIMEOUT 300
   LABELS sim)
 # As users include: <atomix/machine.hpp>.
