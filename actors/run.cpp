@@ -13,6 +13,7 @@
 #include <asio/ip/host_name.hpp>
 #include <asio/post.hpp>
 #include <asio/signal_set.hpp>
+#include <asio/steady_timer.hpp>
 
 #include <csignal>
 #include <cstdio>
@@ -101,17 +102,29 @@ class real_process {
   }
 
   void await_signal() {
-    signals_.async_wait([this](const std::error_code& error, int) {
-      if (!error) on_signal();
+    signals_.async_wait([this](const std::error_code& error, int signal) {
+      if (!error) on_signal(signal);
     });
   }
 
-  void on_signal() {
+  // Nothing else ends a program that blocks its thread.
+  void kill_after(std::chrono::milliseconds grace, int signal) {
+    last_chance_.expires_after(grace + std::chrono::seconds{3});
+    last_chance_.async_wait([this, signal](const std::error_code& error) {
+      if (error) return;
+      log_to_standard_error("the program blocks its thread, so the signal ends the process");
+      signals_.clear();
+      std::raise(signal);
+    });
+  }
+
+  void on_signal(int signal) {
+    kill_after(was_signalled_ ? std::chrono::milliseconds{} : options_.stop_timeout, signal);
     if (!std::exchange(was_signalled_, true)) {
       await_signal();
       return request_stop();
     }
-    signals_.clear();  // a third one kills a program that blocks its thread
+    signals_.clear();  // a third one kills at once
     runtime_.post([this] {
       program_->finish(absl::CancelledError("the program was ended by a second signal"));
     });
@@ -120,6 +133,7 @@ class real_process {
   const run_options& options_;
   std::shared_ptr<asio::io_context> waiting_ = std::make_shared<asio::io_context>();
   asio::signal_set signals_{*waiting_};
+  asio::steady_timer last_chance_{*waiting_};
   bool was_signalled_ = false;
   absl::Status result_;
   actors::running_program* program_ = nullptr;  // kept by the runtime

@@ -11,12 +11,14 @@
 
 namespace atomix {
 
-/// Carries whole messages, in order and at most once. It closes when it is destroyed.
+/// Carries whole messages, in order and at most once. It closes when it is destroyed;
+/// what was sent then has a second to leave.
 class channel {
  public:
   static constexpr std::size_t message_bytes_max = 4U << 20U;
   /// If more than this has arrived and was not received, the channel breaks.
   static constexpr std::size_t unread_bytes_max = 64U << 20U;
+  static constexpr std::size_t unsent_bytes_max = 32U << 20U;
 
   channel() = default;
   channel(const channel&) = delete;
@@ -24,7 +26,8 @@ class channel {
   virtual ~channel() = default;
 
   /// Does not wait. Ok does not mean that the message arrives: the channel may break first.
-  /// Errors: invalid_argument – the message is too large; others – why the channel is broken.
+  /// Errors: invalid_argument – the message is too large; resource_exhausted – more than
+  /// `unsent_bytes_max` wait, and nothing was sent; others – why the channel is broken.
   [[nodiscard]] virtual absl::Status send(std::string_view message) = 0;
   /// The next message. A call that is cancelled loses none. Errors: why the channel is broken.
   [[nodiscard]] virtual future<std::string> receive() = 0;

@@ -4,6 +4,9 @@
 #include "actors/program/inbox.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
+#include <algorithm>
 
 namespace atomix::actors {
 namespace {
@@ -31,6 +34,8 @@ class channel_table::open_channel final : public channel {
     if (!messages_.end().ok()) return messages_.end();
     const auto table = table_.lock();
     if (!table || table->network_ == nullptr) return program_has_ended();
+    if (table->network_->unsent_bytes(id_) > unsent_bytes_max)
+      return absl::ResourceExhaustedError("more than 32 MiB have not left yet: send again later");
     std::string frame;
     net::append_frame(frame, net::frame_type::user_message, message);
     table->network_->send(id_, std::move(frame));
@@ -127,7 +132,11 @@ absl::StatusOr<std::shared_ptr<channel_listener>> channel_table::listen(std::str
   if (!local.ok()) return local.status();
   auto own = std::make_unique<handler>(*this);
   const auto bound = network_->listen(*local, *own);
-  if (!bound.ok()) return bound.status();
+  if (!bound.ok()) {
+    return absl::Status{
+        bound.status().code(),
+        absl::StrReplaceAll(bound.status().message(), {{" in --cluster or --listen", ""}})};
+  }
   auto made = std::make_shared<open_listener>(weak_from_this(), *bound);
   handlers_.emplace_back(std::move(own))->accept_for(made);
   return made;
@@ -166,7 +175,19 @@ std::shared_ptr<channel_table::open_channel> channel_table::find(net::connection
 }
 
 void channel_table::close(net::connection_id id) {
-  if (open_.erase(id) != 0 && network_ != nullptr) network_->close(id);
+  if (open_.erase(id) == 0 || network_ == nullptr) return;
+  network_->close(id);
+  closing_.push_back(id);
+  std::erase_if(closing_, [this](net::connection_id each) { return !is_sending(each); });
+}
+
+bool channel_table::is_sending(net::connection_id id) const {
+  return network_ != nullptr && network_->unsent_bytes(id) != 0;
+}
+
+bool channel_table::is_sending() const {
+  return std::ranges::any_of(closing_, [this](net::connection_id id) { return is_sending(id); })
+         || std::ranges::any_of(open_, [this](const auto& each) { return is_sending(each.first); });
 }
 
 }  // namespace atomix::actors

@@ -24,6 +24,8 @@ class channel_table : public std::enable_shared_from_this<channel_table> {
 
   [[nodiscard]] absl::StatusOr<std::shared_ptr<channel_listener>> listen(std::string_view address);
   [[nodiscard]] future<std::shared_ptr<channel>> connect(std::string_view address);
+  /// Some messages have not left yet, also of channels that are closed.
+  [[nodiscard]] bool is_sending() const;
   /// The transport is not used any more.
   void detach() { network_ = nullptr; }
 
@@ -36,12 +38,14 @@ class channel_table : public std::enable_shared_from_this<channel_table> {
   void on_frames(net::connection_id id, const std::vector<net::frame>& frames);
   void on_closed(net::connection_id id, const absl::Status& why);
   [[nodiscard]] std::shared_ptr<open_channel> find(net::connection_id id) const;
+  [[nodiscard]] bool is_sending(net::connection_id id) const;
   void close(net::connection_id id);
 
   net::transport* network_;
   scheduled_calls& calls_;
   std::vector<std::unique_ptr<handler>> handlers_;  // the first one dials; then one per listener
   std::map<net::connection_id, std::weak_ptr<open_channel>> open_;
+  std::vector<net::connection_id> closing_;
   std::map<net::connection_id, promise<std::shared_ptr<channel>>> dialling_;
 };
 

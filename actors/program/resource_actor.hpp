@@ -96,6 +96,28 @@ future<std::shared_ptr<T>> reply_for(T returned, const caf::strong_actor_ptr& ca
   }
 }
 
+/// Gives a call up when its actor ends. Otherwise a lock or an element would go to nobody.
+class cancel_at_exit final : public caf::attachable {
+ public:
+  template <class T>
+  static void watch(const caf::strong_actor_ptr& caller, const future<T>& call) {
+    if (call.control() == nullptr) return;
+    caller->get()->attach(std::make_unique<cancel_at_exit>(call.control()));
+    call.then([caller, name = token{token::anonymous, call.control().get()}](const auto&) {
+      caller->get()->detach(name);
+    });
+  }
+
+  explicit cancel_at_exit(std::shared_ptr<call_control> call) : call_(std::move(call)) {}
+  void actor_exited(const caf::error& /*why*/, caf::execution_unit* /*host*/) override {
+    call_->cancel();
+  }
+  bool matches(const token& what) override { return what.ptr == call_.get(); }
+
+ private:
+  std::shared_ptr<call_control> call_;
+};
+
 // A listener does not keep its actor alive.
 template <class Message>
 void send_if_alive(const caf::actor_addr& to, Message message) {
@@ -124,29 +146,42 @@ template <class Handle>
 /// - A subscription, a worker or the like: `absl::StatusOr<std::shared_ptr<T>>`, when it is ready.
 ///   It lives until `self` ends, or until it is cancelled through that pointer.
 ///
-/// After `timeout` CAF's error handler is called instead, and the call goes on: see `status_of`.
-template <
-    class Self,
-    class Handle,
-    std::invocable<const Handle&> Call,
-    class Timeout = caf::duration>
+/// After `timeout`, and when `self` ends, the call is cancelled: see `future::cancel`.
+template <class Self, class Handle, std::invocable<const Handle&> Call>
 auto request(
-    Self&& self, const resource_actor<Handle>& resource, Call call, const Timeout& timeout = {}) {
+    Self&& self,
+    const resource_actor<Handle>& resource,
+    Call call,
+    std::optional<std::chrono::nanoseconds> timeout = {}) {
   using returned = std::invoke_result_t<Call, const Handle&>;
   using reply = typename decltype(resources::reply_for(std::declval<returned>(), {}))::result;
-  const auto run = [call](const Handle& h, const caf::strong_actor_ptr& to, caf::message_id id) {
+  const auto steps = std::make_shared<resources::call_steps>([] {});
+  if (timeout) {
+    caf::delayed_anon_send(resource, *timeout, resource_call<Handle>{[steps](auto&&...) {
+                             steps->cancel();
+                           }});
+  }
+  const auto run = [call, steps](
+                       const Handle& h, const caf::strong_actor_ptr& to, caf::message_id id) {
     // Not by a response promise: that may only be used by its actor's thread.
     const auto answer = [to, id](reply result) {
       to->enqueue(nullptr, id, caf::make_message(std::move(result)), nullptr);
     };
     const absl::Status thrown = resources::try_callback({"A call of an actor"}, [&] {
-      resources::reply_for(std::invoke(call, h), to).then(answer);
+      const auto pending = resources::reply_for(std::invoke(call, h), to);
+      resources::cancel_at_exit::watch(to, pending);
+      pending.then(answer);
+      steps->go_on([pending] {
+        if (!pending.is_ready()) pending.cancel();
+      });
     });
     if (!thrown.ok()) answer(thrown);
   };
   using signature = typename caf::replies_to<resource_call<Handle>>::template with<reply>;
   return self->request(
-      caf::actor_cast<caf::typed_actor<signature>>(resource), timeout, resource_call<Handle>{run});
+      caf::actor_cast<caf::typed_actor<signature>>(resource),
+      caf::infinite,
+      resource_call<Handle>{run});
 }
 
 /// A listener for any call of a handle. It sends `to` a `resource_event<T, Tag>` for each `T` that
@@ -178,7 +213,7 @@ template <class Tag = void>
   };
 }
 
-/// For the error of a request, such as its timeout. Certainty: unknown.
+/// For the error of a request. Certainty: unknown.
 [[nodiscard]] inline absl::Status status_of(const caf::error& error) {
   if (error == caf::sec::request_timeout)
     return unknown_outcome(absl::DeadlineExceededError("the request has timed out"));

@@ -165,14 +165,21 @@ void running_program::finish(const absl::Status& result) {
 void running_program::close_session() {
   while (!tasks_.empty())
     tasks_.pop_back();
-  const auto end = [this] {
-    if (is_dead_) return;
-    kill();
-    setup_.on_end();
-  };
   setup_.session->finish_work({});
-  setup_.session->close(end);
-  calls_.after(time_to_close, end);
+  setup_.session->close([this] { end_once_sent(); });
+  calls_.after(time_to_close, [this] { end(); });
+}
+
+// The transport does not say when it has written everything.
+void running_program::end_once_sent() {
+  if (!channels_->is_sending()) return end();
+  calls_.after(std::chrono::milliseconds{5}, [this] { end_once_sent(); });
+}
+
+void running_program::end() {
+  if (is_dead_) return;
+  kill();
+  setup_.on_end();
 }
 
 void running_program::kill() {

@@ -87,6 +87,8 @@ class running_program final : public context {
   void on_stop();
   void halt_tasks();
   void close_session();
+  void end_once_sent();
+  void end();
 
   caf::actor_system& system_;
   const world world_;

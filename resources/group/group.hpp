@@ -87,7 +87,7 @@ class group : public handle {
   /// Errors: failed_precondition – a member of that id is there, or this handle has joined already;
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
-  [[nodiscard]] future<group_member> join(group_membership as = {}) const;
+  [[nodiscard]] future<group_member> join(group_membership as = anonymous()) const;
   /// The same, with a handler that answers later in place of `as.on_message`. It gets the messages
   /// in order, also while earlier ones are unanswered.
   [[nodiscard]] future<group_member> join_with_handler(
@@ -137,6 +137,8 @@ class group : public handle {
 
  private:
   struct presence;
+  // GCC 12 miscompiles `{}` as a default argument within `co_await`.
+  [[nodiscard]] static group_membership anonymous() { return {}; }
   [[nodiscard]] future<std::vector<group_reply>> send_and_wait(std::string operation) const;
   [[nodiscard]] future<group_reply> send_to_one(std::string operation) const;
 

@@ -37,7 +37,7 @@ absl::StatusOr<std::string> encode_submission(
     if (!now) return absl::FailedPreconditionError("This session has no time of day: use a delay.");
     delay = std::max(delay, std::chrono::ceil<milliseconds>(std::max(*options.at, *now) - *now));
   }
-  if (delay.count() == 0 && options.key.empty()) {
+  if (delay.count() == 0 && options.key.text().empty()) {
     tasks_proto::Submit op;
     op.set_content(std::move(content));
     op.set_reports(reports);
@@ -47,7 +47,7 @@ absl::StatusOr<std::string> encode_submission(
   op.set_content(std::move(content));
   op.set_reports(reports);
   op.set_delay_ms(static_cast<std::uint64_t>(delay.count()));
-  op.set_key(options.key);
+  op.set_key(options.key.text());
   return encode_op<tasks_machine::commands>(op);
 }
 

@@ -5,7 +5,9 @@
 #include "resources/handle/handle.hpp"
 #include "resources/tasks/tasks_worker.hpp"
 
+#include <array>
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -37,6 +39,22 @@ struct tasks_changes {
   std::optional<std::chrono::milliseconds> key_lifetime = {};
 };
 
+/// A text that is trivially copyable. With a `std::string`, GCC 12 miscompiles
+/// `co_await jobs.submit(job, {.key = key})`: it destroys the fields of such a temporary twice.
+class task_key {
+ public:
+  task_key() = default;
+  template <std::convertible_to<std::string_view> Text>
+  task_key(const Text& text)  // NOLINT(*-explicit-constructor): it stands for a string
+      : size_(std::string_view{text}.copy(bytes_.data(), bytes_.size())) {}
+
+  [[nodiscard]] std::string text() const { return {bytes_.data(), size_}; }
+
+ private:
+  std::array<char, 257> bytes_{};  // one more than the limit, so that a longer key is refused
+  std::size_t size_ = 0;
+};
+
 /// Of one submission.
 struct task_options {
   /// No worker gets the task earlier. In log time, which stands still while there is no leader.
@@ -45,7 +63,7 @@ struct task_options {
   std::optional<std::chrono::system_clock::time_point> at = {};
   /// If a task with this key is in the list, or was done within `key_lifetime`, the call stands for
   /// that task and adds none. At most 256 bytes; empty: no key.
-  std::string key = {};
+  task_key key = {};
 };
 
 struct task_counts {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 
 namespace atomix::sim {
 namespace {
@@ -252,6 +253,20 @@ std::string mistake_in_step(const plan_step& step, const plan_world& w) {
   return mistake_in_lists(step, w);
 }
 
+// A server that is down cannot be hit again, so its first fault must last for both.
+void join_outages(std::vector<fault>& by_start) {
+  std::map<std::size_t, fault*> last;
+  for (fault& f : by_start) {
+    const bool ends_server = f.kind == fault_kind::killed || f.kind == fault_kind::stopped
+                             || f.kind == fault_kind::power_loss;
+    if (!ends_server || f.aim == fault_aim::role || f.group != std::uint64_t{1} << f.target)
+      continue;
+    fault*& first = last[f.target];
+    if (first == nullptr || first->start + first->duration < f.start) first = &f;
+    first->duration = std::max(first->duration, f.start + f.duration - first->start);
+  }
+}
+
 }  // namespace
 
 const std::set<fault_kind>& real_fault_kinds() {
@@ -296,6 +311,7 @@ fault_plan fitted_plan::faults(prng chance) const {
     }
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
+  join_outages(plan.faults);
   return plan;
 }
 

@@ -20,7 +20,7 @@ bool is_wildcard(const net::address& at) {
 }
 
 bool is_of_this_machine(const net::address& at) {
-  return at.host == "127.0.0.1" || at.host == "::1" || at.host == "localhost";
+  return at.host.starts_with("127.") || at.host == "::1" || at.host == "localhost";
 }
 
 std::string wildcard_key(host_id host, std::uint16_t port) {

@@ -35,6 +35,7 @@ judgement::judgement(const sim::history& book, bool clocks_trusted, torture_repo
 }
 
 void judgement::measure_silence(sim_time end_of_faults) {
+  end_of_faults_ = end_of_faults;
   std::vector<sim::sim_time> told{0};
   for (const sim::recorded_call& c : book_.calls())
     if (c.ok()) told.push_back(c.returned_at);
@@ -69,6 +70,10 @@ void judgement::check_log(
   for (std::size_t i = 0; i < agreed->size(); ++i)
     (*agreed)[i].at = told[i];
   report_.log_entries = agreed->size();
+  // Calls of other processes are not in the history. But log time passes only under a leader.
+  const sim_time led = agreed->empty() ? 0 : agreed->back().entry.time.value() * sim::millisecond;
+  if (!has_all_calls_ && led + end_of_faults_ / 10 * 9 < now)
+    report_.doubts.emplace_back("there was no leader for nine tenths of the time with faults");
   sim::circumstances around{.now = now, .clocks_trusted = clocks_trusted_};
   around.client_lag = static_cast<std::uint64_t>(report_.longest_stall.count()) * sim::millisecond;
   sim::judgement all = sim::judge_and_place(book_, *agreed, around, replicas);

@@ -47,6 +47,7 @@ class judgement {
   const sim::history& book_;
   bool clocks_trusted_;
   bool has_all_calls_ = true;
+  sim_time end_of_faults_ = 0;
   torture_report& report_;
   sim::call_places places_;
   std::vector<sim::history_violation> history_violations_;

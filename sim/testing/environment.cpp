@@ -27,6 +27,7 @@ absl::StatusOr<environment> read_environment() {
   environment read;
   if (absl::Status s = read_number("ATOMIX_SEED", read.seed); !s.ok()) return s;
   if (absl::Status s = read_number("ATOMIX_RUNS", read.runs); !s.ok()) return s;
+  if (read.runs == 0U) return absl::InvalidArgumentError("ATOMIX_RUNS is 0, which tests nothing");
   if (const char* trace = std::getenv("ATOMIX_TRACE")) read.trace = trace;
   if (const char* report = std::getenv("ATOMIX_REPORT")) read.report = report;
   if (const char* plan = std::getenv("ATOMIX_PLAN")) read.plan = plan;

@@ -26,8 +26,10 @@ class process_health {
     if (result.ok()) return;
     settles_at_ = ~sim_time{0};
     const std::string text = program_ + ": " + std::string{result.message()};
-    if (is_last_stop_ && absl::IsDeadlineExceeded(result))
-      return findings_.add("processes stop", text, machine_);
+    // Other errors may follow from the stop itself: calls are cancelled, and channels break.
+    const bool is_bad =
+        absl::IsDeadlineExceeded(result) || absl::IsDataLoss(result) || absl::IsInternal(result);
+    if (is_last_stop_ && is_bad) return findings_.add("processes stop", text, machine_);
     if (is_healed_ && !is_last_stop_ && ++errors_ == errors_max)
       findings_.add("processes recover", "fails at every start: " + text, machine_);
   }

@@ -26,6 +26,12 @@ TEST(plan_file, each_takes_the_servers_in_turn) {
   EXPECT_EQ(faults[2].start, 10 * second);
 }
 
+TEST(plan_file, a_server_stays_down_until_its_last_outage_ends) {
+  const auto plan = fitted("kill = 'n1'\n[[step]]\nkill = 'n1'\nat = '3s'\nfor = '5s'");
+  const fault first = plan.value()->faults(prng{1}).faults.at(0);
+  EXPECT_EQ(first.start + first.duration, 8 * second);
+}
+
 TEST(plan_file, mistakes_are_named_with_their_line) {
   const std::pair<const char*, const char*> cases[] = {
       {"kil = 'n1'", "line 2: a step has no key 'kil'"},

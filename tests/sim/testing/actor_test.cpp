@@ -4,6 +4,10 @@
 
 #include "resources/bus/bus.hpp"
 #include "resources/group/group.hpp"
+#include "resources/queue/queue.hpp"
+#include "resources/tasks/tasks.hpp"
+
+#include <caf/event_based_actor.hpp>
 
 #include <gtest/gtest.h>
 
@@ -56,6 +60,45 @@ TEST(actor, answers_messages_of_a_bus_and_a_group) {
   const auto r = check_process([&](context& c) { return ask_an_actor(c, answers); });
   EXPECT_TRUE(r.ok()) << r;
   EXPECT_EQ(answers, (std::set<std::string>{"bus a", "dropped fails", "group b"}));
+}
+
+main_task give_up_two_takes(context& c) {
+  const auto line = c.get<atomix::queue<int>>("queue of " + c.name());
+  const auto resource = atomix::spawn_resource(c.actor_system(), line);
+  const auto taker = [resource](caf::event_based_actor* self, std::chrono::seconds timeout) {
+    atomix::request(
+        self, resource, [](auto& q) { return q.take(); }, timeout)
+        .then([](const absl::StatusOr<int>&) {});
+  };
+  const caf::actor impatient = c.actor_system().spawn(taker, 1s);
+  const caf::actor killed = c.actor_system().spawn(taker, 1000s);
+  co_await c.sleep(2s);
+  caf::anon_send_exit(killed, caf::exit_reason::kill);
+  co_await c.sleep(1s);
+  (co_await line.offer(1)).IgnoreError();
+  co_await c.sleep(1s);
+  const auto size = co_await line.size();
+  c.require(size.value_or(0) == 1, "the element stays");
+  co_return co_await c.stop_requested();
+}
+
+TEST(actor, that_has_ended_or_timed_out_takes_no_element) {
+  const auto r = check_process(give_up_two_takes);
+  EXPECT_TRUE(r.ok()) << r;
+}
+
+// GCC 12 frees a string in such an argument twice, unless its type prevents that.
+TEST(program, awaits_calls_with_options_in_braces) {
+  const auto r = check_process([](context& c) -> main_task {
+    const auto jobs = c.get<atomix::tasks<int>>("jobs");
+    const std::string key(100, 'k');
+    const auto plain = co_await jobs.submit(1);
+    const auto keyed = co_await jobs.submit(2, {.key = key});
+    const auto joined = co_await c.get<atomix::group>("group").join();
+    c.require(plain.ok() && keyed.ok() && joined.ok(), "all succeed");
+    co_return co_await c.stop_requested();
+  });
+  EXPECT_TRUE(r.ok()) << r;
 }
 
 TEST(actor, that_throws_fails_the_run) {
