@@ -13,12 +13,21 @@ set_source_files_properties(client_snapshots.cpp PROPERTIES SKIP_UNITY_BUILD_INC
 atomix_find_sources(of_programs program/*.cpp)
 list(APPEND of_programs run.cpp run_with_replica.cpp)
 
+# The same for both worlds. toml++ is compiled in, so that users need no further package.
+atomix_find_sources(of_config config/*.cpp)
+add_library(atomix_config STATIC ${of_config})
+target_include_directories(atomix_config PRIVATE "${PROJECT_SOURCE_DIR}")
+target_link_libraries(atomix_config PUBLIC absl::statusor absl::strings PRIVATE $<BUILD_INTERFACE:atomix_options>)
+target_compile_features(atomix_config PUBLIC cxx_std_20)
+atomix_compile_as(atomix_config library)
+set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_config)
+
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_client} ${of_programs})
+list(REMOVE_ITEM of_server ${of_client} ${of_programs} ${of_config})
 atomix_library(
   atomix_actors
   SOURCES ${of_server}
-  DEPENDS atomix_client atomix_core atomix_storage atomix_net atomix_resources
+  DEPENDS atomix_client atomix_config atomix_core atomix_storage atomix_net atomix_resources
   PRIVATE_DEPENDS absl::time atomix::asio)
 
 # Users' programs. Only one that embeds a replica gets the code of the server.

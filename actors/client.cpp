@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
-#include "actors/base/parse.hpp"
 #include "actors/client_options.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "actors/session/owner_calls.hpp"
 #include "actors/session/session.hpp"
-#include "actors/session/state_notifier.hpp"
-
-#include "resources/session.pb.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
@@ -23,6 +20,18 @@ namespace atomix {
 namespace {
 
 constexpr std::chrono::milliseconds close_timeout{1500};
+
+// Without a leader there is no session, but a member may still answer queries.
+bool wait_until_usable(invoker& session, const client_options& options) {
+  std::chrono::milliseconds left = options.connect_timeout;
+  if (!options.read_from.empty()) {
+    const auto first = std::min(left, std::chrono::milliseconds{actors::first_session_ms});
+    const bool is_late = actors::wait_for_session(session, first) == session_state::connecting;
+    if (is_late && client::status_of(options.read_from, first, options.tls).ok()) return true;
+    left -= first;
+  }
+  return actors::wait_for_session(session, left) == session_state::connected;
+}
 
 }  // namespace
 
@@ -60,21 +69,6 @@ struct client::parts {
     }}.detach();
   }
 };
-
-namespace {
-
-/// Waits until the session is connected, or over, or the timeout has passed.
-session_state wait_for_session(actors::session& session, std::chrono::milliseconds timeout) {
-  const promise<session_state> settled;
-  const auto listener = session.watch_state([settled](session_state now) {
-    if (now == session_state::connected || now == session_state::closed) settled.set(now);
-  });
-  const auto result = settled.get_future().get_for(timeout);
-  session.forget(listener);
-  return result && result->ok() ? **result : session_state::connecting;
-}
-
-}  // namespace
 
 client::client(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
 client::client(client&&) noexcept = default;
@@ -116,8 +110,7 @@ absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
     p->session = actors::start_session(system, world, *translated);
   });
   const auto timeout = options.connect_timeout;
-  if (wait_for_session(*p->session, timeout) == session_state::connected)
-    return client{std::move(p)};
+  if (wait_until_usable(*p->session, options)) return client{std::move(p)};
   const auto server_errors = p->session->server_errors();
   if (p->session->state() == session_state::closed)
     return absl::FailedPreconditionError(absl::StrCat("no session: ", server_errors));
@@ -154,64 +147,28 @@ absl::Status client::last_refusal() const {
   return parts_->session->last_refusal();
 }
 void client::on_state_change(state_listener listener) const {
-  const auto notifier =
-      std::make_shared<actors::state_notifier>(parts_->session->notices(), std::move(listener));
-  parts_->session->watch_state([notifier](session_state now) { notifier->add(now); });
-  notifier->notify_here();
+  actors::notify_of_states(*parts_->session, std::move(listener));
+}
+
+cluster_view client::cluster() const {
+  return parts_->session->cluster();
 }
 
 void client::close() {
   parts_->close();
 }
 
-namespace {
-
-future<std::vector<resource_name>> query_catalog(
-    actors::session& session, const std::string& name, const log::CatalogPart& part = {}) {
-  const promise<std::vector<resource_name>> p{session.callbacks()};
-  session.query(
-      {name, ""},
-      part.SerializeAsString(),
-      consistency::atomic,
-      [p, part](absl::StatusOr<outcome> r) {
-        if (!r.ok()) return p.set(r.status());
-        const auto catalog = actors::parse<log::Catalog>(r->result);
-        if (!catalog)
-          return p.set(absl::InternalError("the server's list of resources is malformed"));
-        std::vector<resource_name> names;
-        // Older servers list all.
-        for (const auto& entry : catalog->resources()) {
-          if (entry.name() <= part.after() || !entry.name().starts_with(part.prefix())) continue;
-          if (part.limit() == 0 || names.size() < part.limit())
-            names.push_back({entry.name(), entry.type()});
-        }
-        p.set(std::move(names));
-      });
-  return p.get_future();
-}
-
-}  // namespace
-
 future<std::vector<resource_name>> client::resources() const {
-  return query_catalog(*parts_->session, "");
+  return resources_after("", 0);
 }
 
 future<std::vector<resource_name>> client::resources_after(
     const std::string& after, std::size_t count, const std::string& prefix) const {
-  log::CatalogPart part;
-  part.set_prefix(prefix);
-  part.set_after(after);
-  part.set_limit(count);
-  return query_catalog(*parts_->session, "", part);
+  return actors::resources_after(*parts_->session, after, count, prefix);
 }
 
 future<bool> client::exists(const std::string& name) const {
-  return transform<bool>(
-      query_catalog(*parts_->session, name),
-      [](const absl::StatusOr<std::vector<resource_name>>& found) -> absl::StatusOr<bool> {
-        if (!found.ok()) return found.status();
-        return !found->empty();
-      });
+  return actors::resource_exists(*parts_->session, name);
 }
 
 }  // namespace atomix

@@ -2,6 +2,7 @@
 /// \file The public interface of a client: a process of its own, stateless, with a session.
 #pragma once
 
+#include "actors/base/cluster_view.hpp"
 #include "actors/base/member_status.hpp"
 
 #include "net/tls_options.hpp"
@@ -47,6 +48,10 @@ struct client_options {
   /// Close as soon as the cluster refuses this client: see `client::last_refusal`. False: it goes
   /// on trying, as a certificate may be renewed and a rule added.
   bool end_if_refused = false;
+  /// "host:port" of the member that answers this client's queries: `sequential` and `local` ones
+  /// also without a leader. Where it cannot, the leader does. Empty: always the leader.
+  /// If no session opens within a second and that member answers, `connect` returns without one.
+  std::string read_from = {};
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
@@ -108,6 +113,18 @@ class client {
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
+  /// Asks the server, which must lead, to change the kind of a member. Returns once that is
+  /// committed; for `active`, once the member votes.
+  /// Errors: not_found – no such member; failed_precondition – balancing is on, too few voters
+  /// would be left, or a member runs an older program; unavailable – ask the next leader. May be
+  /// repeated.
+  [[nodiscard]] static absl::Status set_member_kind(
+      const std::string& server,
+      const std::string& name,
+      member_kind kind,
+      std::chrono::milliseconds timeout,
+      const tls_options& tls = {});
+
   /// Asks the server, which must lead, to turn on all features that the members have. From then on
   /// they cannot go back to older programs. Returns the features that were not on before.
   /// Errors: failed_precondition – a member lacks one, and nothing was turned on; unavailable – the
@@ -162,6 +179,9 @@ class client {
   /// 0: all. For lists that are too large for one answer; each call is a moment of its own.
   [[nodiscard]] future<std::vector<resource_name>> resources_after(
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
+
+  /// Its members and its leader.
+  [[nodiscard]] cluster_view cluster() const;
 
   [[nodiscard]] session_state state() const;
   /// Why the cluster refuses this client; ok if it has not since the client was last connected.

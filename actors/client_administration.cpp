@@ -89,6 +89,20 @@ absl::Status client::remove_member(
   return actors::status_from_wire(outcome.code(), outcome.error());
 }
 
+absl::Status client::set_member_kind(
+    const std::string& server,
+    const std::string& name,
+    member_kind kind,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_set_kind()->set_name(name);
+  what.mutable_set_kind()->set_kind(static_cast<std::uint32_t>(kind));
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok() || answer->kind_set().code() == 0) return answer.status();
+  return actors::status_from_wire(answer->kind_set().code(), answer->kind_set().error());
+}
+
 absl::StatusOr<std::vector<std::string>> client::finish_upgrade(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;

@@ -33,6 +33,13 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
         "outstanding_max is ", options.outstanding_max, ", not within 1 and ", outstanding_limit));
   }
   out.outstanding_max = options.outstanding_max;
+  if (!options.read_from.empty()) {
+    const auto member = net::parse_address(options.read_from);
+    if (!member.ok())
+      return absl::InvalidArgumentError(
+          absl::StrCat("the member to read from: ", member.status().message()));
+    out.read_from = *member;
+  }
   out.ends_if_rejected = true;
   out.ends_if_refused = options.end_if_refused;
   out.reopen = options.reopen_session;

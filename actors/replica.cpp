@@ -1,20 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
-#include "actors/assembly/directory_watch.hpp"
-#include "actors/assembly/reachability_check.hpp"
-#include "actors/assembly/replica_actors.hpp"
 #include "actors/client.hpp"
-#include "actors/handler_thread.hpp"
 #include "actors/replica_options.hpp"
-#include "actors/runtime/reactor.hpp"
-#include "actors/runtime/runtime.hpp"
-#include "actors/session/session.hpp"
+#include "actors/replica_parts.hpp"
 
 #include "net/tcp_lookup.hpp"
 #include "resources/handle/callback_guard.hpp"
 
 #include "raft/base/permanent_error.hpp"
+#include "raft/storage/memory_file_system.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -26,32 +21,6 @@
 #include <utility>
 
 namespace atomix {
-
-struct replica::parts {
-  struct watches {
-    std::optional<actors::reachability_check> leader;
-    std::optional<actors::directory_watch> directory;
-  };
-
-  replica_options options;
-  promise<void> over;
-  std::string address;
-  std::vector<net::address> servers;  // for its own session
-  std::shared_ptr<net::tls_credentials> tls;
-  // Held for a moment only, never during a call into the runtime: its thread may want it too.
-  std::mutex mutex;  // guards what is below
-  std::shared_ptr<actors::runtime> runtime;
-  std::shared_ptr<actors::replica_actors> actors;
-  std::shared_ptr<watches> watch;            // of the actors' thread
-  std::shared_ptr<actors::session> session;  // opened on first use
-  actors::user_queues queues;                // of that session; never changes
-  bool stopped = false;
-
-  /// Runs `task` on the actors' thread; false if the replica was stopped.
-  bool call(const std::function<void(actors::replica_actors&)>& task);
-  [[nodiscard]] actors::reachability_check::parts what_to_watch(
-      const actors::replica_setup& setup) const;
-};
 
 namespace {
 
@@ -87,8 +56,10 @@ std::vector<net::address> servers_for_own_session(
   if (const auto told = net::parse_address(setup.address); setup.tls && told.ok())
     servers.push_back(*told);
   for (const actors::member& m : setup.members)
-    servers.push_back(m.address);
+    servers.insert(
+        m.name == setup.name && setup.address.empty() ? servers.begin() : servers.end(), m.address);
   if (!setup.tls || servers.empty()) servers.insert(servers.begin(), bound);
+  servers.insert(servers.end(), setup.join.begin(), setup.join.end());
   return servers;
 }
 
@@ -165,13 +136,16 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   auto tls = credentials_of(options, *setup);
   if (!tls.ok()) return tls.status();
   p->tls = *std::move(tls);
-  setup->on_failure = [over = p->over](const absl::Status& why) {
+  setup->on_failure = [over = p->over, is_leaving = p->is_leaving](const absl::Status& why) {
+    if (*is_leaving && is_permanent(why)) return over.set(absl::OkStatus());
     if (absl::IsFailedPrecondition(why) || absl::IsUnknown(why)) return over.set(why);
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
-  p->runtime =
-      std::make_shared<actors::runtime>(p->tls, raft::posix_file_system(), sink_of(options));
+  p->runtime = std::make_shared<actors::runtime>(
+      p->tls,
+      setup->is_in_memory ? raft::memory_file_system() : raft::posix_file_system(),
+      sink_of(options));
   p->queues = p->runtime->queues();
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;
@@ -196,33 +170,6 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   p->address = p->actors->listening_on().to_string();
   p->servers = servers_for_own_session(*setup, p->actors->listening_on());
   return replica{std::move(p)};
-}
-
-std::shared_ptr<invoker> replica::session() const {
-  auto& p = *parts_;
-  std::shared_ptr<actors::runtime> runtime;
-  {
-    const std::lock_guard lock{p.mutex};
-    if (p.session) return p.session;
-    if (p.stopped) return actors::ended_session();
-    runtime = p.runtime;
-  }
-  actors::session_options options;
-  options.servers = p.servers;
-  options.cluster = p.options.cluster;
-  options.timeout_ms = static_cast<std::uint64_t>(p.options.session_timeout.count());
-  options.callbacks = p.queues.callbacks;
-  options.notices = p.queues.notices;
-  options.new_thread = actors::new_handler_thread;
-  options.time_of_day = actors::time_of_day;
-  std::shared_ptr<actors::session> session;
-  // All first uses come by here, one after the other.
-  runtime->call([&](caf::actor_system& system, const actors::world& world) {
-    const std::lock_guard lock{p.mutex};
-    if (!p.session && !p.stopped) p.session = actors::start_session(system, world, options);
-    session = p.session;
-  });
-  return session ? session : actors::ended_session();
 }
 
 std::string replica::address() const {
@@ -269,17 +216,31 @@ absl::StatusOr<member_status> replica::status(
 
 namespace {
 
-void wind_down(
-    std::shared_ptr<actors::runtime> runtime,
-    std::shared_ptr<actors::replica_actors> actors,
-    const std::shared_ptr<actors::session>& session,
-    std::chrono::milliseconds election_timeout) {
-  if (session) {
+void close_sessions(const std::vector<std::weak_ptr<actors::session>>& sessions) {
+  std::vector<future<void>> closed;
+  for (const auto& each : sessions) {
+    const auto session = each.lock();
+    if (!session) continue;
     session->finish_work(client_options{}.task_grace);
     const promise<void> done;
     session->close([done] { done.set(absl::OkStatus()); });
-    (void)done.get_future().get_for(std::chrono::milliseconds{1500});
+    closed.push_back(done.get_future());
   }
+  for (const future<void>& each : closed)
+    (void)each.get_for(std::chrono::milliseconds{1500});
+}
+
+void wind_down(
+    std::shared_ptr<actors::runtime> runtime,
+    std::shared_ptr<actors::replica_actors> actors,
+    const std::vector<std::weak_ptr<actors::session>>& sessions,
+    std::chrono::milliseconds election_timeout) {
+  close_sessions(sessions);
+  const promise<void> retired;
+  runtime->call([&](caf::actor_system&, const actors::world&) {
+    actors->retire([retired] { retired.set(absl::OkStatus()); });
+  });
+  (void)retired.get_future().get_for(10 * election_timeout);
   const promise<void> handed_over;
   runtime->call([&](caf::actor_system&, const actors::world&) {
     actors->hand_over([handed_over](const absl::Status& outcome) { handed_over.set(outcome); });
@@ -307,22 +268,47 @@ void replica::stop() {
     watch = std::move(p.watch);
   }
   const bool within = runtime->is_within();
-  auto leave = [runtime = std::move(runtime),
-                actors = std::move(actors),
-                watch = std::move(watch),
-                session = p.session,
-                timeout = p.options.election_timeout,
-                over = p.over]() mutable {
+  auto end = [runtime = std::move(runtime),
+              actors = std::move(actors),
+              watch = std::move(watch),
+              sessions = p.sessions,
+              timeout = p.options.election_timeout,
+              over = p.over]() mutable {
     runtime->call([&](caf::actor_system&, const actors::world&) { watch.reset(); });
-    wind_down(std::move(runtime), std::move(actors), session, timeout);
+    wind_down(std::move(runtime), std::move(actors), sessions, timeout);
     over.set(absl::OkStatus());
   };
   // In a callback of its own session it cannot wait for that callback: another thread does.
   if (within) {
-    std::thread{std::move(leave)}.detach();
+    std::thread{std::move(end)}.detach();
   } else {
-    leave();
+    end();
   }
+}
+
+// A leader that leaves hands over first, so the request may have to be repeated.
+absl::Status replica::leave(std::chrono::milliseconds patience) {
+  auto& p = *parts_;
+  const future<void> over = p.over.get_future();
+  if (over.is_ready()) return absl::FailedPreconditionError("this member has stopped");
+  const auto remove = [&p](std::chrono::milliseconds left) {
+    std::string leader;
+    p.call([&leader](const actors::replica_actors& member) {
+      for (const actors::known_member& m : member.view().members)
+        if (!m.id.is_none() && m.id == member.view().raft.leader) leader = m.address;
+    });
+    if (leader.empty()) return absl::UnavailableError("there is no leader that could remove it");
+    const absl::Status answer = client::remove_member(leader, p.options.name, left, p.options.tls);
+    return absl::IsNotFound(answer) ? absl::OkStatus() : answer;
+  };
+  constexpr std::chrono::milliseconds pause{50};
+  *p.is_leaving = true;
+  absl::Status outcome = remove(patience);
+  while (absl::IsUnavailable(outcome) && (patience -= pause).count() > 0)
+    outcome = over.get_for(pause) ? over.get() : remove(patience);
+  *p.is_leaving = outcome.ok();
+  if (outcome.ok()) stop();
+  return outcome;
 }
 
 absl::Status replica::wait() const {

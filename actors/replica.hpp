@@ -3,6 +3,7 @@
 /// handles.
 #pragma once
 
+#include "actors/base/cluster_view.hpp"
 #include "actors/client.hpp"
 
 #include <absl/status/status.h>
@@ -20,6 +21,11 @@ namespace atomix {
 namespace resources {
 class machine_registry;
 }  // namespace resources
+
+enum class storage_kind : std::uint8_t {
+  disk,
+  memory,  ///< for tests and caches: at each start the member is one that has lost its disk
+};
 
 struct replica_options {
   std::string name;  ///< this member's name, one of `members`
@@ -61,7 +67,27 @@ struct replica_options {
   /// a machine may take longer than a heartbeat: otherwise it causes elections. It costs
   /// throughput.
   bool machine_thread = false;
+  /// What it is as a new member. Later the cluster knows: see `client::set_member_kind`.
+  member_kind kind = member_kind::active;
+  /// Not 0: the leader keeps so many voters and `backup_count` passive members, and makes all
+  /// others reserves. The same on every member, as are the next two.
+  std::uint64_t quorum_hint = 0;
+  std::uint64_t backup_count = 0;
+  /// A spare then replaces a member that was silent for so long. At least two election timeouts.
+  std::chrono::milliseconds replace_after{300'000};
+  storage_kind storage = storage_kind::disk;  ///< with `memory`, `directory` must be empty
+  /// Members in memory found a cluster only with this. Set it for the first start alone.
+  bool new_cluster = false;
+  /// This replica answers the `sequential` and `local` queries of its own handles. False: the
+  /// leader does.
+  bool own_reads = true;
 };
+
+/// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys
+/// `admin` and `log-format` are for that program, and ignored. The environment does not count.
+/// Errors: not_found – it cannot be read; invalid_argument – with the line and what is expected.
+[[nodiscard]] absl::StatusOr<replica_options> read_replica_options(
+    const std::string& path, replica_options defaults = {});
 
 /// A running member. Thread-safe. Moves, does not copy.
 class replica {
@@ -88,22 +114,47 @@ class replica {
   /// After `stop`: one whose calls fail.
   [[nodiscard]] std::shared_ptr<invoker> session() const;
 
+  // As those of `client`.
+  /// Errors: unavailable – no session within `session_timeout`; failed_precondition – it has
+  /// stopped.
+  template <class Handle>
+  [[nodiscard]] absl::StatusOr<Handle> create(std::string name) const {
+    const absl::StatusOr<std::shared_ptr<invoker>> own = open_session();
+    if (!own.ok()) return own.status();
+    return Handle{*own, std::move(name)};
+  }
+  [[nodiscard]] future<std::vector<resource_name>> resources() const;
+  [[nodiscard]] future<std::vector<resource_name>> resources_after(
+      const std::string& after, std::size_t count, const std::string& prefix = {}) const;
+  [[nodiscard]] future<bool> exists(const std::string& name) const;
+  [[nodiscard]] cluster_view cluster() const;
+  [[nodiscard]] session_state state() const;
+  [[nodiscard]] absl::Status last_refusal() const;
+  void on_state_change(state_listener listener) const;
+
   [[nodiscard]] std::string address() const;  ///< where it listens
   [[nodiscard]] bool is_leader() const;
   /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
   [[nodiscard]] absl::StatusOr<member_status> status(
       std::chrono::milliseconds patience, const status_scope& scope = {}) const;
-  /// Leaves in order: closes its own session, hands leadership over if it leads, and closes its
+  /// Stops in order: closes its own session, hands leadership over if it leads, and closes its
   /// connections; then the log. Data stay. Tasks that its workers are doing get 10 s to finish.
+  /// With balancing, a voter also waits for up to ten election timeouts until a spare has its vote.
   void stop();
+  /// Has this member removed from the cluster, then stops. Its data directory is of no more use.
+  /// With access rules its certificate must be an administrator's. After an error it goes on.
+  /// Errors: as `client::remove_member`. After unavailable or deadline_exceeded it may yet be
+  /// removed.
+  [[nodiscard]] absl::Status leave(std::chrono::milliseconds patience = std::chrono::seconds{30});
   /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was
   /// removed from the cluster, or was stopped.
-  /// Returns ok after `stop`, else why it failed.
+  /// Returns ok after `stop` and `leave`, else why it failed.
   [[nodiscard]] absl::Status wait() const;
 
  private:
   struct parts;
   explicit replica(std::unique_ptr<parts> p);
+  [[nodiscard]] absl::StatusOr<std::shared_ptr<invoker>> open_session() const;
   std::unique_ptr<parts> parts_;
 };
 

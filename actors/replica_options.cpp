@@ -63,7 +63,6 @@ absl::Status read_addresses(const replica_options& options, replica_setup& setup
   }
   setup.address = options.address;
   setup.replaces = options.replace;
-  setup.no_new_cluster = options.no_new_cluster;
   if (!options.replace.empty() && options.join.empty()) {
     return absl::InvalidArgumentError(
         "a member can replace another only in a cluster that it joins");
@@ -73,19 +72,59 @@ absl::Status read_addresses(const replica_options& options, replica_setup& setup
   return absl::OkStatus();
 }
 
+absl::Status read_storage(const replica_options& options, replica_setup& setup) {
+  setup.is_in_memory = options.storage == storage_kind::memory;
+  if (setup.is_in_memory != options.directory.empty()) {
+    return absl::InvalidArgumentError(
+        setup.is_in_memory ? "a member in memory has no data directory: leave out --data"
+                           : "a replica needs a data directory");
+  }
+  if (options.new_cluster && (options.no_new_cluster || !options.join.empty()))
+    return absl::InvalidArgumentError("--new-cluster excludes --no-new-cluster and --join");
+  setup.directory = options.directory;
+  setup.segment_bytes = setup.snapshot_bytes = options.segment_bytes;
+  setup.durability = options.sync ? raft::durability::disk : raft::durability::memory;
+  setup.no_new_cluster = options.no_new_cluster;
+  if (!setup.is_in_memory) return absl::OkStatus();
+  if (options.members.size() == 1 && options.join.empty() && !options.new_cluster
+      && !options.no_new_cluster) {
+    return absl::InvalidArgumentError(
+        "a member in memory that lists only itself needs --new-cluster to found an empty cluster, "
+        "or --join");
+  }
+  setup.directory = "memory";
+  setup.segment_bytes =
+      std::min<std::uint64_t>(setup.segment_bytes, 1U << 20U);  // each is filled ahead
+  setup.no_new_cluster = !options.new_cluster;
+  return absl::OkStatus();
+}
+
+absl::Status read_kind(const replica_options& options, replica_setup& setup) {
+  if (options.quorum_hint > 1000 || options.backup_count > 1000)
+    return absl::InvalidArgumentError("--quorum-hint and --backup-count are at most 1000");
+  if (options.quorum_hint == 0 && options.backup_count != 0)
+    return absl::InvalidArgumentError("--backup-count needs --quorum-hint");
+  if (options.quorum_hint != 0 && options.kind != member_kind::active)
+    return absl::InvalidArgumentError(
+        "with --quorum-hint the leader sets the kinds: leave out --kind");
+  if (options.replace_after < 2 * options.election_timeout)
+    return absl::InvalidArgumentError("--replace-after must be at least two election timeouts");
+  setup.kind = options.kind;
+  setup.balance = {options.quorum_hint, options.backup_count};
+  setup.replace_after = options.replace_after;
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
   replica_setup setup;
   if (auto ok = check_timing(options); !ok.ok()) return ok;
-  if (options.directory.empty())
-    return absl::InvalidArgumentError("a replica needs a data directory");
+  if (auto ok = read_storage(options, setup); !ok.ok()) return ok;
+  if (auto ok = read_kind(options, setup); !ok.ok()) return ok;
   if (auto ok = check_name("cluster", options.cluster); !ok.ok()) return ok;
   setup.cluster = options.cluster;
   setup.name = options.name;
-  setup.directory = options.directory;
-  setup.segment_bytes = setup.snapshot_bytes = options.segment_bytes;
-  setup.durability = options.sync ? raft::durability::disk : raft::durability::memory;
   for (const auto& text : options.members) {
     auto m = parse_member(text);
     if (!m.ok()) return m.status();

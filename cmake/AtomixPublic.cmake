@@ -5,6 +5,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # Public headers and what they include. Only <atomix/caf.hpp> shows CAF, and only those for authors of machines
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
+    actors/base/cluster_view.hpp
     actors/base/member_status.hpp
     actors/base/version.hpp
     actors/client.hpp
@@ -19,6 +20,7 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/callback_site.hpp
     raft/base/check.hpp
     raft/base/ids.hpp
+    raft/base/member_kind.hpp
     raft/base/prng.hpp
     raft/base/queue_level.hpp
     raft/base/shared_bytes.hpp
@@ -32,6 +34,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/collection.hpp
     resources/handle/consistency.hpp
     resources/handle/direct_port.hpp
+    resources/handle/fenced_grant.hpp
     resources/handle/future.hpp
     resources/handle/handle.hpp
     resources/handle/invoker.hpp

@@ -9,8 +9,10 @@ endif()
 
 find_package(atomix REQUIRED)
 
-add_executable(leader_election leader_election.cpp)
-target_link_libraries(leader_election PRIVATE atomix::server)
+foreach(example embedded_replica leader_election)
+  add_executable(${example} ${example}.cpp)
+  target_link_libraries(${example} PRIVATE atomix::server)
+endforeach()
 
 foreach(example distributed_group distributed_lock distributed_map distributed_value task_consumer
         task_producer)

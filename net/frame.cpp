@@ -55,6 +55,8 @@ bool is_known(std::uint8_t type) {
     case frame_type::snapshot_part:
     case frame_type::state_hashes:
     case frame_type::room:
+    case frame_type::members:
+    case frame_type::read_index:
     case frame_type::client_hello:
     case frame_type::server_hello:
     case frame_type::requests:

@@ -30,6 +30,8 @@ enum class frame_type : std::uint8_t {
   snapshot_part = 4,     ///< SnapshotPart
   state_hashes = 5,      ///< StateHashes
   room = 6,              ///< Room
+  members = 7,           ///< Members
+  read_index = 8,        ///< ReadIndex
   client_hello = 16,     ///< ClientHello: first frame of a client
   server_hello = 17,     ///< ServerHello: answer to a hello of either kind
   requests = 18,         ///< RequestBatch, client to server

@@ -1,4 +1,4 @@
-set(protos session.proto access/access.proto)
+set(protos session.proto waiting.proto access/access.proto)
 foreach(type IN LISTS ATOMIX_RESOURCE_TYPES)
   list(APPEND protos ${type}/${type}.proto)
 endforeach()

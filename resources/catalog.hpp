@@ -24,7 +24,10 @@ using catalog = type_list<
     tasks::machine,
     queue::machine,
     multimap::machine,
-    bus::machine>;
+    bus::machine,
+    semaphore::machine,
+    shared_lock::machine,
+    barrier::machine>;
 // clang-format on
 
 }  // namespace atomix::resources

@@ -4,11 +4,8 @@ add_library(
   cli/arguments.cpp
   os/child_process.cpp
   os/inherited_signals.cpp
-  server/invisible_text.cpp
   os/open_files.cpp
   cli/output.cpp
-  cli/quantities.cpp
-  server/config_file.cpp
   server/server_config.cpp
   server/service_notices.cpp
   os/stop_signals.cpp
@@ -16,8 +13,8 @@ add_library(
 target_include_directories(atomix_command_line PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_command_line PRIVATE ATOMIX_COMMON)
 target_link_libraries(
-  atomix_command_line PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json absl::status absl::statusor absl::str_format absl::time
-  PRIVATE atomix_options tomlplusplus::tomlplusplus)
+  atomix_command_line PUBLIC atomix_config CLI11::CLI11 nlohmann_json::nlohmann_json absl::status absl::statusor absl::str_format absl::time
+  PRIVATE atomix_options)
 atomix_compile_as(atomix_command_line program)
 
 # Servers and calls, for both programs: each links them with its own kind of the libraries.

@@ -54,11 +54,11 @@ for place, folder in enumerate(SIMULATOR, 1):
 REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
-        "base": (), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
+        "base": (), "config": ("base",), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
         "messages": ("base", "rules"), "program": ("base", "session"),
         **{actor: ("base", "rules", "messages") for actor in REPLICA_ACTORS},
         "assembly": ("base", "runtime", "rules", "messages", *REPLICA_ACTORS),
-        "": ("base", "runtime", "session", "program", "rules", "assembly"),
+        "": ("base", "config", "runtime", "session", "program", "rules", "assembly"),
     },
     "resources/": {
         "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),

@@ -22,8 +22,7 @@ void add_server_with_bugs(CLI::App& app, int& exit_code) {
   atomix::tools::server_command::add_to(app, exit_code);
   const auto plant = [](const std::string& name) {
     const auto* const found = atomix::sim::find_bug(name);
-    if (found == nullptr || !found->pending.empty())
-      throw CLI::ValidationError("--bug", "'" + name + "' cannot be planted");
+    if (found == nullptr) throw CLI::ValidationError("--bug", "'" + name + "' cannot be planted");
     atomix::plant(found->planted);
   };
   CLI::App* const server = app.get_subcommand("server");

@@ -202,6 +202,7 @@ void continue_from(applier_self self, decoded_snapshot& snapshot) {
 applier_view view_of_applier(const applier_state& s, const view_request& wanted) {
   applier_view view = view_of(s.log, wanted);
   view.machine_exceptions = s.machine_exceptions;
+  view.member_reads = s.member_reads;
   return view;
 }
 
@@ -271,12 +272,10 @@ applier_actor::behavior_type applier(
         self->state.log.add_results(std::move(in));
         if (self->state.log.has_all_results()) finish_run(self);
       },
-      [=](query_orders& orders) {
-        self->state.queries.add(std::move(orders));
-        answer_queries(self);
-      },
+      [=](query_orders& orders) { add_queries(self, std::move(orders)); },
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
+        offer_direct_reads(self);
         if (const auto from = std::exchange(self->state.begins_with, {}))
           continue_from(self, *from);
         proceed(self);

@@ -2,8 +2,10 @@
 #include "actors/applier/applier_queries.hpp"
 
 #include "actors/applier/query_result.hpp"
+#include "actors/base/alarm.hpp"
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/on_disk.hpp"
+#include "actors/rules/session_token.hpp"
 
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
@@ -25,29 +27,93 @@ void add_answer(applier_state& s, query_answer done, query_answers& out) {
   out.answers.push_back(std::move(done));
 }
 
+// Why this member must leave the query to the leader.
+absl::Status check_at_member(applier_self self, const query_order& q) {
+  const auto& s = self->state;
+  if (!s.log.has_caught_up(s.role))
+    return absl::UnavailableError("it has not caught up since its start");
+  if (q.lease_end_ms && now_ms(self) >= *q.lease_end_ms)
+    return absl::UnavailableError("it has been without a leader for too long to trust its rules");
+  const resources::access::rules& rules = s.log.rules().current();
+  if (!rules.may_read(*q.reader, q.name))
+    return absl::PermissionDeniedError("its access rules do not allow this query");
+  const resources::session_table& sessions = s.log.sessions();
+  const bool is_owner =
+      !rules.are_on() || session_token::principal_in(sessions.token_of(q.session)) == *q.reader;
+  if (q.session.is_none() || (is_owner && sessions.is_in_use(q.session))) return absl::OkStatus();
+  return absl::NotFoundError("it does not know this session");
+}
+
+// Fills in `answer`. Returns the machine that must give its result; null if it has one.
+std::shared_ptr<resources::machine_host> prepare_answer(
+    applier_self self, const query_order& q, query_answer& answer) {
+  auto& s = self->state;
+  answer = {q.connection, q.id, s.log.applied(), {}};
+  if (q.reader) {
+    const absl::Status why = check_at_member(self, q);
+    answer.result = {why.code(), std::string{why.message()}, {}};
+    answer.is_declined = !why.ok();
+    if (answer.is_declined) return nullptr;
+    answer.last_event = s.log.sessions().events_published(q.session);
+    ++s.member_reads;
+  }
+  query_plan plan = plan_query(s.log, q);
+  if (const auto* const number = std::get_if<resource_number>(&plan))
+    return s.log.table().slots().at(*number).host;
+  answer.result = std::get<resources::query_result>(std::move(plan));
+  return nullptr;
+}
+
 void answer_next(applier_self self, query_answers& out) {
   auto& s = self->state;
   query_order q = s.turns.take();
-  query_plan plan = plan_query(s.log, q);
-  const index_t index = s.log.applied();
-  if (auto* const result = std::get_if<resources::query_result>(&plan))
-    return add_answer(s, {q.connection, q.id, index, std::move(*result)}, out);
-  const auto& host = s.log.table().slots().at(std::get<resource_number>(plan)).host;
+  query_answer answer;
+  const auto host = prepare_answer(self, q, answer);
   const log_time now = s.log.reached().time;
-  if (!s.has_machine_thread)
-    return add_answer(s, {q.connection, q.id, index, ask_machine(*host, q, now)}, out);
+  if (host == nullptr || !s.has_machine_thread) {
+    if (host != nullptr) answer.result = ask_machine(*host, q, now);
+    return add_answer(s, std::move(answer), out);
+  }
   s.phase.begin_answering();
   s.wants_answer = true;
   on_disk(
       *s.world.disk,
       disk_lane::machines,
       applier_actor{self},
-      [host, q = std::move(q), index, now] {
-        return query_done{{q.connection, q.id, index, ask_machine(*host, q, now)}};
+      [host, q = std::move(q), answer, now] {
+        query_done done{answer};
+        done.answer.result = ask_machine(*host, q, now);
+        return done;
       });
 }
 
+// With a thread for the machines, a query may be too slow for the actors to wait.
+bool answer_directly(applier_self self, const query_order& q, query_answer& answer) {
+  const auto& s = self->state;
+  if (!s.phase.is_idle() || s.has_machine_thread || s.log.applied() < q.seen) return false;
+  if (const auto host = prepare_answer(self, q, answer))
+    answer.result = ask_machine(*host, q, s.log.reached().time);
+  return !answer.is_declined && !answer.result.has_thrown;
+}
+
 }  // namespace
+
+void add_queries(applier_self self, query_orders orders) {
+  auto& s = self->state;
+  // A follower would learn of the commit only with the next entry or heartbeat.
+  if (!s.role.leads && orders.at_least > std::max(s.log.reached().id.index, s.asked_for_commit)) {
+    s.asked_for_commit = orders.at_least;
+    self->send(s.actors.node, read_request{});
+  }
+  s.queries.add(std::move(orders));
+  answer_queries(self);
+}
+
+void offer_direct_reads(applier_self self) {
+  auto& s = self->state;
+  s.actors.direct->answer = s.direct =
+      std::make_shared<direct_reads::answering>(std::bind_front(answer_directly, self));
+}
 
 // After a slice, a timer resumes them: the event loop serves its sockets before that.
 void answer_queries(applier_self self) {

@@ -8,6 +8,10 @@
 
 namespace atomix::actors {
 
+void add_queries(applier_self self, query_orders orders);
+/// See `direct_reads`.
+void offer_direct_reads(applier_self self);
+
 /// Answers those that are ready, for one slice of time. With a thread for the machines it begins
 /// one, and the applier is not idle until `finish_query`.
 void answer_queries(applier_self self);

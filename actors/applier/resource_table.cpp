@@ -14,10 +14,9 @@ void resource_table::add(resource_number number, std::shared_ptr<resources::mach
 
 void resource_table::add_task(resource_number number, resources::task task) {
   auto& host = slots_.at(number).host;
-  auto woken = host->awake();
   // A dormant resource holds nothing of any session, and one session may have used millions.
-  if (woken && task.kind == resources::task_kind::session_closed) return;
-  if (woken) host = std::move(woken);
+  if (host->is_dormant() && task.kind == resources::task_kind::session_closed) return;
+  if (host->is_dormant()) host = host->awake();
   work& to = busy_[number];
   ATOMIX_CHECK(to.deleted_at.is_none(), "a deleted resource gets no tasks");
   if (task.kind == resources::task_kind::deleted) to.deleted_at = task.index;

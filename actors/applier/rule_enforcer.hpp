@@ -37,6 +37,8 @@ class rule_enforcer {
   /// Whether the log has version 1, with or without rules.
   [[nodiscard]] bool is_active() const { return since_.has_value(); }
 
+  /// Whether they are enforced here or not.
+  [[nodiscard]] const resources::access::rules& current() const { return rules_; }
   /// Of the session, now. `own` if nothing is enforced.
   [[nodiscard]] access_level level(const session_table& sessions, const command_view& c) const;
   /// The error for a command that `level` does not permit.

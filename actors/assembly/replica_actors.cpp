@@ -67,8 +67,22 @@ std::string name_in(const replica_view& view, node_id id) {
 
 std::string text_of(const std::vector<known_member>& members) {
   return absl::StrJoin(members, ", ", [](std::string* out, const known_member& m) {
-    absl::StrAppend(out, m.name, m.votes ? "" : " (catching up)");
+    const std::string note{m.kind == member_kind::active ? "catching up" : to_string(m.kind)};
+    absl::StrAppend(out, m.name, m.votes ? "" : " (" + note + ")");
   });
+}
+
+std::optional<direct_answer> read_directly(
+    const std::shared_ptr<direct_reads>& of, const direct_query& q) {
+  const auto admit = of->admit.lock();
+  const auto answer = of->answer.lock();
+  query_order order{
+      {}, 0, q.session, 0, q.seen, q.resource.name, q.resource.type, q.operation, {}, {}};
+  query_answer a;
+  if (!admit || !answer || !(*admit)(order) || !(*answer)(order, a)) return std::nullopt;
+  if (a.result.code != absl::StatusCode::kOk)
+    return direct_answer{error_of_reply(a.result.code, a.result.error), a.last_event};
+  return direct_answer{outcome{a.index, std::move(a.result.result)}, a.last_event};
 }
 
 class running_replica final : public replica_actors {
@@ -87,6 +101,13 @@ class running_replica final : public replica_actors {
   void hand_over(std::function<void(const absl::Status&)> done) override {
     if (!all_.node) return done(absl::UnavailableError("this replica has stopped"));
     caf::anon_send(all_.node, actors::hand_over{node_id{}, std::move(done)});
+  }
+  void retire(std::function<void()> done) override {
+    if (!all_.node || !setup_.balance.is_on()) return done();
+    caf::anon_send(all_.node, retirement{std::move(done)});
+  }
+  [[nodiscard]] direct_reader reader() const override {
+    return std::bind_front(read_directly, all_.direct);
   }
   void report(const status_scope& scope, std::function<void(member_status)> done) override {
     auto with_acceptor = [level = acceptor_->queue(), done = std::move(done)](member_status found) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/base/member_status.hpp"
+#include "actors/base/own_replica.hpp"
 #include "actors/base/world.hpp"
 #include "actors/rules/replica_setup.hpp"
 
@@ -38,6 +39,11 @@ class replica_actors {
   virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;
   /// `done` gets the status as above.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
+  /// Before an orderly stop with balancing: `done` is called as above, when a spare has taken its
+  /// vote or none can.
+  virtual void retire(std::function<void()> done) = 0;
+  /// It may outlive this object.
+  [[nodiscard]] virtual direct_reader reader() const = 0;
   /// For its status.
   virtual void note_directory(bool is_gone) = 0;
   /// Stops because of an exception, and tells `replica_setup::on_failure`.

@@ -122,6 +122,7 @@ raft::configuration cluster_of_one(
   old.outgoing.clear();
   old.learners.clear();
   old.successors.clear();
+  old.spares.clear();
   old.cluster = uuid;
   old.restored_at = begins_behind;
   old.members = {{id, member}};

@@ -2,6 +2,7 @@
 /// \file What a member reports: for `atomix status`, `atomix top`, metrics and the web page.
 #pragma once
 
+#include "raft/base/member_kind.hpp"
 #include "raft/base/queue_level.hpp"
 
 #include <algorithm>
@@ -90,6 +91,7 @@ struct local_figures {
   std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
   std::int64_t ca_expires_s = 0;
   bool tls_reload_failed = false;
+  std::uint64_t member_reads = 0;  ///< answered for clients that chose this member, and for itself
 };
 
 struct status_scope {
@@ -104,8 +106,9 @@ struct member_status {
     std::string address;
     std::uint64_t match = 0;  ///< last log index durable there, as the leader knows
     bool active = false;      ///< heard from within an election timeout
-    bool learns = false;      ///< catches up, and has no vote yet
+    bool learns = false;      ///< has no vote: it catches up, or is a spare
     std::uint64_t id = 0;     ///< 0: not known yet. A member and its replacement may share a name
+    member_kind kind = member_kind::active;
   };
   std::string cluster, name, role, leader, version;
   std::uint64_t term = 0, commit = 0, applied = 0, last = 0;

@@ -37,7 +37,14 @@ member_status read_status(const wire::StatusReply& r) {
   s.sessions = r.sessions();
   s.resources = r.resources();
   for (const auto& m : r.members())
-    s.members.push_back({m.name(), m.address(), m.match(), m.active(), m.learns(), m.id()});
+    s.members.push_back(
+        {m.name(),
+         m.address(),
+         m.match(),
+         m.active(),
+         m.learns(),
+         m.id(),
+         member_kind_from(m.kind())});
   s.log_bytes = r.log_bytes();
   s.snapshot = r.snapshot();
   s.snapshot_bytes = r.snapshot_bytes();

@@ -5,6 +5,6 @@
 
 namespace atomix {
 
-inline constexpr const char* version = "0.6.0";
+inline constexpr const char* version = "0.7.0";
 
 }  // namespace atomix

@@ -49,6 +49,7 @@ void send_snapshot_part(gateway_self self, net::connection_id to, const wire::Sn
       s.roster.features.contains(feature_snapshots) || s.roster.settled.is_none();
   if (refusal.empty() && !may_be_on)
     refusal = "the members run programs without snapshots: upgrade them first";
+  if (s.roster.kind == member_kind::reserve) refusal = "a reserve has no data: ask another member";
   if (!refusal.empty()) return respond(self, to).mutable_snapshot()->set_error(refusal);
   part_wanted what = wanted_by({node_id{r.client()}, to}, r);
   what.cuts_log = r.cuts_log();
@@ -99,6 +100,18 @@ void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
   reply->set_error(std::string(outcome.message()));
 }
 
+void set_kind(gateway_self self, net::connection_id to, const wire::SetKind& r) {
+  const auto& s = self->state;
+  const auto done = report_as<kind_changed>(self, to);
+  if (!s.leads())
+    return done(absl::UnavailableError(s.setup.name + " does not lead: ask the leader"));
+  auto [wanted, refusal] = s.features.check({feature_kinds});
+  if (!refusal.empty()) return done(absl::FailedPreconditionError(refusal));
+  if (!wanted.empty())
+    return await_features(self, std::move(wanted), [=] { set_kind(self, to, r); });
+  self->send(s.actors.node, kind_change{r.name(), member_kind_from(r.kind()), done});
+}
+
 }  // namespace
 
 absl::Status administer(
@@ -111,6 +124,8 @@ absl::Status administer(
   } else if (r.has_remove_member()) {
     const auto done = report_as<member_removed>(self, client.id);
     self->send(s.actors.node, removal{r.remove_member().name(), done});
+  } else if (r.has_set_kind()) {
+    set_kind(self, client.id, r.set_kind());
   } else if (r.has_set_quota()) {
     set_quota(self, client.id, r.set_quota().bytes());
   } else if (r.has_finish_upgrade()) {
@@ -128,6 +143,13 @@ void answer_transfer(gateway_self self, const handed_over& h) {
   reply->set_error(std::string(h.outcome.message()));
   for (const known_member& m : self->state.roster.members)
     if (m.id == self->state.announced.leader) reply->set_leader(m.name);
+}
+
+void answer_kind_change(gateway_self self, const kind_changed& k) {
+  if (!self->state.clients.contains(k.asked_by)) return;
+  auto* reply = respond(self, k.asked_by).mutable_kind_set();
+  reply->set_code(static_cast<std::uint32_t>(k.outcome.code()));
+  reply->set_error(std::string(k.outcome.message()));
 }
 
 void answer_removal(gateway_self self, const member_removed& r) {

@@ -10,6 +10,7 @@ namespace atomix::actors {
 [[nodiscard]] absl::Status administer(
     gateway_self self, const client_connection& client, const wire::Request& r);
 void answer_transfer(gateway_self self, const handed_over& h);
+void answer_kind_change(gateway_self self, const kind_changed& k);
 void answer_removal(gateway_self self, const member_removed& r);
 
 }  // namespace atomix::actors

@@ -27,8 +27,9 @@ void client_access::update_owners(const applied_output& out) {
 
 bool client_access::knows_rules(const roster& roster, term_t term) const {
   if (!is_enforced()) return true;
-  const bool is_learner = std::ranges::any_of(
-      roster.members, [&](const known_member& m) { return m.id == roster.mine.id && !m.votes; });
+  const bool is_learner = std::ranges::any_of(roster.members, [&](const known_member& m) {
+    return m.id == roster.mine.id && !m.votes && m.kind != member_kind::passive;
+  });
   return !guard_.term.is_none() && guard_.term >= term && !is_learner && !roster.mine.is_new;
 }
 

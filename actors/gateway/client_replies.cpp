@@ -188,6 +188,8 @@ void on_answers(gateway_self self, query_answers& in) {
     auto* reply = respond(self, a.connection).mutable_query_reply();
     reply->set_id(a.id);
     reply->set_index(a.index.value());
+    reply->set_last_event(a.last_event);
+    reply->set_is_declined(a.is_declined);
     reply->set_code(static_cast<std::uint32_t>(a.result.code));
     if (!a.result.error.empty()) reply->set_error(bounded_error(std::move(a.result.error)));
     reply->set_result(std::move(a.result.result));

@@ -5,6 +5,7 @@
 #include "actors/base/parse.hpp"
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_limits.hpp"
+#include "actors/gateway/client_queries.hpp"
 #include "actors/gateway/command_flow.hpp"
 #include "actors/gateway/status_requests.hpp"
 #include "actors/rules/refused_command.hpp"
@@ -12,7 +13,6 @@
 #include "net/request_reader.hpp"
 #include "resources/session.pb.h"
 
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -175,83 +175,6 @@ absl::Status close_session(
   return absl::OkStatus();
 }
 
-absl::Status read_query(const wire::Query& r, query_order& out) {
-  auto what = parse<log::Query>(r.query());
-  if (!what) return absl::InvalidArgumentError("malformed query");
-  out.session = session_id{r.session()};
-  out.name = std::move(*what->mutable_resource());
-  out.type = std::move(*what->mutable_type());
-  out.operation = std::move(*what->mutable_operation());
-  out.own_after = index_t{what->own_after()};
-  if (r.consistency() == wire::SEQUENTIAL) out.seen = index_t{r.seen_index()};
-  if (r.consistency() == wire::SEQUENTIAL || r.consistency() == wire::ATOMIC)
-    out.after_sequence = r.after_sequence();
-  return absl::OkStatus();
-}
-
-// Only this query fails: the connection stays open.
-void refuse_query(gateway_self self, const query_order& order, const absl::Status& why) {
-  auto* reply = respond(self, order.connection).mutable_query_reply();
-  reply->set_id(order.id);
-  reply->set_code(static_cast<std::uint32_t>(why.code()));
-  reply->set_error(std::string(why.message()));
-}
-
-// Requires: the query is in flight.
-void forward_query(gateway_self self, query_order order, bool is_atomic) {
-  auto& s = self->state;
-  auto [wanted, refusal] = s.features.check(
-      s.setup.registry, order.type, resources::operation_kind::query, order.operation);
-  if ((!wanted.empty() || !refusal.empty()) && !s.leads()) {
-    if (s.reads.complete(order.connection, order.id)) redirect(self, order.connection);
-    return;
-  }
-  if (!refusal.empty()) {
-    if (s.reads.complete(order.connection, order.id))
-      refuse_query(self, order, absl::InvalidArgumentError(refusal));
-    return;
-  }
-  if (!wanted.empty()) {
-    return await_features(self, std::move(wanted), [self, order = std::move(order), is_atomic] {
-      if (self->state.reads.is_in_flight(order)) forward_query(self, order, is_atomic);
-    });
-  }
-  if (planted(bug::seen_index_ignored) && s.leads()) order.seen = {};
-  // The gate goes by the newest configuration, which may not be applied yet.
-  if (s.leads()) order.seen = std::max(order.seen, s.roster.mine.configured);
-  if (is_atomic) {
-    s.reads.await_index(std::move(order));
-    return s.this_turn.gather();
-  }
-  query_orders one{order.seen, {}};
-  one.queries.push_back(std::move(order));
-  self->send(s.actors.applier, std::move(one));
-}
-
-absl::Status query(gateway_self self, const client_connection& client, const wire::Query& r) {
-  auto& s = self->state;
-  query_order order;
-  order.connection = client.id;
-  order.id = r.id();
-  absl::Status verdict = read_query(r, order);
-  if (verdict.ok()) verdict = s.access.authorize_query(client.principal, order);
-  if (!verdict.ok()) {
-    // First, so that a client whose session has ended does not take this for a missing rule.
-    if (!s.access.guard().owns({client.principal, session_id{r.session()}}))
-      respond(self, client.id).mutable_session_gone()->set_session(r.session());
-    refuse_query(self, order, verdict);
-    return absl::OkStatus();
-  }
-  const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query().size(), s.setup.connection);
-  if (!is_new.ok()) return is_new.status();
-  if (!*is_new) {
-    sometimes(probe::request_repeated);
-  } else {
-    forward_query(self, std::move(order), r.consistency() == wire::ATOMIC);
-  }
-  return absl::OkStatus();
-}
-
 absl::Status ping(gateway_self self, const client_connection& client, const wire::Ping& r) {
   auto* pong = respond(self, client.id).mutable_pong();
   pong->set_id(r.id());
@@ -260,6 +183,7 @@ absl::Status ping(gateway_self self, const client_connection& client, const wire
 }
 
 bool needs_leader(const gateway_state& s, const wire::Request& r) {
+  if (r.query().at_member()) return false;
   // Only the leader is sure to know the current access rules.
   if (r.has_query()) return r.query().consistency() == wire::ATOMIC || s.access.is_enforced();
   return r.has_open_session() || r.has_attach();
@@ -278,7 +202,7 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
     case wire::Request::kCommand:
       return command(self, client, *r.mutable_command());
     case wire::Request::kQuery:
-      return query(self, client, r.query());
+      return handle_query(self, client, r.query());
     case wire::Request::kKeepAlive:
       return keep_alive(self, client, *r.mutable_keep_alive());
     case wire::Request::kCloseSession:
@@ -292,6 +216,7 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
     case wire::Request::kSnapshot:
     case wire::Request::kFinishUpgrade:
     case wire::Request::kSetQuota:
+    case wire::Request::kSetKind:
       return administer(self, client, r);
     case wire::Request::BODY_NOT_SET:
       break;
@@ -327,6 +252,7 @@ void send_hello(gateway_self self, net::connection_id to) {
   wire::ServerHello hello;
   hello.set_cluster(s.setup.cluster);
   hello.set_cluster_uuid(s.roster.cluster);
+  hello.set_serves_reads(true);
   hello.set_id(s.roster.mine.id.value());
   write_leadership(s.announced, *hello.mutable_leadership());
   for (const known_member& m : s.roster.members) {
@@ -335,6 +261,9 @@ void send_hello(gateway_self self, net::connection_id to) {
     member->set_id(m.id.value());
     member->set_name(m.name);
     member->set_address(m.address);
+    member->set_kind(static_cast<std::uint32_t>(m.kind));
+    member->set_learns(!m.votes);
+    member->set_is_away(s.absent.contains(m.id));
   }
   std::string bytes;
   net::append_message_frame(bytes, net::frame_type::server_hello, hello);

@@ -3,6 +3,7 @@
 
 #include "actors/base/alarm.hpp"
 #include "actors/gateway/admin_requests.hpp"
+#include "actors/gateway/client_queries.hpp"
 #include "actors/gateway/client_refusal.hpp"
 #include "actors/gateway/client_replies.hpp"
 #include "actors/gateway/client_requests.hpp"
@@ -31,7 +32,7 @@ void on_inbound(gateway_self self, const inbound& in) {
 
 void on_granted(gateway_self self, const read_granted& granted) {
   for (const raft::read_grant& grant : granted.grants) {
-    if (auto queries = self->state.reads.finish_read(grant.id))
+    if (auto queries = self->state.reads.finish_read(grant.id, grant.index))
       self->send(self->state.actors.applier, query_orders{grant.index, std::move(*queries)});
   }
 }
@@ -77,13 +78,29 @@ void on_access(gateway_self self, access_guard& now) {
   if (s.announced.leader != s.elected.leader) on_leadership(self, s.elected);
 }
 
+void on_actors(gateway_self self, replica_refs& actors) {
+  auto& s = self->state;
+  s.actors = std::move(actors);
+  s.actors.direct->admit = s.direct =
+      std::make_shared<direct_reads::admission>(std::bind_front(admit_direct_read, self));
+}
+
+void greet_all(gateway_self self) {
+  for (const auto& [id, client] : self->state.clients)
+    if (client.has_hello) send_hello(self, id);
+}
+
+void on_absent(gateway_self self, absent_members& now) {
+  self->state.absent = std::move(now.all);
+  greet_all(self);
+}
+
 // Clients learn of new members: they may outlive all servers that they were started with.
 void on_roster(gateway_self self, roster& now) {
   auto& s = self->state;
   const bool has_changed = now.members != s.roster.members || now.cluster != s.roster.cluster;
   s.roster = std::move(now);
-  for (const auto& [id, client] : s.clients)
-    if (has_changed && client.has_hello) send_hello(self, id);
+  if (has_changed) greet_all(self);
   std::set<node_id> voters;
   for (const known_member& m : s.roster.members)
     if (m.votes) voters.insert(m.id);
@@ -122,12 +139,14 @@ gateway_actor::behavior_type gateway(
       [=](applied_output& out) { in_turn([&] { on_applied(self, out); }); },
       [=](query_answers& in) { in_turn([&] { on_answers(self, in); }); },
       [=](const read_granted& granted) { on_granted(self, granted); },
-      [=](replica_refs& actors) { self->state.actors = std::move(actors); },
+      [=](replica_refs& actors) { on_actors(self, actors); },
       [=](const connection_opened& c) { on_opened(self, c); },
       [=](const connection_closed& c) { on_client_closed(self, c); },
       [=](const leadership& now) { in_turn([&] { on_leadership(self, now); }); },
       [=](const handed_over& h) { in_turn([&] { answer_transfer(self, h); }); },
       [=](const member_removed& r) { in_turn([&] { answer_removal(self, r); }); },
+      [=](const kind_changed& k) { in_turn([&] { answer_kind_change(self, k); }); },
+      [=](absent_members& now) { on_absent(self, now); },
       [=](client_frame& part) { on_snapshot_part(self, part); },
       [=](const keep_alives_due&) { in_turn([&] { on_keep_alives_due(self); }); },
       [=](access_guard& now) { in_turn([&] { on_access(self, now); }); },

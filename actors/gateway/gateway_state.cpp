@@ -45,7 +45,7 @@ void flush(gateway_self self) {
     if (count > 1) sometimes(probe::commands_proposed_together);
     self->send(s.actors.node, std::exchange(s.proposal, {}));
   }
-  const std::optional<std::uint64_t> read = s.reads.start_read();
+  const std::optional<std::uint64_t> read = s.reads.start_read(s.now_ms);
   if (read && planted(bug::leadership_checked_early)) {
     self->send(s.actors.applier, query_orders{index_t{}, *s.reads.finish_read(*read)});
   } else if (read) {

@@ -33,6 +33,7 @@ struct gateway_state {
   replica_setup setup;
   close_connection close;
   actors::roster roster;
+  std::set<node_id> absent;
   leadership elected;    ///< according to the node
   leadership announced;  ///< to clients
   std::map<net::connection_id, client_connection> clients;
@@ -46,6 +47,7 @@ struct gateway_state {
   std::uint64_t now_ms = 0;  ///< when the present message began
   keep_alive_batch keep_alives;
   read_queue reads;
+  std::shared_ptr<direct_reads::admission> direct;
   proposals proposal;  ///< of this turn
   actors::responses responses;
   turn this_turn;

@@ -12,6 +12,16 @@
 
 namespace atomix::actors {
 
+// This member's clock may be slow by a tenth.
+read_lease::read_lease(std::uint64_t asked_ms, index_t granted)
+    : index_(granted), end_ms_(asked_ms + (planted(bug::lease_without_margin) ? 5'000 : 4'500)) {}
+
+bool read_queue::renew_lease(std::uint64_t now_ms) {
+  if (!lease_.is_due(now_ms) || now_ms < next_renewal_ms_) return false;
+  next_renewal_ms_ = now_ms + 500;
+  return renews_ = true;
+}
+
 absl::StatusOr<bool> read_queue::admit(
     const query_order& query, std::size_t size, const connection_limits& limits) {
   if (auto ok = check_size(size, entry_bytes_max); !ok.ok()) return ok;
@@ -39,20 +49,25 @@ bool read_queue::complete(net::connection_id connection, std::uint64_t id) {
   return true;
 }
 
-std::optional<std::uint64_t> read_queue::start_read() {
-  if (next_.empty()) return std::nullopt;
+std::optional<std::uint64_t> read_queue::start_read(std::uint64_t now_ms) {
+  if (!std::exchange(renews_, false) && next_.empty()) return std::nullopt;
   if (planted(bug::query_joins_earlier_read) && !reads_.empty()) {
-    std::ranges::move(std::exchange(next_, {}), std::back_inserter(reads_.rbegin()->second));
+    std::ranges::move(
+        std::exchange(next_, {}), std::back_inserter(reads_.rbegin()->second.queries));
     return std::nullopt;
   }
-  reads_[++last_read_] = std::exchange(next_, {});
+  reads_[++last_read_] = {now_ms, std::exchange(next_, {})};
   return last_read_;
 }
 
-std::optional<std::vector<query_order>> read_queue::finish_read(std::uint64_t id) {
-  const auto read = reads_.extract(id);
-  if (read.empty()) return std::nullopt;
-  return std::move(read.mapped());
+std::optional<std::vector<query_order>> read_queue::finish_read(std::uint64_t id, index_t granted) {
+  const auto done = reads_.extract(id);
+  if (done.empty()) return std::nullopt;
+  auto& [asked_ms, queries] = done.mapped();
+  lease_ = {asked_ms, granted};
+  while (!reads_.empty() && reads_.begin()->first < id)
+    std::ranges::move(reads_.extract(reads_.begin()).mapped().queries, std::back_inserter(queries));
+  return std::move(queries);
 }
 
 void read_queue::disconnect(net::connection_id connection) {
@@ -61,8 +76,12 @@ void read_queue::disconnect(net::connection_id connection) {
     return q.connection == connection;
   };
   std::erase_if(next_, is_its);
-  for (auto& [id, queries] : reads_)
-    std::erase_if(queries, is_its);
+  for (auto& [id, each] : reads_)
+    std::erase_if(each.queries, is_its);
+  // Without a leader they would pile up.
+  std::erase_if(reads_, [this](const auto& each) {
+    return each.first != last_read_ && each.second.queries.empty();
+  });
 }
 
 void read_queue::clear() {

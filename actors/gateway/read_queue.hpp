@@ -12,6 +12,23 @@
 
 namespace atomix::actors {
 
+/// With TLS, a member must not answer by access rules that are more than five seconds old. A read
+/// index includes every change of them from before its request.
+class read_lease {
+ public:
+  read_lease() = default;
+  read_lease(std::uint64_t asked_ms, index_t granted);
+
+  [[nodiscard]] index_t index() const { return index_; }
+  [[nodiscard]] std::uint64_t end_ms() const { return end_ms_; }
+  /// It should be renewed.
+  [[nodiscard]] bool is_due(std::uint64_t now_ms) const { return now_ms + 3'500 >= end_ms_; }
+
+ private:
+  index_t index_;
+  std::uint64_t end_ms_ = 0;
+};
+
 class read_queue {
  public:
   /// Counts a query of `size` bytes until it is answered. False: it is in flight already; clients
@@ -25,9 +42,15 @@ class read_queue {
   /// The query waits for the next read. Requires: it was admitted.
   void await_index(query_order query) { next_.push_back(std::move(query)); }
   /// The id of a new read for the queries that have come since the last one, if there are any.
-  [[nodiscard]] std::optional<std::uint64_t> start_read();
-  /// The queries that waited for this read. None: the read was dropped.
-  [[nodiscard]] std::optional<std::vector<query_order>> finish_read(std::uint64_t id);
+  [[nodiscard]] std::optional<std::uint64_t> start_read(std::uint64_t now_ms = 0);
+  /// The queries that waited for this read, or for earlier ones whose grant was lost. None: the
+  /// read was dropped.
+  [[nodiscard]] std::optional<std::vector<query_order>> finish_read(
+      std::uint64_t id, index_t granted = {});
+  /// Of the last read that was granted.
+  [[nodiscard]] const read_lease& lease() const { return lease_; }
+  /// If that is due, the next read starts also without queries: then true.
+  bool renew_lease(std::uint64_t now_ms);
   [[nodiscard]] bool awaits_index() const { return !next_.empty() || !reads_.empty(); }
 
   void disconnect(net::connection_id connection);
@@ -41,9 +64,17 @@ class read_queue {
     std::size_t bytes = 0;                       // their sum
   };
 
+  struct read {
+    std::uint64_t asked_ms = 0;
+    std::vector<query_order> queries;
+  };
+
   std::map<net::connection_id, in_flight> by_connection_;
   std::vector<query_order> next_;
-  std::map<std::uint64_t, std::vector<query_order>> reads_;
+  std::map<std::uint64_t, read> reads_;
+  read_lease lease_;
+  bool renews_ = false;
+  std::uint64_t next_renewal_ms_ = 0;
   std::uint64_t last_read_ = 0;
 };
 

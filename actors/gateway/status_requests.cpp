@@ -75,6 +75,7 @@ local_figures local_figures_of(
   for (const auto& [id, client] : s.clients)
     statuses.note(client.status_requests);
   local_figures found{s.clients.size(), s.access.denied(), {}};
+  found.member_reads = applier.member_reads;
   for (const std::vector<queue_level>& more :
        {s.sessions.session_queues(s.setup.connection),
         s.reads.queues(s.setup.connection),
@@ -96,7 +97,10 @@ wire::StatusReply status_of(
   out.set_cluster(s.setup.cluster);
   out.set_id(s.roster.mine.id.value());
   out.set_name(s.setup.name);
-  out.set_role(std::string(raft::to_string(raft.role)));
+  const bool is_spare =
+      s.roster.kind != member_kind::active && raft.role != raft::role_name::leader;
+  out.set_role(
+      std::string(is_spare ? atomix::to_string(s.roster.kind) : raft::to_string(raft.role)));
   out.set_term(raft.state.term.value());
   out.set_leader(raft.leader.value());
   out.set_commit(raft.commit.value());
@@ -132,6 +136,7 @@ wire::StatusReply status_of(
     member->set_name(m.name);
     member->set_address(m.address);
     member->set_learns(!m.votes);
+    member->set_kind(static_cast<std::uint32_t>(m.kind));
     const auto i = node.peers.find(m.id);
     if (i == node.peers.end()) continue;
     member->set_match(i->second.match.value());

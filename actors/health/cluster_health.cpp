@@ -160,7 +160,9 @@ class judge {
       leader_works_ = advances(s, present);
       return leader_works_ && !entry->learns;
     }
-    if (!is_in_touch(s, *entry) || !hears_followers(s) || !advances(s, present)) return false;
+    if (!is_in_touch(s, *entry) || !hears_followers(s)) return false;
+    if (entry->kind == member_kind::reserve || !advances(s, present)) return false;
+    if (entry->kind == member_kind::passive) return false;
     if (!entry->learns && own.role == "follower" && voters_of(own) == voters_of(leader_))
       return true;
     found_.notes.push_back(

@@ -65,6 +65,8 @@ using gateway_actor = caf::typed_actor<
     caf::reacts_to<handed_over>,
     caf::reacts_to<roster>,
     caf::reacts_to<member_removed>,
+    caf::reacts_to<kind_changed>,
+    caf::reacts_to<absent_members>,
     caf::reacts_to<client_frame>,
     caf::reacts_to<keep_alives_due>,
     caf::reacts_to<access_guard>,
@@ -104,6 +106,9 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<expelled>,
     caf::reacts_to<number_renewed>,
     caf::reacts_to<removal>,
+    caf::reacts_to<kind_change>,
+    caf::reacts_to<retirement>,
+    caf::reacts_to<peer_said>,
     caf::reacts_to<hand_over>,
     caf::reacts_to<snapshot_ready>,
     caf::reacts_to<features_wanted>,
@@ -122,6 +127,7 @@ struct replica_refs {
   gateway_actor gateway;
   applier_actor applier;
   snapshots_actor snapshots;
+  std::shared_ptr<direct_reads> direct = std::make_shared<direct_reads>();
 };
 
 }  // namespace atomix::actors
@@ -141,6 +147,7 @@ struct replica_refs {
   X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
-  X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed)
+  X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) \
+  X(absent_members) X(kind_change) X(kind_changed) X(peer_said) X(retirement)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

@@ -5,6 +5,7 @@
 
 #include "actors/base/connection.hpp"
 #include "actors/messages/log_messages.hpp"
+#include "actors/messages/member_messages.hpp"
 #include "actors/messages/snapshot_messages.hpp"
 #include "actors/messages/status_messages.hpp"
 #include "actors/rules/access_guard.hpp"
@@ -51,7 +52,7 @@ struct proposals {
   std::chrono::steady_clock::time_point received = {};  ///< the first of them; none: not of clients
 };
 struct read_request {
-  std::uint64_t id = 0;
+  std::uint64_t id = 0;  ///< 0: only to learn what is committed
 };
 /// `orders` save orders are durable; `last` is the last entry among them (none: no entries).
 struct log_saved {
@@ -144,7 +145,8 @@ struct roster {
   std::string cluster;             ///< its UUID, once no other can take its place: for clients
   std::string trouble = {};        ///< why this member is none or has no leader, if that is known
   pending_features pending = {};
-  std::uint64_t quota_bytes = 0;  ///< that is certain; 0: none
+  std::uint64_t quota_bytes = 0;           ///< that is certain; 0: none
+  member_kind kind = member_kind::active;  ///< of this member
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.
@@ -208,6 +210,8 @@ struct query_answer {
   std::uint64_t id = 0;
   index_t index;
   resources::query_result result;
+  std::uint64_t last_event = 0;  ///< these two as in `wire::QueryReply`
+  bool is_declined = false;
 };
 /// The outcome of a request to hand leadership over.
 struct handed_over {
@@ -249,6 +253,8 @@ struct query_order {
   std::optional<std::map<session_id, std::uint64_t>> awaited;
   /// For the list of resources: which of them the client may see. Null: all.
   std::function<bool(const std::string& name)> is_visible = nullptr;
+  std::optional<std::string> reader = {};          ///< the principal of a query `at_member`
+  std::optional<std::uint64_t> lease_end_ms = {};  ///< from then on it must not be answered
 };
 struct query_orders {
   index_t at_least;

@@ -44,6 +44,7 @@ struct applier_view {
   failed_migrations unmigrated = {};
   std::uint64_t bytes_applied = 0;  ///< of the log, since the start
   index_t changed = {};             ///< no resource has changed since this entry
+  std::uint64_t member_reads = 0;
 };
 
 }  // namespace atomix::actors

@@ -2,7 +2,9 @@
 #include "actors/node/node.hpp"
 
 #include "actors/node/node_comparison.hpp"
+#include "actors/node/node_kinds.hpp"
 #include "actors/node/node_members.hpp"
+#include "actors/node/node_reads.hpp"
 #include "actors/node/node_transfer.hpp"
 #include "actors/node/overdue_sessions.hpp"
 
@@ -49,6 +51,7 @@ void publish_leadership(node_self self) {
   s.told = {now.state.term, now.leader};
   s.timing.leader_changed(now);
   s.comparison.start_over();
+  s.peer_reads.clear();
   // The applier first: sessions that attach to a leader's gateway wait for what it applies.
   self->send(s.actors.applier, s.told);
   self->send(s.actors.gateway, s.told);
@@ -73,7 +76,7 @@ void flush(node_self self) {
   publish_leadership(self);
   if (!out.committed.empty())
     self->send(s.actors.applier, committed_entries{std::move(out.committed)});
-  if (!out.reads.empty()) self->send(s.actors.gateway, read_granted{std::move(out.reads)});
+  if (!out.reads.empty()) pass_on_grants(self, std::move(out.reads));
   for (const auto& what : out.loads)
     self->send(s.actors.log_writer, load_order{what});
   if (!out.snapshot_from.is_none())
@@ -227,6 +230,7 @@ void wake(node_self self, const tick_due& ring) {
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);
   request_comparison(self);
+  review_members(self);
   end_message(self);
 }
 
@@ -264,10 +268,13 @@ void share_room(node_self self, const member_room& own) {
   wire::Room message;
   message.set_bytes(own.on_disk.bytes);
   message.set_may_grow(own.on_disk.may_grow);
-  std::string frame;
-  net::append_message_frame(frame, net::frame_type::room, message);
   for (const node_id peer : s.members->peers_with(*s.core, feature_reports_room))
-    self->send(s.actors.peers, peer_frames{peer, frame});
+    send_to_peer(self, peer, net::frame_type::room, message);
+}
+
+void on_peer_frame(node_self self, const peer_said& in) {
+  if (in.frame.type == net::frame_type::members) return on_members_told(self, in);
+  on_read_index(self, in);
 }
 
 void begin(node_self self, replica_refs& actors) {
@@ -288,6 +295,16 @@ void step(node_self self, const raft::input& in) {
   if (out.empty() && !is_new_leadership(s.told, s.core->view())) return;
   raft::merge(s.gathered, std::move(out));
   s.this_turn.gather();
+}
+
+void send_to_peer(
+    node_self self,
+    node_id peer,
+    net::frame_type type,
+    const google::protobuf::MessageLite& message) {
+  std::string frame;
+  net::append_message_frame(frame, type, message);
+  self->send(self->state.actors.peers, peer_frames{peer, std::move(frame)});
 }
 
 void fail(node_self self, const absl::Status& why) {
@@ -317,13 +334,16 @@ node_actor::behavior_type node(
       [=](proposals& batch) { after_ticks(self, [&] { propose(self, batch); }); },
       [=](const tick_due& ring) { wake(self, ring); },
       [=](const turn_ends&) { after_ticks(self, [&] { end_turn(self); }); },
-      [=](const read_request& r) { after_ticks(self, [&] { step(self, raft::read{r.id}); }); },
+      [=](const read_request& r) { after_ticks(self, [&] { request_read(self, r.id); }); },
+      [=](const peer_said& in) { after_ticks(self, [&] { on_peer_frame(self, in); }); },
       [=](replica_refs& actors) { after_ticks(self, [&] { begin(self, actors); }); },
       [=](log_loaded& in) { after_ticks(self, [&] { step(self, std::move(in.entries)); }); },
       [=](const log_failed& f) { fail(self, f.why); },
       [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
       [=](peer_greeted& p) { after_ticks(self, [&] { on_peer_hello(self, std::move(p)); }); },
       [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },
+      [=](const kind_change& order) { after_ticks(self, [&] { change_kind(self, order); }); },
+      [=](const retirement& order) { after_ticks(self, [&] { retire(self, order); }); },
       [=](const expelled& e) { fail(self, permanent(absl::FailedPreconditionError(e.why))); },
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },

@@ -64,6 +64,15 @@ struct pending_save {
   index_t last;  ///< of its entries; none: it has none
 };
 
+/// A read index that another member has asked for: see `wire::ReadIndex`.
+struct peer_read {
+  static constexpr std::uint64_t first_id = std::uint64_t{1} << 62U;  ///< above the gateway's
+
+  node_id peer;
+  std::uint64_t process = 0;
+  std::uint64_t id = 0;
+};
+
 struct node_state {
   static constexpr const char* name = "node";
 
@@ -91,6 +100,12 @@ struct node_state {
   std::optional<configuration_state> configured;  // when members were looked at last
   std::set<std::string> may_come_on;  // features that were pending, and are not certain to be on
   std::string announced_upgrade;      // as a leader, in the operator's log
+  std::map<std::string, std::pair<kind_change, log_time>> kind_changes;  // by name; and since when
+  retirement retiring;
+  std::set<node_id> told_absent;
+  alarm::time_point next_review;
+  std::map<std::uint64_t, peer_read> peer_reads;  // by their id in the core
+  std::uint64_t last_peer_read = peer_read::first_id;
   state_comparison comparison;
   alarm::time_point next_comparison;
   bool told_difference = false;  // what the snapshot keeper knows
@@ -102,6 +117,11 @@ using node_self = node_actor::stateful_pointer<node_state>;
 
 /// What follows is gathered, and leaves at the end of the turn.
 void step(node_self self, const raft::input& in);
+void send_to_peer(
+    node_self self,
+    node_id peer,
+    net::frame_type type,
+    const google::protobuf::MessageLite& message);
 /// This member cannot go on.
 void fail(node_self self, const absl::Status& why);
 

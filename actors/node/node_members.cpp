@@ -3,6 +3,7 @@
 
 #include "actors/base/escaped_text.hpp"
 #include "actors/node/node_comparison.hpp"
+#include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/replica_start.hpp"
 
@@ -75,6 +76,8 @@ void tell(node_self self) {
   now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told_roster.quota_bytes;
   s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
   s.parts.view->heard = s.members->heard();
+  now.kind = s.members->newest(*s.core).kind_of(s.parts.options.self);
+  if (now.kind == member_kind::reserve) now.cluster = s.members->newest(*s.core).cluster;
   now.pending = s.members->pending(*s.core);
   announce_features(self, now.features);
   std::erase_if(s.may_come_on, [&now](const std::string& f) { return now.features.contains(f); });
@@ -82,7 +85,7 @@ void tell(node_self self) {
     s.may_come_on.insert(feature);
   announce_upgrade(self, now.pending);
   if (now == s.told_roster) return;
-  const bool is_known = !format_1::is_in_use(s.core->members());
+  const bool is_known = !format_1::is_in_use(s.members->newest(*s.core));
   if (is_known && now.members != s.told_roster.members && s.parts.on_members)
     s.parts.on_members(now.members);
   s.parts.view->members = now.members;
@@ -167,15 +170,17 @@ void follow_members(node_self self) {
       s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
   const bool has_changed = std::exchange(s.configured, now) != now;
   // Any answer of a member may allow a change that waits. Only a leader makes changes.
-  const bool waits = !s.removals.empty() || s.members->wants_features()
+  const bool waits = !s.removals.empty() || !s.kind_changes.empty() || s.members->wants_features()
                      || (s.core->may_reconfigure() && s.members->has_newcomer(s.core->members()));
   if (!has_changed && !waits) return;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
+  if (has_changed) tell_reserves(self);
   s.members->review_wanted(*s.core);
   const auto next = s.members->next_step(*s.core);
   if (next) change_members(self, *next);
   answer_removals(self);
   if (has_changed || next) tell(self);
+  follow_kinds(self);
 }
 
 void begin_renewal(node_self self) {
@@ -223,6 +228,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
     if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
   }
   s.parts.view->names[peer] = said.name;
+  warn_of_other_balance(self, said);
   const bool is_confirmed = s.members->former_addresses().contains(said.address);
   s.members->greeted(std::move(said));
   s.comparison.start_over();

@@ -26,6 +26,8 @@ absl::Status start_hand_over(node_self self, node_id to) {
   const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
   if (s.handing_over || goes_to_another)
     return absl::FailedPreconditionError("leadership is being handed over already");
+  if (s.core->members().spares.contains(to))
+    return absl::FailedPreconditionError(name(to) + " cannot lead: it is not an active member");
   // One that refuses its vote would keep the successor from being elected.
   if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
     return absl::FailedPreconditionError(absl::StrCat(

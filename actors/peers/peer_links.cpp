@@ -115,7 +115,7 @@ void peer_links::update() {
   for (const known_member& m : roster_.members)
     list_member(m);
   for (const net::address& at : setup_.join)
-    if (roster_.mine.is_new) list_address(at);
+    if (roster_.mine.is_new && roster_.kind != member_kind::reserve) list_address(at);
   remove_unused();
 }
 

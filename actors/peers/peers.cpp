@@ -86,6 +86,7 @@ void on_inbound(peers_self self, inbound& in) {
   // This member must know its own number before it answers.
   if (s.roster.mine.id.is_none()) return s.before_roster.push_back(std::move(in));
   std::vector<raft::message> messages;
+  std::vector<net::frame> others;  // for the node, behind the entries that they refer to
   for (const net::frame& f : in.frames) {
     if (f.type == type::server_hello) on_server_hello(self, in.connection, f);
     if (f.type == type::peer_hello) on_hello(self, in.connection, f);
@@ -96,6 +97,7 @@ void on_inbound(peers_self self, inbound& in) {
       self->send(s.actors.snapshots, snapshot_said{caller->hello.id, f});
     if (f.type == type::state_hashes) on_hashes(self, caller->hello.id, f);
     if (f.type == type::room) on_room(self, caller->hello.id, f);
+    if (f.type == type::members || f.type == type::read_index) others.push_back(f);
     if (f.type != type::raft_message) continue;
     auto message = net::decode_raft_message(f.payload);
     const absl::Status valid = message.ok() ? raft::check_message(*message) : message.status();
@@ -103,15 +105,20 @@ void on_inbound(peers_self self, inbound& in) {
     messages.push_back(std::move(*message));
   }
   const peer_caller* const caller = s.callers.find(in.connection);
-  if (messages.empty() || caller == nullptr) return;
-  self->send(s.actors.node, peer_messages{caller->hello.id, std::move(messages), s.roster.mine.id});
+  if (caller == nullptr) return;
+  const node_id from = caller->hello.id;
+  if (!messages.empty())
+    self->send(s.actors.node, peer_messages{from, std::move(messages), s.roster.mine.id});
+  for (net::frame& f : others)
+    self->send(s.actors.node, peer_said{from, std::move(f)});
 }
 
 // A newcomer repeats its hellos: nothing else would show that one was lost.
 void send_hellos(peers_self self) {
   auto& s = self->state;
   s.links.send_hellos();
-  if (s.roster.mine.is_new && !std::exchange(s.is_hello_timer_set, true))
+  const bool waits = s.roster.mine.is_new && s.roster.kind != member_kind::reserve;
+  if (waits && !std::exchange(s.is_hello_timer_set, true))
     self->delayed_send(peers_actor{self}, stable_time, redial_due{});
 }
 

@@ -34,6 +34,8 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
       feature_takes_over,
       feature_compares,
       feature_reports_room,
+      feature_grants_reads,
+      feature_kinds,
       feature_deletion_notices,
       feature_format_2,
       feature_keep_alives,
@@ -51,6 +53,7 @@ std::set<std::string> logged_features(std::set<std::string> features) {
   features.erase(feature_takes_over);
   features.erase(feature_compares);
   features.erase(feature_reports_room);
+  features.erase(feature_grants_reads);
   return features;
 }
 

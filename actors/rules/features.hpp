@@ -23,12 +23,14 @@ namespace atomix::actors {
 inline constexpr const char* feature_takes_over = "takes over leadership";
 inline constexpr const char* feature_compares = "compares states";
 inline constexpr const char* feature_reports_room = "reports room";
+inline constexpr const char* feature_grants_reads = "grants reads";
 
 inline constexpr const char* feature_format_2 = "format 2";
 inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";
 inline constexpr const char* feature_snapshots = "snapshots";
 inline constexpr const char* feature_successors = "learners replace voters";
 inline constexpr const char* feature_deletion_notices = "notices of deletions";
+inline constexpr const char* feature_kinds = "kinds of members";
 
 /// Types of resources are features, too.
 [[nodiscard]] std::string feature_of_type(const std::string& type);

@@ -33,6 +33,7 @@ inline void erase_member(raft::configuration& c, node_id id) {
   c.voters.erase(id);
   c.learners.erase(id);
   c.members.erase(id);
+  c.spares.erase(id);
   std::erase_if(
       c.successors, [id](const auto& each) { return each.first == id || each.second == id; });
 }

@@ -34,7 +34,15 @@ raft::configuration as_new_cluster(raft::configuration c, const membership_setup
 
 void membership::greeted(peer_hello g) {
   own_.former_addresses.erase(g.address);
+  stopping_.erase(g.id);
+  if (g.is_stopping) stopping_.insert(g.id);
   greeted_[g.id] = std::move(g);
+}
+
+// An older leader would make a spare a voter. It admits no newcomer that it has not reached.
+void membership::reached_by(node_id peer) {
+  if (own_.kind == member_kind::active || greeted_.at(peer).features.contains(feature_kinds))
+    reached_by_.insert(peer);
 }
 
 void membership::left(node_id peer) {
@@ -86,7 +94,7 @@ std::optional<raft::input> membership::form_cluster() const {
   });
   const bool is_first =
       std::all_of(seen.begin(), seen.end(), [&](const auto& n) { return own_.uuid <= n.second; });
-  if (!all_agree || !is_first) return std::nullopt;
+  if (!all_agree || !is_first || !why_kinds_prevent_founding().empty()) return std::nullopt;
   return raft::found{shared_bytes{raft::encode(first_configuration())}};
 }
 
@@ -98,7 +106,9 @@ raft::configuration membership::first_configuration() const {
     c.voters.insert(id);
     c.members[id] = {g.uuid, g.name, g.address};
     c.features = common(c.features, g.features);
+    if (g.is_new->kind != member_kind::active) raft::make_spare(c, id, g.is_new->kind);
   }
+  if (own_.kind != member_kind::active) raft::make_spare(c, own_.self, own_.kind);
   return c;
 }
 
@@ -109,7 +119,8 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   if (!core.may_reconfigure()) return std::nullopt;
   raft::configuration next = core.members();
   if (format_1::is_in_use(next)) {
-    if (wanted_.empty() && to_remove_.empty() && !has_newcomer(next)) return std::nullopt;
+    const bool is_asked = !wanted_.empty() || !to_remove_.empty() || own_.balance.is_on();
+    if (!is_asked && !has_newcomer(next)) return std::nullopt;
     const auto is_leaving = [this](const std::string& name) {
       return is_wanted_without(name);
     };
@@ -132,6 +143,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
     if (!admit(g, with_it).ok()) continue;
     if (core.can_carry(with_it)) return raft::reconfigure{std::move(with_it)};
   }
+  if (auto balanced = next_balance(core, next)) return raft::reconfigure{*std::move(balanced)};
   if (next == core.members()) return std::nullopt;
   return raft::reconfigure{std::move(next)};
 }
@@ -143,8 +155,11 @@ std::optional<raft::configuration> membership::next_removal(
   const log_time now = core.view().now;
   for (const auto& [name, asked] : to_remove_) {
     if (!check_removal(core, name).ok()) continue;
+    const std::set<node_id> leaving = members_called(c, name);
+    if (std::ranges::any_of(leaving, [&](node_id id) { return can_be_relieved(core, id); }))
+      continue;
     raft::configuration without = c;
-    for (const node_id id : members_called(c, name))
+    for (const node_id id : leaving)
       erase_member(without, id);
     const std::uint64_t since_ms = now.value() - std::min(now, asked).value();
     if (core.can_carry(without, since_ms) || planted(bug::removal_trusts_old_answers))
@@ -196,11 +211,14 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
     return next.voters.contains(id) || next.learners.contains(id);
   });
   if (has_begun && !planted(bug::running_removal_refused)) return absl::OkStatus();
+  if (can_be_relieved(core, *leaving.begin())) return absl::OkStatus();
   for (const node_id id : leaving)
     erase_member(next, id);
   if (next.voters.empty()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(name, " is the last member: stop it instead"));
+    return absl::FailedPreconditionError(absl::StrCat(
+        name,
+        next.spares.empty() ? " is the last member: stop it instead"
+                            : " is the last voter: make another member active first"));
   }
   if (core.can_carry(next)) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat(

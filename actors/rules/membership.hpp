@@ -10,6 +10,7 @@
 #include "raft/core/core.hpp"
 
 #include <absl/status/status.h>
+#include <absl/status/statusor.h>
 
 #include <cstdint>
 #include <map>
@@ -27,7 +28,7 @@ class membership {
   /// `g.id` is connected, and says this of itself.
   void greeted(peer_hello g);
   /// `peer` has dialled this very member.
-  void reached_by(node_id peer) { reached_by_.insert(peer); }
+  void reached_by(node_id peer);
   void left(node_id peer);
   /// This member goes on under another number, as a newcomer.
   void renew(node_id self, std::string uuid);
@@ -84,7 +85,29 @@ class membership {
   /// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
   [[nodiscard]] std::string what_is_missing(const raft::core& core) const;
 
+  // Kinds of members: membership_kinds.cpp.
+
+  /// For a reserve: the leader has committed `c` at `index`. False if that is no news.
+  bool hear_configuration(index_t index, raft::configuration c);
+  /// That one, or the one in the log, whichever is newer.
+  [[nodiscard]] const raft::configuration& newest(const raft::core& core) const;
+  /// This member is about to stop, so a spare should take its place.
+  void begin_stop() { stopping_.insert(own_.self); }
+  /// Balancing is on, the member votes, and a spare is there to take its place.
+  [[nodiscard]] bool can_be_relieved(const raft::core& core, node_id member) const;
+  /// The configuration in which the member called `name` is of that kind, or why there is none.
+  [[nodiscard]] absl::StatusOr<raft::configuration> with_kind(
+      const raft::core& core, const std::string& name, member_kind kind) const;
+
  private:
+  [[nodiscard]] std::map<node_id, fitness> fitness_of_all(const raft::core& core) const;
+  [[nodiscard]] std::optional<raft::configuration> next_balance(
+      const raft::core& core, raft::configuration c) const;
+  /// Turns the feature on in `c`. Errors: failed_precondition – which members lack it.
+  [[nodiscard]] absl::Status use_kinds(raft::configuration& c) const;
+  [[nodiscard]] member_kind kind_of_newcomer(
+      const peer_hello& g, const raft::configuration& c, const std::set<node_id>& replaced) const;
+  [[nodiscard]] std::string why_kinds_prevent_founding() const;
   [[nodiscard]] std::map<std::string, std::string> newcomers() const;
   [[nodiscard]] std::set<std::string> expected() const;
   [[nodiscard]] std::optional<raft::input> form_cluster() const;
@@ -110,6 +133,9 @@ class membership {
   std::map<std::string, log_time> to_remove_;  // and when that was asked for
   std::set<std::string> wanted_;               // features
   std::optional<std::uint64_t> wanted_quota_;
+  std::set<node_id> stopping_;  // until they greet again
+  index_t heard_at_;
+  raft::configuration heard_;
 };
 
 }  // namespace atomix::actors

@@ -67,7 +67,7 @@ std::set<std::string> membership::offers_of(const raft::configuration& c, node_i
 }
 
 pending_features membership::pending(const raft::core& core) const {
-  const raft::configuration& c = core.members();
+  const raft::configuration& c = newest(core);
   pending_features found;
   if (c.voters.empty()) return found;
   std::multimap<std::string, std::set<std::string>> offers;  // by the name of the member

@@ -106,7 +106,8 @@ bool membership::is_running(const raft::core& core, node_id member) const {
   const auto peers = core.peers();
   const auto peer = peers.find(member);
   return greeted_.contains(member) && peer != peers.end() && peer->second.active
-         && !peer->second.match.is_none();
+         && (!peer->second.match.is_none()
+             || core.members().kind_of(member) == member_kind::reserve);
 }
 
 /// A server with a running member's name would take that member's place at its next restart.
@@ -175,6 +176,11 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
   const bool is_needed = !voter.is_none() && g.features.contains(feature_successors);
   if (is_needed && std::ranges::all_of(c.members, offers_it)) c.features.insert(feature_successors);
   const bool learns = voter.is_none() || c.features.contains(feature_successors);
+  const member_kind kind = voter.is_none() ? kind_of_newcomer(g, c, holders) : member_kind::active;
+  if (kind != member_kind::active) {
+    if (auto s = use_kinds(c); !s.ok()) return s;
+    c.spares[g.id] = kind;
+  }
   for (const node_id id : holders)
     if (id != voter || !learns) erase_member(c, id);
   (learns ? c.learners : c.voters).insert(g.id);

@@ -24,6 +24,8 @@ peer_hello membership::introduction(const raft::core& core) const {
   g.address = own_.address;
   g.features = own_.features;
   g.program = version;
+  g.is_stopping = stopping_.contains(own_.self);
+  g.balance = own_.balance;
   const bool is_member = core.is_member();
   if (is_member) g.cluster = c.cluster;
   g.configured = core.configured_by().index;
@@ -32,6 +34,7 @@ peer_hello membership::introduction(const raft::core& core) const {
   if (!is_member) {
     const bool is_blank = core.view().last.index.is_none();
     g.is_new = newcomer{expected(), newcomers(), own_.joins, own_.replaces, is_blank, reached_by_};
+    g.is_new->kind = own_.kind;
     if (g.is_certain) g.is_new->log_of = c.cluster;
   }
   return g;
@@ -48,12 +51,12 @@ std::string membership::usable_address(const raft::member_facts& facts) const {
 }
 
 std::vector<known_member> membership::members(const raft::core& core) const {
-  const raft::configuration& c = core.members();
+  const raft::configuration& c = newest(core);
   if (format_1::is_in_use(c)) return own_.listed;
   std::vector<known_member> all;
   all.reserve(c.members.size());
   for (const auto& [id, facts] : c.members)
-    all.push_back({id, facts.name, usable_address(facts), !c.learners.contains(id)});
+    all.push_back({id, facts.name, usable_address(facts), !c.learners.contains(id), c.kind_of(id)});
   std::stable_sort(
       all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return all;
@@ -71,6 +74,14 @@ std::string membership::why_not_taken_in() const {
         g.address,
         ".");
   }
+  const bool knows_cluster =
+      std::ranges::any_of(greeted_, [](const auto& g) { return !g.second.is_new; });
+  if (own_.is_in_memory && !own_.joins && !knows_cluster) {
+    return own_.name + " keeps its data in memory, and finds no member with data. To found an empty cluster, start all members with --new-cluster, once.";
+  }
+  if (const std::string old = who_lacks(feature_kinds);
+      !old.empty() && own_.kind != member_kind::active)
+    return why_not_on(feature_kinds, {old}) + ".";
   if (!reached_by_.empty()) {
     return absl::StrCat(
         own_.name, " waits to be taken in. That needs a leader, and its log says what is missing.");
@@ -85,14 +96,14 @@ std::string membership::why_not_taken_in() const {
 }
 
 std::string membership::what_is_missing(const raft::core& core) const {
-  const raft::configuration& c = core.members();
+  const raft::configuration& c = newest(core);
   std::vector<std::string> names;
   if (c.voters.empty()) {
     if (own_.joins || !own_.may_found) return why_not_taken_in();
     const std::set<std::string> connected = heard();
     for (const std::string& name : expected())
       if (name != own_.name && !connected.contains(name)) names.push_back(name);
-    if (names.empty()) return {};
+    if (names.empty()) return why_kinds_prevent_founding();
     return absl::StrCat(
         own_.name,
         " has an empty data directory and waits for ",
@@ -101,7 +112,7 @@ std::string membership::what_is_missing(const raft::core& core) const {
         "list without it: that begins an empty cluster, so do not if it has ever held data.");
   }
   for (const auto& [id, facts] : c.members) {
-    if (id == own_.self || greeted_.contains(id)) continue;
+    if (id == own_.self || greeted_.contains(id) || c.spares.contains(id)) continue;
     for (const auto& [other, g] : greeted_)
       if (g.is_new && g.name == facts.name && !c.members.contains(other)) names.push_back(g.name);
   }

@@ -2,6 +2,8 @@
 /// \file What a member knows of itself and of the others at its start.
 #pragma once
 
+#include "actors/rules/balancing.hpp"
+
 #include "raft/base/ids.hpp"
 
 #include <cstdint>
@@ -18,6 +20,7 @@ struct known_member {
   std::string name;
   std::string address;  ///< empty: not known
   bool votes = true;
+  member_kind kind = member_kind::active;
   friend bool operator==(const known_member&, const known_member&) = default;
 };
 
@@ -37,6 +40,10 @@ struct membership_setup {
   /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
   std::set<std::string> former_addresses;
   std::uint64_t election_timeout_ms = 0;
+  member_kind kind = member_kind::active;  ///< that it asks for as a new member
+  balance_goal balance;
+  std::uint64_t replace_after_ms = 0;
+  bool is_in_memory = false;
 };
 
 }  // namespace atomix::actors

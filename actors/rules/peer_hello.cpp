@@ -20,6 +20,7 @@ void write_newcomer(const newcomer& n, wire::Newcomer& out) {
   for (const node_id caller : n.reached_by)
     out.add_reached_by(caller.value());
   out.set_log_of(n.log_of);
+  out.set_kind(static_cast<std::uint32_t>(n.kind));
 }
 
 newcomer read_newcomer(const wire::Newcomer& in) {
@@ -33,6 +34,7 @@ newcomer read_newcomer(const wire::Newcomer& in) {
   for (const std::uint64_t caller : in.reached_by())
     n.reached_by.emplace(caller);
   n.log_of = in.log_of();
+  n.kind = member_kind_from(in.kind());
   return n;
 }
 
@@ -51,6 +53,9 @@ void write(const peer_hello& g, wire::PeerHello& hello) {
   if (g.is_new) write_newcomer(*g.is_new, *hello.mutable_newcomer());
   hello.set_founding(std::string(g.founding.view()));
   hello.set_program(g.program);
+  hello.set_is_stopping(g.is_stopping);
+  hello.set_quorum_hint(g.balance.quorum_hint);
+  hello.set_backup_count(g.balance.backup_count);
 }
 
 peer_hello read_peer_hello(const wire::PeerHello& hello) {
@@ -66,6 +71,8 @@ peer_hello read_peer_hello(const wire::PeerHello& hello) {
   if (hello.has_newcomer()) g.is_new = read_newcomer(hello.newcomer());
   g.founding = shared_bytes{hello.founding()};
   g.program = hello.program();
+  g.is_stopping = hello.is_stopping();
+  g.balance = {hello.quorum_hint(), hello.backup_count()};
   return g;
 }
 

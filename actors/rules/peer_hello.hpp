@@ -2,6 +2,7 @@
 /// \file What members say of themselves when they meet, and again whenever it changes.
 #pragma once
 
+#include "actors/rules/balancing.hpp"
 #include "actors/rules/features.hpp"
 
 #include "raft/base/ids.hpp"
@@ -25,8 +26,9 @@ struct newcomer {
   bool joins = false;                       ///< a cluster that exists
   std::string replaces;                     ///< whose place it takes; empty: that of its own name
   bool is_blank = true;                     ///< its log is empty
-  std::set<node_id> reached_by = {};  ///< that have dialled it; told with `feature_successors`
-  std::string log_of = {};            ///< UUID of the cluster whose entries it holds
+  std::set<node_id> reached_by = {};       ///< that have dialled it; told with `feature_successors`
+  std::string log_of = {};                 ///< UUID of the cluster whose entries it holds
+  member_kind kind = member_kind::active;  ///< that it asks for
   friend bool operator==(const newcomer&, const newcomer&) = default;
 };
 
@@ -42,6 +44,8 @@ struct peer_hello {
   std::optional<newcomer> is_new;
   shared_bytes founding;     ///< the first configuration, as long as it is the only one
   std::string program = {};  ///< its version; empty: before 0.3.0
+  bool is_stopping = false;
+  balance_goal balance = {};
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 

@@ -247,6 +247,10 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   m.joins = !setup.join.empty();
   m.may_found = !setup.no_new_cluster;
   m.replaces = setup.replaces;
+  m.kind = setup.kind;
+  m.balance = setup.balance;
+  m.replace_after_ms = static_cast<std::uint64_t>(setup.replace_after.count());
+  m.is_in_memory = setup.is_in_memory;
   m.election_timeout_ms = setup.timing.election_ticks * setup.timing.tick_ms;
   if (auto s = check_address(m, recorded_address(known, m.self) == m.address, log); !s.ok())
     return s;

@@ -78,6 +78,8 @@ void reactor::take_foreign() {
 
 bool reactor::run_actors() {
   take_foreign();
+  if (runnable_.empty()) return false;
+  const std::lock_guard held{*lock_};
   for (int i = 0; i < actors_per_turn && !runnable_.empty(); ++i) {
     auto* what = runnable_.front();
     runnable_.pop_front();

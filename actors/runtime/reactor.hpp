@@ -7,6 +7,8 @@
 ///           -> due timers -> sleep until the next socket, completion or timer
 #pragma once
 
+#include "actors/base/own_replica.hpp"
+
 #include <caf/detail/simple_actor_clock.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
@@ -55,6 +57,7 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   void request_stop();
   /// Runs what is runnable now, without sleeping: for winding down after `run`.
   void drain();
+  [[nodiscard]] const std::shared_ptr<actor_lock>& turn_lock() const { return lock_; }
 
   void enqueue(caf::resumable* what) override;
   reactor_clock& clock() noexcept override { return clock_; }
@@ -88,6 +91,7 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   std::atomic<bool> awake_{true};         // false: `enqueue` from outside must wake the loop
   std::atomic<bool> stopping_{false};
   const std::atomic<int>* jobs_ = nullptr;
+  const std::shared_ptr<actor_lock> lock_ = std::make_shared<actor_lock>();
 };
 
 }  // namespace atomix::actors

@@ -115,6 +115,7 @@ void runtime::parts::live() {
   if (disk) scheduler->poll_while(disk->urgent_jobs());
   ready.set_value();
   run_to_end([this] { scheduler->run(); });
+  scheduler->turn_lock()->close();
   if (disk) disk->stop();                      // no completion comes after this
   run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect
   scheduler->stop();  // the rest ends while there is a network to take leave of
@@ -152,6 +153,10 @@ bool runtime::is_here() const {
 
 bool runtime::is_within() const {
   return is_here() || parts_->callbacks->is_here() || parts_->notices->is_here();
+}
+
+std::shared_ptr<actor_lock> runtime::turn_lock() const {
+  return parts_->scheduler->turn_lock();
 }
 
 user_queues runtime::queues() const {

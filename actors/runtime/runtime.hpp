@@ -3,6 +3,7 @@
 /// callbacks of users, and, for a replica, the disk with its helper threads.
 #pragma once
 
+#include "actors/base/own_replica.hpp"
 #include "actors/base/world.hpp"
 #include "actors/runtime/callback_strand.hpp"
 
@@ -51,6 +52,7 @@ class runtime {
   [[nodiscard]] bool is_here() const;
   /// Whether the caller runs on any of its threads: callbacks do.
   [[nodiscard]] bool is_within() const;
+  [[nodiscard]] std::shared_ptr<actor_lock> turn_lock() const;
   /// Makes the queues of one user of this runtime.
   [[nodiscard]] user_queues queues() const;
   /// `listener` hears of exceptions of sockets, timers and disk work, on the actors' thread, which

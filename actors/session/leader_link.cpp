@@ -22,6 +22,18 @@ constexpr std::uint64_t dial_ms_max = 1000;
 constexpr std::uint64_t server_hello_ms_max = 500;
 constexpr std::uint64_t leaderless_ms_max = 1000;
 
+// A learner may have the name of the voter that it replaces: then the learner is shown.
+cluster_tracker::member_map members_in(const wire::ServerHello& hello) {
+  cluster_tracker::member_map all;
+  for (const wire::Member& m : hello.members()) {
+    if (all.contains(m.name()) && !m.learns()) continue;
+    cluster_member& added = all[m.name()] = {m.name(), m.address(), member_kind_from(m.kind())};
+    if (m.learns() && added.kind == member_kind::active) added.status = member_state::catching_up;
+    if (m.is_away()) added.status = member_state::unavailable;
+  }
+  return all;
+}
+
 }  // namespace
 
 leader_link::leader_link(
@@ -44,6 +56,7 @@ void leader_link::enter(link_phase next, std::uint64_t now) {
 void leader_link::attach(std::uint64_t now) {
   ATOMIX_CHECK(at_.phase != link_phase::idle, "a session attaches through a connection");
   enter(link_phase::attached, now);
+  mailbox_.cluster()->update(at_.members, at_.as_leader);
 }
 
 void leader_link::flush() {
@@ -60,6 +73,7 @@ void leader_link::close() {
 }
 
 void leader_link::suspend_session() {
+  mailbox_.cluster()->lose_leader();
   if (search_.has_session()) mailbox_.set_state(session_state::suspended, mailbox_.id());
 }
 
@@ -104,6 +118,10 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   const bool is_first = at_.phase == link_phase::awaiting_hello;
   if (is_first) at_.server_id = node_id{hello.id()};
   search_.learn_members(hello, at_.server_id, at_.server);
+  at_.members = members_in(hello);
+  for (const wire::Member& m : hello.members())
+    if (m.id() == hello.id()) at_.as_leader.name = m.name();
+  if (is_attached()) mailbox_.cluster()->update(at_.members, at_.as_leader);
   if (!is_first) return false;
   enter(link_phase::awaiting_leader, now);
   search_.on_answer(at_.server);
@@ -114,6 +132,7 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   using enum leader_search::news;
   const auto news = search_.learn_leader(reported);
   if (news == outdated || (news == unchanged && is_attached())) return false;
+  at_.as_leader.term = reported.term();
   if (!at_.server_id.is_none() && at_.server_id == node_id{reported.leader()}) return true;
   if (const auto* leader = search_.leader_address(now)) {
     move_to(*leader, now);

@@ -27,6 +27,8 @@ class leader_link {
     return at_.phase != link_phase::idle && at_.connection == connection;
   }
   [[nodiscard]] bool is_attached() const { return at_.phase == link_phase::attached; }
+  /// Its UUID; empty if that is unknown.
+  [[nodiscard]] const std::string& cluster() const { return search_.cluster(); }
   /// Takes the connected server for the leader. The caller then opens or reattaches the session.
   void attach(std::uint64_t now);
   /// The requests of this turn. `flush` sends them, or drops them if no server has said hello.
@@ -67,6 +69,8 @@ class leader_link {
     net::connection_id connection;
     net::address server;
     node_id server_id;
+    cluster_tracker::member_map members;  // according to that server
+    cluster_leader as_leader;
     bool names_cluster = false;  // our hello asked for the cluster of an open session
     std::uint64_t phase_since_ms = 0;
     std::uint64_t received_ms = 0;

@@ -44,6 +44,10 @@ class live_session {
   void fail_unanswered(const absl::Status& why) { calls_.fail_unanswered(why); }
   void abort(const absl::Status& why);
 
+  /// Another member has shown the state at this index.
+  void observe(index_t index) { calls_.observe(index); }
+
+  [[nodiscard]] std::uint64_t last_event() const { return order_.last_delivered(); }
   [[nodiscard]] session_id id() const { return id_; }
   [[nodiscard]] std::size_t call_count() const { return calls_.count() + order_.held_answers(); }
   [[nodiscard]] const pending_calls& calls() const { return calls_; }

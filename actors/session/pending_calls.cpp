@@ -27,14 +27,19 @@ wire::Consistency consistency_to_wire(consistency level) {
   return wire::ATOMIC;
 }
 
-template <class Reply>
-absl::StatusOr<outcome> take_outcome(Reply& reply) {
-  if (reply.code() != 0)
-    return error_of_reply(status_from_wire(reply.code(), {}).code(), reply.error());
-  return outcome{index_t{reply.index()}, std::move(*reply.mutable_result())};
-}
-
 }  // namespace
+
+wire::Query query_request(const session_call& call, index_t own_after) {
+  log::Query what;
+  if (call.operation == until_events_are_handled) what.set_own_after(own_after.value());
+  what.set_resource(call.resource.name);
+  what.set_type(call.resource.type);
+  what.set_operation(call.operation);
+  wire::Query request;
+  request.set_consistency(consistency_to_wire(call.level));
+  request.set_query(what.SerializeAsString());
+  return request;
+}
 
 void pending_calls::add_command(
     session_call&& call, std::uint64_t events_seen, std::uint64_t now, wire::RequestBatch* out) {
@@ -55,17 +60,11 @@ void pending_calls::add_command(
 
 void pending_calls::add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out) {
   if (queries_.empty()) query_since_ms_ = now;
-  log::Query what;
-  if (call.operation == until_events_are_handled) what.set_own_after(own_after_.value());
-  what.set_resource(std::move(call.resource.name));
-  what.set_type(std::move(call.resource.type));
-  what.set_operation(std::move(call.operation));
   query& q = queries_[++last_query_];
+  q.request = query_request(call, own_after_);
   q.request.set_id(last_query_);
   q.request.set_session(session_.value());
   q.request.set_after_sequence(last_sequence_);
-  q.request.set_consistency(consistency_to_wire(call.level));
-  q.request.set_query(what.SerializeAsString());
   q.done = std::move(call.done);
   bytes_ += q.request.query().size();
   if (out != nullptr) send(q, *out);

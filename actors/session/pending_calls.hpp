@@ -3,6 +3,7 @@
 /// encoded once, and kept so that it can be sent again (thesis 6.3).
 #pragma once
 
+#include "actors/base/refusal.hpp"
 #include "actors/session/session_mailbox.hpp"
 
 #include "net/wire.pb.h"
@@ -12,6 +13,16 @@
 #include <optional>
 
 namespace atomix::actors {
+
+/// Without the numbers of query and session.
+[[nodiscard]] wire::Query query_request(const session_call& call, index_t own_after = {});
+
+template <class Reply>
+[[nodiscard]] absl::StatusOr<outcome> take_outcome(Reply& reply) {
+  if (reply.code() != 0)
+    return error_of_reply(status_from_wire(reply.code(), {}).code(), reply.error());
+  return outcome{index_t{reply.index()}, std::move(*reply.mutable_result())};
+}
 
 struct answered_query {
   index_t index;
@@ -54,6 +65,8 @@ class pending_calls {
   void fail_unanswered(const absl::Status& why);
 
   [[nodiscard]] std::uint64_t last_completed() const { return last_sequence_ - commands_.size(); }
+  [[nodiscard]] index_t seen() const { return seen_; }
+  [[nodiscard]] bool has_commands() const { return !commands_.empty(); }
   [[nodiscard]] std::uint64_t first_unanswered() const;
   /// Since when a call has waited without progress; `no_deadline` if none waits.
   [[nodiscard]] std::uint64_t waiting_since_ms() const;

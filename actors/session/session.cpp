@@ -52,6 +52,9 @@ using session_actor = caf::typed_actor<
     caf::reacts_to<serve_requests>,
     caf::reacts_to<open_port>>;
 
+/// Points to null unless the actor is alive. Guarded by `session_options::turn_lock`.
+using shared_reads = std::shared_ptr<member_reads*>;
+
 struct session_actor_state {
   static constexpr const char* name = "session";
 
@@ -61,8 +64,10 @@ struct session_actor_state {
   std::optional<session_lifecycle> lifecycle;
   direct_actor port;  // null until it is needed
   alarm next_tick;
+  shared_reads reads;
 
   ~session_actor_state() {
+    if (reads) *reads = nullptr;
     if (port) caf::anon_send_exit(port, caf::exit_reason::user_shutdown);
   }
 };
@@ -81,7 +86,9 @@ bool send_to_session(const caf::weak_actor_ptr& session, Message message) {
 template <class Input, class... Arguments>
 void run_turn(session_self self, Input input, const Arguments&... arguments) {
   auto& s = self->state;
-  ((*s.lifecycle).*input)(arguments..., now_ms(self));
+  const std::uint64_t now = now_ms(self);
+  ((*s.lifecycle).*input)(arguments..., now);
+  s.lifecycle->reads().advance(now);
   const auto due_ms = s.lifecycle->finish_turn();
   if (!due_ms) return self->quit();
   const std::chrono::milliseconds due{*due_ms};
@@ -97,7 +104,10 @@ void pass_to_port(session_self self, Order& order) {
 }
 
 session_actor::behavior_type session_behavior(
-    session_self self, const world& world, const std::shared_ptr<session_mailbox>& mailbox) {
+    session_self self,
+    const world& world,
+    const std::shared_ptr<session_mailbox>& mailbox,
+    const shared_reads& reads) {
   auto& s = self->state;
   s.network = world.network;
   s.mailbox = mailbox;
@@ -108,6 +118,8 @@ session_actor::behavior_type session_behavior(
   s.lifecycle.emplace(*world.network, *s.handler, *mailbox, seed, [weak] {
     send_to_session(weak, events_handled{});
   });
+  s.reads = reads;
+  *reads = &s.lifecycle->reads();
   s.next_tick.set<session_tick>(self, session_actor{self}, self->clock().now());
   using life = session_lifecycle;
   return {
@@ -158,10 +170,14 @@ class direct_proxy final : public direct_port {
 class session_proxy final : public session {
  public:
   session_proxy(
-      const session_actor& actor, std::shared_ptr<session_mailbox> mailbox, std::uint64_t seed)
+      const session_actor& actor,
+      std::shared_ptr<session_mailbox> mailbox,
+      std::uint64_t seed,
+      shared_reads reads)
       : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)),
         mailbox_(std::move(mailbox)),
-        port_(std::make_shared<direct_proxy>(actor_, seed)) {}
+        port_(std::make_shared<direct_proxy>(actor_, seed)),
+        reads_(std::move(reads)) {}
   ~session_proxy() override { close({}); }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
@@ -172,7 +188,13 @@ class session_proxy final : public session {
       std::string operation,
       consistency level,
       completion done) override {
-    add({true, resource, std::move(operation), level, std::move(done)});
+    session_call call{true, resource, std::move(operation), level, std::move(done)};
+    const auto& lock = mailbox_->options().turn_lock;
+    const auto answer = [&] {
+      return *reads_ != nullptr && (*reads_)->answer_directly(call);
+    };
+    if (!lock || level == consistency::atomic || !lock->try_between_turns(answer))
+      add(std::move(call));
   }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     mailbox_->wait_for_room(std::move(then), [this] { send_to_session(actor_, calls_due{}); });
@@ -215,6 +237,7 @@ class session_proxy final : public session {
     lock.unlock();
     finish_within(all, grace);
   }
+  [[nodiscard]] cluster_view cluster() const override { return cluster_view{mailbox_->cluster()}; }
   [[nodiscard]] session_id id() const override { return mailbox_->id(); }
   [[nodiscard]] session_state state() const override { return mailbox_->state(); }
   [[nodiscard]] std::string server_errors() const override { return mailbox_->server_errors(); }
@@ -228,6 +251,7 @@ class session_proxy final : public session {
   caf::weak_actor_ptr actor_;
   std::shared_ptr<session_mailbox> mailbox_;
   std::shared_ptr<direct_port> port_;
+  shared_reads reads_;
   std::mutex work_mutex_;
   std::vector<std::weak_ptr<background_work>> work_;
 };
@@ -237,14 +261,16 @@ class session_proxy final : public session {
 std::shared_ptr<session> start_session(
     caf::actor_system& system, const world& world, const session_options& options) {
   const auto mailbox = std::make_shared<session_mailbox>(options);
-  const session_actor actor = system.spawn(session_behavior, world, mailbox);
-  return std::make_shared<session_proxy>(actor, mailbox, prng{world.seed ^ actor.id()}.next());
+  const auto reads = std::make_shared<member_reads*>(nullptr);
+  const session_actor actor = system.spawn(session_behavior, world, mailbox, reads);
+  return std::make_shared<session_proxy>(
+      actor, mailbox, prng{world.seed ^ actor.id()}.next(), reads);
 }
 
 std::shared_ptr<session> ended_session() {
   const auto mailbox = std::make_shared<session_mailbox>(session_options{});
   mailbox->set_state(session_state::closed, session_id{});
-  return std::make_shared<session_proxy>(session_actor{}, mailbox, 0);
+  return std::make_shared<session_proxy>(session_actor{}, mailbox, 0, nullptr);
 }
 
 }  // namespace atomix::actors

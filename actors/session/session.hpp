@@ -3,6 +3,7 @@
 /// replies and events in log order. An actor does this, behind the `invoker` of resource handles.
 #pragma once
 
+#include "actors/base/cluster_view.hpp"
 #include "actors/base/world.hpp"
 #include "actors/session/session_options.hpp"
 
@@ -29,6 +30,7 @@ class session : public invoker {
   virtual void finish_work(std::chrono::milliseconds grace) = 0;
   /// Gives the present session up, as after an outage. For tests.
   virtual void expire() = 0;
+  [[nodiscard]] virtual cluster_view cluster() const = 0;
   /// None while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;
   [[nodiscard]] virtual session_state state() const = 0;

@@ -35,11 +35,15 @@ session_lifecycle::session_lifecycle(
     : mailbox_(mailbox),
       wake_(std::move(wake)),
       random_(seed),
-      link_(network, handler, mailbox, random_) {}
+      link_(network, handler, mailbox, random_),
+      // Such a client may be handed to its user without a session.
+      limits_waits_(mailbox.options().read_from && !mailbox.options().own_replica),
+      reads_(network, handler, mailbox, link_, live_) {}
 
 session_lifecycle::~session_lifecycle() {
   mailbox_.set_state(session_state::closed, live_ ? live_->id() : session_id{});
   mailbox_.take_unsent().fail(session_has_ended());
+  session_mailbox::unsent_calls{reads_.take_all(), {}}.fail(session_has_ended());
   // Held answers fail too: without a clock it is unknown whether the lease has ended.
   const auto why = absl::AbortedError("this client was shut down before the answer came");
   if (live_) live_->abort(unknown_outcome(why));
@@ -48,10 +52,12 @@ session_lifecycle::~session_lifecycle() {
 
 void session_lifecycle::on_opened(net::connection_id connection, std::uint64_t now) {
   if (link_.uses(connection)) link_.on_opened(now);
+  if (reads_.uses(connection)) reads_.on_opened();
 }
 
 void session_lifecycle::on_frames(
     net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now) {
+  if (reads_.uses(connection) && !expire_if_overdue(now)) return reads_.on_frames(frames, now);
   // After a long pause, replies may belong to a session that the cluster considers expired.
   if (!link_.uses(connection) || expire_if_overdue(now)) return;
   link_.on_received(now);
@@ -88,20 +94,21 @@ void session_lifecycle::on_responses(
 
 void session_lifecycle::on_closed(
     net::connection_id connection, const absl::Status& why, std::uint64_t now) {
+  if (reads_.uses(connection)) return reads_.on_failure(why, now);
   if (!link_.uses(connection)) return;
   const leader_link::outcome next = link_.on_closed(why, now);
   if (next == leader_link::outcome::ended) {
     if (live_) end_calls(session_state::expired);  // what it holds is lost, and not given up
     return stop(session_state::closed);
   }
-  if (next == leader_link::outcome::refused && is_reopening_)
+  if (next == leader_link::outcome::refused && limits_waits_ && !live_)
     mailbox_.take_unsent().fail(mailbox_.last_refusal());
 }
 
 void session_lifecycle::on_tick(std::uint64_t now) {
   if (expire_if_overdue(now)) return;
   if (live_ && now >= live_->close_deadline_ms()) return stop(session_state::closed);
-  if (is_reopening_) mailbox_.refuse_overdue_calls(now);
+  if (limits_waits_ && !live_) mailbox_.refuse_overdue_calls(now);
   link_.on_tick(now, calls_since_ms());
   if (live_) return live_->resend_overdue(now);
   if (link_.is_attached() && now >= request_sent_ms_ + resend_after_ms) {
@@ -116,15 +123,24 @@ void session_lifecycle::on_events_handled(std::uint64_t now) {
 
 // Commands carry the session's id, so they stay in the mailbox until there is one.
 void session_lifecycle::take_calls(std::uint64_t now) {
-  if (!live_) return mailbox_.hold_calls(now);
-  for (auto& call : mailbox_.take_calls())
-    live_->add(std::move(call), now);
+  const auto is_read = [this](const session_call& call) {
+    return reads_.takes(call);
+  };
+  for (auto& call : live_ ? mailbox_.take_calls() : mailbox_.hold_calls(now, is_read)) {
+    if (is_read(call)) {
+      reads_.add(std::move(call), now);
+    } else {
+      live_->add(std::move(call), now);
+    }
+  }
 }
 
 void session_lifecycle::begin_close(std::uint64_t now) {
   if (!live_) return stop(session_state::closed);
   sometimes(probe::session_close_begins);
   take_calls(now);  // they came before
+  for (session_call& call : reads_.take_all())
+    live_->add(std::move(call), now);
   live_->begin_close(now);
 }
 
@@ -133,14 +149,16 @@ void session_lifecycle::give_up(std::uint64_t now) {
 }
 
 std::optional<std::uint64_t> session_lifecycle::finish_turn() {
-  mailbox_.offer_room(live_ ? live_->call_count() : 0, live_ ? live_->calls().bytes() : 0);
+  mailbox_.offer_room(
+      reads_.count() + (live_ ? live_->call_count() : 0),
+      reads_.bytes() + (live_ ? live_->calls().bytes() : 0));
   link_.flush();
-  const std::uint64_t link_ms = link_.deadline_ms(calls_since_ms());
+  const std::uint64_t link_ms = std::min(link_.deadline_ms(calls_since_ms()), reads_.deadline_ms());
   if (live_) return std::min(link_ms, live_->deadline_ms());
   if (mailbox_.is_over()) return std::nullopt;
   return std::min(
       {link_ms,
-       is_reopening_ ? mailbox_.held_deadline_ms() : no_deadline,
+       limits_waits_ ? mailbox_.held_deadline_ms() : no_deadline,
        link_.is_attached() ? request_sent_ms_ + resend_after_ms : no_deadline});
 }
 
@@ -206,7 +224,7 @@ void session_lifecycle::expire(std::uint64_t now) {
   end_calls(session_state::expired);
   if (mailbox_.is_closing()) return stop(session_state::closed);  // a listener has closed it
   sometimes(probe::session_reopened);
-  is_reopening_ = true;
+  is_reopening_ = limits_waits_ = true;
   mailbox_.set_state(session_state::connecting, session_id{});
   link_.on_session_expired(now);
   take_calls(now);
@@ -215,6 +233,7 @@ void session_lifecycle::expire(std::uint64_t now) {
 // Ends all calls made so far, the unsent ones too: a later call must not take effect where an
 // earlier one failed. Calls that listeners make on the new state are for the next session.
 void session_lifecycle::end_calls(session_state how) {
+  const session_mailbox::unsent_calls reads{reads_.take_all(), {}};
   const auto last = std::move(live_);
   // Before the state: a handle that got an answer after the end would wait for events for ever.
   if (last) last->complete_held();
@@ -223,6 +242,7 @@ void session_lifecycle::end_calls(session_state how) {
   mailbox_.set_state(how, last ? last->id() : session_id{});
   const absl::Status why = absl::AbortedError(why_ended(how, refusal));
   if (last) last->fail_unanswered(why);
+  reads.fail(why);
   unsent.fail(why);
 }
 
@@ -230,6 +250,7 @@ void session_lifecycle::stop(session_state how) {
   end_calls(how);
   mailbox_.take_unsent().fail(session_has_ended());  // other threads may have called meanwhile
   link_.close();
+  reads_.close();
   mailbox_.confirm_close();
 }
 

@@ -8,6 +8,7 @@
 
 #include "actors/session/leader_link.hpp"
 #include "actors/session/live_session.hpp"
+#include "actors/session/member_reads.hpp"
 #include "actors/session/session_mailbox.hpp"
 
 namespace atomix::actors {
@@ -34,6 +35,7 @@ class session_lifecycle {
   void take_calls(std::uint64_t now);
   void begin_close(std::uint64_t now);
   void give_up(std::uint64_t now);
+  [[nodiscard]] member_reads& reads() { return reads_; }
   /// After each input: sends its requests. Returns when `on_tick` is due; none once it is over.
   [[nodiscard]] std::optional<std::uint64_t> finish_turn();
 
@@ -56,8 +58,10 @@ class session_lifecycle {
   std::uint64_t token_sent_ms_ = 0;  // for the first time
   std::uint64_t request_sent_ms_ = 0;
   // Calls wait for the first session as long as it takes, for later ones only for the timeout.
+  bool limits_waits_;
   bool is_reopening_ = false;
   std::unique_ptr<live_session> live_;
+  member_reads reads_;
 };
 
 }  // namespace atomix::actors

@@ -9,6 +9,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -53,6 +54,7 @@ void session_mailbox::add(session_call&& call, waker wake) {
     lock.unlock();
     return complete_call(call.done, ends ? ended : too_many_calls(options_));
   }
+  if (!call.is_query) ++commands_;
   calls_.push_back(std::move(call));
   calls_bytes_ = bytes;
   if (!std::exchange(is_woken_, true)) wake();
@@ -143,23 +145,38 @@ void session_mailbox::record_refusal(absl::Status why) {
 std::vector<session_call> session_mailbox::take_calls() {
   const std::lock_guard lock{mutex_};
   is_woken_ = false;
-  calls_bytes_ = 0;
+  calls_bytes_ = commands_ = 0;
   held_deadlines_ms_.clear();
   return std::exchange(calls_, {});
 }
 
 session_mailbox::unsent_calls session_mailbox::take_unsent() {
   const std::lock_guard lock{mutex_};
-  calls_bytes_ = 0;
+  calls_bytes_ = commands_ = 0;
   held_deadlines_ms_.clear();
   return {std::exchange(calls_, {}), std::exchange(waiting_for_room_, {})};
 }
 
-void session_mailbox::hold_calls(std::uint64_t now) {
+bool session_mailbox::has_commands() const {
+  const std::lock_guard lock{mutex_};
+  return commands_ != 0;
+}
+
+std::vector<session_call> session_mailbox::hold_calls(
+    std::uint64_t now, const call_filter& passes) {
   const std::lock_guard lock{mutex_};
   ATOMIX_CHECK(held_deadlines_ms_.size() <= calls_.size(), "held calls are in the mailbox");
   is_woken_ = false;
+  const auto first = calls_.begin() + static_cast<std::ptrdiff_t>(held_deadlines_ms_.size());
+  const auto end = std::stable_partition(first, calls_.end(), [&](const session_call& call) {
+    return !passes || !passes(call) || (commands_ != 0 && call.level != consistency::local);
+  });
+  std::vector passed(std::make_move_iterator(end), std::make_move_iterator(calls_.end()));
+  calls_.erase(end, calls_.end());
+  for (const session_call& call : passed)
+    calls_bytes_ -= call.bytes();
   held_deadlines_ms_.resize(calls_.size(), now + options_.timeout_ms);
+  return passed;
 }
 
 std::uint64_t session_mailbox::held_deadline_ms() const {
@@ -173,8 +190,10 @@ void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
   const auto end = calls_.begin() + static_cast<std::ptrdiff_t>(count);
   const std::vector overdue(std::make_move_iterator(calls_.begin()), std::make_move_iterator(end));
   calls_.erase(calls_.begin(), end);
-  for (const auto& call : overdue)
+  for (const auto& call : overdue) {
     calls_bytes_ -= call.bytes();
+    if (!call.is_query) --commands_;
+  }
   lock.unlock();
   for (const auto& call : overdue) {
     complete_call(
@@ -232,6 +251,7 @@ void session_mailbox::set_state(session_state next, session_id id) {
     dropped.swap(listeners_);
   }
   lock.unlock();
+  if (is_over()) cluster_->close(session_has_ended());
   for (const auto& each : watchers)
     each->notify(version, next, options_.notices.get());
 }

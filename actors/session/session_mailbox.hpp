@@ -2,6 +2,7 @@
 /// \file What the actor of a session and the threads of its users share.
 #pragma once
 
+#include "actors/session/cluster_tracker.hpp"
 #include "actors/session/session_options.hpp"
 
 #include "net/address.hpp"
@@ -33,6 +34,7 @@ struct session_call {
 class session_mailbox {
  public:
   using waker = absl::FunctionRef<void()>;
+  using call_filter = std::function<bool(const session_call&)>;
   using room_listener = std::function<void(const absl::Status&)>;
 
   /// Calls that have not left this client.
@@ -44,6 +46,7 @@ class session_mailbox {
 
   explicit session_mailbox(session_options options) : options_(std::move(options)) {}
   [[nodiscard]] const session_options& options() const { return options_; }
+  [[nodiscard]] const std::shared_ptr<cluster_tracker>& cluster() const { return cluster_; }
 
   // For users: see `session`.
   /// Wakes the actor once for all calls until it takes them. Refuses calls beyond the limits.
@@ -61,8 +64,11 @@ class session_mailbox {
   // For the actor.
   [[nodiscard]] std::vector<session_call> take_calls();
   [[nodiscard]] unsent_calls take_unsent();
+  [[nodiscard]] bool has_commands() const;
   /// Leaves the calls here while no session is open, and notes when the new ones arrived.
-  void hold_calls(std::uint64_t now);
+  /// Returns the new queries for which `passes` is true instead, unless they must see a held
+  /// command.
+  std::vector<session_call> hold_calls(std::uint64_t now, const call_filter& passes = nullptr);
   /// When the oldest held call has waited for the session timeout.
   [[nodiscard]] std::uint64_t held_deadline_ms() const;
   void refuse_overdue_calls(std::uint64_t now);
@@ -85,9 +91,12 @@ class session_mailbox {
   [[nodiscard]] bool is_over_locked() const;
 
   const session_options options_;
+  const std::shared_ptr<cluster_tracker> cluster_ =
+      std::make_shared<cluster_tracker>(options_.callbacks);
   mutable std::mutex mutex_;  // guards what is below
   std::vector<session_call> calls_;
   std::size_t calls_bytes_ = 0;
+  std::size_t commands_ = 0;                      // among them
   std::vector<std::uint64_t> held_deadlines_ms_;  // of the first calls; ascending
   bool is_woken_ = false;
   std::vector<room_listener> waiting_for_room_;

@@ -2,6 +2,8 @@
 /// \file The settings of a session. All its times are milliseconds on the client's own clock.
 #pragma once
 
+#include "actors/base/own_replica.hpp"
+
 #include "net/address.hpp"
 #include "resources/handle/callback_queue.hpp"
 
@@ -10,6 +12,7 @@
 #include <functional>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +39,15 @@ struct session_options {
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run
   std::function<std::shared_ptr<callback_queue>()> new_thread;       ///< see `invoker`; null: none
   std::chrono::system_clock::time_point (*time_of_day)() = nullptr;  ///< likewise
+  std::optional<net::address> read_from =
+      {};  ///< the member that answers queries; none: the leader
+  /// Not null: that member is in this process. Atomic queries then go to the leader.
+  direct_reader own_replica = {};
+  std::shared_ptr<actor_lock> turn_lock = {};  ///< for `own_replica`
 };
+
+/// With `read_from`, a new client waits so long for a session before it reads without one.
+inline constexpr std::uint64_t first_session_ms = 1000;
 
 inline constexpr std::uint64_t no_deadline = std::numeric_limits<std::uint64_t>::max();
 /// A request without an answer is sent again after this time, even on a live connection: frames may

@@ -229,7 +229,9 @@ void update_members(snapshot_keeper_state& s, const roster& now) {
   s.parts.self = now.mine.id;
   s.snapshots_are_on = now.features.contains(feature_snapshots);
   s.others = now.members;
-  std::erase_if(s.others, [&](const auto& m) { return m.id.is_none() || m.id == s.parts.self; });
+  std::erase_if(s.others, [&](const auto& m) {
+    return m.id.is_none() || m.id == s.parts.self || m.kind == member_kind::reserve;
+  });
 }
 
 void on_roster(snapshots_self self, const roster& now) {

@@ -135,6 +135,14 @@ enum class bug : std::uint8_t {
   reader_claims_name,
   event_without_rule,
   denied_worker_keeps_task,
+  lease_without_margin,
+  readers_overtake_writer,
+  dead_party_counts,
+  follower_skips_read_index,
+  member_ignores_seen,
+  member_read_overtakes_event,
+  emptied_spare_votes,
+  voter_demoted_without_spare,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -17,6 +17,10 @@ std::string name_of_successor(node_id learner) {
   return "successor " + std::to_string(learner.value());
 }
 
+std::string name_of_spare(node_id learner) {
+  return "spare " + std::to_string(learner.value());
+}
+
 std::string prefix_of_offers(node_id member) {
   return offer_prefix + std::to_string(member.value()) + " ";
 }
@@ -26,6 +30,8 @@ std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
   if (!c.restored_at.is_none()) numbers[restored_at_name] = c.restored_at.value();
   for (const auto& [learner, voter] : c.successors)
     numbers[name_of_successor(learner)] = voter.value();
+  for (const auto& [learner, kind] : c.spares)
+    numbers[name_of_spare(learner)] = static_cast<std::uint64_t>(kind);
   for (const auto& [member, facts] : c.members) {
     for (const std::string& feature : facts.offers)
       numbers[prefix_of_offers(member) + feature] = 1;
@@ -168,6 +174,8 @@ class reader {
     for (const node_id learner : c.learners) {
       const node_id voter{take_number(c, name_of_successor(learner))};
       if (!voter.is_none()) c.successors[learner] = voter;
+      const std::uint64_t kind = take_number(c, name_of_spare(learner));
+      if (kind != 0) c.spares[learner] = member_kind_from(kind);
     }
   }
 
@@ -201,6 +209,12 @@ absl::StatusOr<configuration> decode_configuration(std::string_view bytes) {
     if (in.is_done()) return c;
   }
   return absl::DataLossError("An entry of the log does not hold a configuration.");
+}
+
+void make_spare(configuration& c, node_id member, member_kind kind) {
+  c.voters.erase(member);
+  c.learners.insert(member);
+  c.spares[member] = kind;
 }
 
 std::set<node_id> members_of(const configuration& c) {

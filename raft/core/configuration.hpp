@@ -12,7 +12,8 @@
 ///     count, node, value = varint                    ; 7 bits a byte, low bits first
 ///
 /// More fields are stored among the limits, so that older programs carry them along: "restored at",
-/// "successor N" for the learner with the decimal number N, and "offer N FEATURE" for member N.
+/// "successor N" and "spare N" for the learner with the decimal number N, and "offer N FEATURE" for
+/// member N.
 #pragma once
 
 #include "raft/core/entry.hpp"
@@ -29,6 +30,9 @@ namespace atomix::raft {
 
 /// Errors: data_loss – not the bytes of a configuration, or of a later version of this program.
 [[nodiscard]] absl::StatusOr<configuration> decode_configuration(std::string_view bytes);
+
+/// Requires: `kind` is not active.
+void make_spare(configuration& c, node_id member, member_kind kind);
 
 /// Voters of both halves, and learners.
 [[nodiscard]] std::set<node_id> members_of(const configuration& c);

@@ -264,7 +264,12 @@ std::map<node_id, peer_status> core::peers() const {
   if (l == nullptr) return found;
   for (const auto& [id, p] : l->peers) {
     const bool is_active = !p.is_lost && l->ticks - p.heard_tick < s.options.election_ticks;
-    found[id] = {p.match(), is_active, p.inflight_bytes()};
+    found[id] = {
+        p.match(),
+        is_active,
+        p.inflight_bytes(),
+        (l->ticks - p.heard_tick) * s.options.tick_ms,
+        !l->caught_up.is_none() && p.match() >= l->caught_up};
   }
   return found;
 }

@@ -77,8 +77,10 @@ void core::state::keep_members() {
   auto& l = *leading();
   const std::set<node_id> members = members_of(active());
   std::erase_if(l.peers, [&](const auto& peer) { return !members.contains(peer.first); });
-  for (auto& [id, p] : l.peers)
+  for (auto& [id, p] : l.peers) {
     p.learns = !is_voter(active(), id);
+    p.is_reserve = p.learns && active().kind_of(id) == member_kind::reserve;
+  }
 }
 
 /// Those that are new are sent `next` first.
@@ -163,14 +165,15 @@ void core::state::complete_change() {
 
 /// Learners that lack no more than what a heartbeat period brought.
 void core::state::promote_learners() {
-  if (active().learners.empty()) return;  // each commit comes here, and the copy below is dear
+  // Each commit comes here, and the copy below is expensive.
+  if (active().learners.size() == active().spares.size()) return;
   const auto& l = *leading();
   configuration next = active();
   for (const node_id id : active().learners) {
     const auto peer = l.peers.find(id);
     const bool ready =
         peer != l.peers.end() && !l.caught_up.is_none() && peer->second.match() >= l.caught_up;
-    if (!ready) continue;
+    if (!ready || next.spares.contains(id)) continue;
     next.learners.erase(id);
     next.voters.insert(id);
     if (const auto replaced = next.successors.extract(id)) {

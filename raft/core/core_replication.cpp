@@ -165,6 +165,7 @@ void core::state::replicate_to_all() {
 
 /// The last entry that may be sent there.
 index_t core::state::end_for(const progress& p) const {
+  if (p.is_reserve) return {};
   return p.learns ? commit : log.last().index;
 }
 

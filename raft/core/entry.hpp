@@ -3,6 +3,7 @@
 #pragma once
 
 #include "raft/base/ids.hpp"
+#include "raft/base/member_kind.hpp"
 #include "raft/base/shared_bytes.hpp"
 
 #include <compare>
@@ -66,6 +67,13 @@ struct configuration {
   std::set<std::string> features;               ///< that are on: all members have them
   std::map<std::string, std::uint64_t> limits;  ///< that change what entries mean
   index_t restored_at;  ///< where the log began after a restore or recovery; none: there was none
+  /// Learners that never become voters by themselves: passive or reserve. Needs `cluster`.
+  std::map<node_id, member_kind> spares = {};
+
+  [[nodiscard]] member_kind kind_of(node_id member) const {
+    const auto found = spares.find(member);
+    return found == spares.end() ? member_kind::active : found->second;
+  }
   friend bool operator==(const configuration&, const configuration&) = default;
 };
 

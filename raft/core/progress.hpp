@@ -60,6 +60,7 @@ class progress {
   std::uint64_t round = 0;       ///< the last read round that the follower confirmed
   bool is_lost = false;          ///< its connection has ended since it was last heard
   bool learns = false;           ///< without a vote: it is sent what is committed, and no more
+  bool is_reserve = false;       ///< it is sent only heartbeats
 
  private:
   struct flight {

@@ -18,7 +18,7 @@ void tell_denial(
 
 }  // namespace
 
-future<void> handle::remove() const {
+future<void> handle::destroy() const {
   // An empty operation deletes the resource, whatever its machine.
   return command<void>({}, [](const absl::StatusOr<outcome>& reply) { return reply.status(); });
 }

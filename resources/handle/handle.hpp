@@ -37,7 +37,9 @@ class handle {
 
   /// Deletes the replicated state, with its listeners: they get events for what is removed, then
   /// `on_deleted`. Calls that wait end. The next use, by any client, starts afresh.
-  [[nodiscard]] future<void> remove() const;
+  [[nodiscard]] future<void> destroy() const;
+  /// The same as `destroy`.
+  [[nodiscard]] future<void> remove() const { return destroy(); }
 
   /// Ready when all other clients have handled the events of what this client has changed until
   /// now, in any resource: their listeners have returned. A client that is out of reach is waited

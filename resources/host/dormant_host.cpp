@@ -14,6 +14,7 @@ class dormant_host final : public machine_host {
   dormant_host(const dormant_kind& kind, std::string_view saved)
       : kind_(&kind), saved_(absl::string_view{saved.data(), saved.size()}) {}
 
+  [[nodiscard]] bool is_dormant() const override { return true; }
   [[nodiscard]] std::unique_ptr<machine_host> awake() const override {
     std::unique_ptr<machine_host> host = kind_->make();
     const bool is_loaded = host->load(std::string{saved_});

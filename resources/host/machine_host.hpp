@@ -144,7 +144,8 @@ class machine_host {
   }
   /// A smaller host with the same state, which runs no batches. Null: there is none.
   [[nodiscard]] virtual std::shared_ptr<machine_host> dormant() const { return nullptr; }
-  /// The reverse. Null: this host is not dormant.
+  [[nodiscard]] virtual bool is_dormant() const { return false; }
+  /// The reverse of `dormant`. Null: this host is not dormant.
   [[nodiscard]] virtual std::unique_ptr<machine_host> awake() const { return nullptr; }
   /// See `has_holder`.
   [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }

@@ -292,6 +292,11 @@ std::uint64_t session_table::last_sequence(session_id id) const {
   return s == nullptr ? 0 : s->last_sequence;
 }
 
+std::uint64_t session_table::events_published(session_id id) const {
+  const session* s = find(id);
+  return s == nullptr ? 0 : s->events_published;
+}
+
 std::vector<session_event> session_table::events_after(session_id id, std::uint64_t number) const {
   const session* s = find(id);
   if (s == nullptr || s->events.empty()) return {};

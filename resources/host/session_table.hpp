@@ -164,6 +164,8 @@ class session_table {
   [[nodiscard]] bool is_overdue(session_id id) const;
   /// Last command applied; 0 for none or no such session.
   [[nodiscard]] std::uint64_t last_sequence(session_id id) const;
+  /// The number of the last event, acknowledged or not; 0 for none or no such session.
+  [[nodiscard]] std::uint64_t events_published(session_id id) const;
   /// Events after `number` that are not acknowledged, in order.
   [[nodiscard]] std::vector<session_event> events_after(session_id id, std::uint64_t number) const;
   /// Sessions with events that are not acknowledged, and the number of the last one of each. After

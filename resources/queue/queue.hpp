@@ -28,7 +28,11 @@ class queue : public queue_base {
   using event = queue_event<T>;
   using listener = std::function<void(const event&)>;
   using maybe = std::optional<T>;
-  using handle::remove;  // of the whole resource
+  [[deprecated(
+      "this deletes the whole queue: use destroy(), or poll() for the head")]] [[nodiscard]] future<void>
+  remove() const {
+    return destroy();
+  }
 
   queue(const std::shared_ptr<invoker>& session, const std::string& name)
       : queue_base(session, name) {}

@@ -55,8 +55,10 @@ std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   client_state& m = *clients_[i];
   m.actor_world.seed = m.box.chance().next();
   ++m.sessions;
-  auto session =
-      actors::start_session(m.box.system(), m.actor_world, session_options(m.sessions == 1));
+  actors::session_options options = session_options(m.sessions == 1);
+  if (i < 64 && ((options_.member_readers >> i) & 1U) != 0)
+    options.read_from = servers_[i % servers_.size()].address;
+  auto session = actors::start_session(m.box.system(), m.actor_world, options);
   m.newest = session;
   return session;
 }

@@ -29,6 +29,7 @@ std::set<std::string> newest_features() {
       actors::feature_of_version("lock", 1),
       actors::feature_deletion_notices,
       actors::feature_keep_alives,
+      actors::feature_kinds,
       actors::feature_snapshots,
       actors::feature_successors};
 }

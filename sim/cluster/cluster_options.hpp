@@ -16,7 +16,7 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
-inline constexpr std::uint64_t scripted_drills = 11;
+inline constexpr std::uint64_t scripted_drills = 13;
 
 /// When the operator finishes an upgrade. The numbers are in scenario files.
 inline constexpr std::uint64_t finish_soon = 0;
@@ -65,14 +65,15 @@ struct cluster_options {
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
   std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
-  std::uint64_t access_rules = 0;              ///< not 0: TLS, and see `rule_administrator`
-  std::uint64_t storage_steps = 0;             ///< of the storage drill. 0: there is none
-  std::uint64_t core_rounds = 0;               ///< of the core drill. 0: there is none
-  std::uint64_t scripted_drill = 0;            ///< see `run_scripted_drill`. 0: there is none
-  std::uint64_t starts_until_cut = 0;          ///< one start in so many loses power. 0: none
-  sim_duration grain = 1;                      ///< time passes in steps of so much
-  sim_duration step = 0;                       ///< what a step of an actor takes, about
-  bool disks_lie = false;                      ///< for tests of the checks, see `disk_manner::lies`
+  std::uint64_t member_readers = 0;  ///< bits: these clients read at a replica, each at another one
+  std::uint64_t access_rules = 0;    ///< not 0: TLS, and see `rule_administrator`
+  std::uint64_t storage_steps = 0;   ///< of the storage drill. 0: there is none
+  std::uint64_t core_rounds = 0;     ///< of the core drill. 0: there is none
+  std::uint64_t scripted_drill = 0;  ///< see `run_scripted_drill`. 0: there is none
+  std::uint64_t starts_until_cut = 0;  ///< one start in so many loses power. 0: none
+  sim_duration grain = 1;              ///< time passes in steps of so much
+  sim_duration step = 0;               ///< what a step of an actor takes, about
+  bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
 
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }

@@ -140,7 +140,9 @@ class core_drill {
     raft::configuration next = leader.core()->members();
     const auto place = static_cast<std::ptrdiff_t>(chance_.below(next.voters.size()));
     const node_id voter = *std::next(next.voters.begin(), place);
-    if (next.voters.size() > 3 && next.learners.empty() && chance_.chance(1, 2)) {
+    if (has_spares_ && next.successors.empty() && chance_.chance(2, 3)) {
+      change_kind(next, voter);
+    } else if (next.voters.size() > 3 && next.learners.empty() && chance_.chance(1, 2)) {
       next.voters.erase(voter);
     } else if (nodes_.size() < nodes_max && next.learners.empty()) {
       const node_id newcomer = add_node({});
@@ -150,6 +152,18 @@ class core_drill {
       next.limits["changes"] = ++requests_;
     }
     leader.step(raft::reconfigure{std::move(next)});
+  }
+
+  void change_kind(raft::configuration& c, node_id voter) {
+    const member_kind kind = member_kind_from(chance_.between(1, 2));
+    if (c.spares.empty()) return c.voters.size() > 1 ? raft::make_spare(c, voter, kind) : void();
+    const node_id spare = c.spares.begin()->first;
+    if (chance_.chance(1, 3)) return raft::make_spare(c, spare, kind);
+    c.spares.erase(spare);
+    if (chance_.chance(1, 2)) return;
+    c.learners.erase(spare);
+    c.voters.insert(spare);
+    raft::make_spare(c, voter, kind);
   }
 
   void play_round() {
@@ -195,6 +209,7 @@ class core_drill {
     if (leader == nodes_.end() || !leader->core()->is_settled()) return false;
     const index_t last = leader->core()->view().last.index;
     return std::ranges::all_of(raft::members_of(leader->core()->members()), [&](node_id id) {
+      if (leader->core()->members().kind_of(id) == member_kind::reserve) return true;
       const raft::core* const member = node_of(id).core();
       return member != nullptr && member->view().commit >= last;
     });
@@ -213,6 +228,7 @@ class core_drill {
   prng chance_;
   const std::uint64_t calm_rounds_ = std::uint64_t{4} << chance_.below(3);
   const std::uint64_t hops_between_snapshots_ = std::uint64_t{4} << chance_.below(6);
+  const bool has_spares_ = prng{chance_}.fork().chance(1, 3);
   raft::options timing_;
   world world_{0};  // only for findings and the trace
   findings found_{world_};

@@ -23,29 +23,6 @@ namespace {
 using std::chrono::milliseconds;
 using steady = std::chrono::steady_clock;
 
-// Addresses that nobody listens at now. All are taken before the first is given back, so that they
-// differ.
-absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count) {
-  std::vector<int> sockets;
-  std::vector<std::string> found;
-  for (std::size_t i = 0; i < count; ++i) {
-    const int one = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockets.push_back(one);
-    sockaddr_in at{};
-    at.sin_family = AF_INET;
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof at;
-    auto* const raw = reinterpret_cast<sockaddr*>(&at);
-    if (one < 0 || ::bind(one, raw, size) != 0 || ::getsockname(one, raw, &size) != 0) break;
-    found.push_back(absl::StrCat("127.0.0.1:", ntohs(at.sin_port)));
-  }
-  const int error = errno;
-  for (const int one : sockets)
-    ::close(one);
-  if (found.size() < count) return absl::ErrnoToStatus(error, "No free port on 127.0.0.1");
-  return found;
-}
-
 absl::StatusOr<std::string> temporary_directory() {
   std::string path = std::filesystem::current_path() / "atomix-local-XXXXXX";
   if (::mkdtemp(path.data()) == nullptr)
@@ -72,6 +49,28 @@ void end_process(process_launcher& by, pid_t pid) {
 }
 
 }  // namespace
+
+// All are taken before the first is given back, so that they differ.
+absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count) {
+  std::vector<int> sockets;
+  std::vector<std::string> found;
+  for (std::size_t i = 0; i < count; ++i) {
+    const int one = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    sockets.push_back(one);
+    sockaddr_in at{};
+    at.sin_family = AF_INET;
+    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof at;
+    auto* const raw = reinterpret_cast<sockaddr*>(&at);
+    if (one < 0 || ::bind(one, raw, size) != 0 || ::getsockname(one, raw, &size) != 0) break;
+    found.push_back(absl::StrCat("127.0.0.1:", ntohs(at.sin_port)));
+  }
+  const int error = errno;
+  for (const int one : sockets)
+    ::close(one);
+  if (found.size() < count) return absl::ErrnoToStatus(error, "No free port on 127.0.0.1");
+  return found;
+}
 
 absl::StatusOr<std::unique_ptr<local_cluster>> local_cluster::start(
     const local_cluster_options& options) {

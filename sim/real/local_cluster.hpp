@@ -29,6 +29,9 @@ struct local_cluster_options {
   std::vector<std::string> fronts;
 };
 
+/// Addresses on loopback that nobody listens at now.
+[[nodiscard]] absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count);
+
 class local_cluster {
  public:
   /// Starts the servers on free ports; does not wait for a leader. Data of an earlier run are

@@ -98,6 +98,8 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "hands leadership over to " + r.transfer_leadership().to();
     case wire::Request::kFinishUpgrade:
       return "finishes the upgrade";
+    case wire::Request::kSetKind:
+      return "sets the kind of " + r.set_kind().name();
     case wire::Request::kSetQuota:
       return "sets the quota";
     case wire::Request::kRemoveMember:
@@ -157,6 +159,8 @@ std::string response_words(const wire::Response& r) {
       return "pong";
     case wire::Response::kUpgradeFinished:
       return "upgrade finished" + failed(r.upgrade_finished().code());
+    case wire::Response::kKindSet:
+      return "kind set" + failed(r.kind_set().code());
     case wire::Response::kQuotaSet:
       return "quota set" + failed(r.quota_set().code());
     case wire::Response::kMemberRemoved:
@@ -205,6 +209,10 @@ std::string frame_words(const net::frame& f, const more_words& more) {
       return "part of a snapshot";
     case net::frame_type::state_hashes:
       return "hashes of a slice of its state";
+    case net::frame_type::members:
+      return "list of members";
+    case net::frame_type::read_index:
+      return "read index";
     case net::frame_type::room:
       return "room on its disk";
     case net::frame_type::direct_request:

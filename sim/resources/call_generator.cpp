@@ -22,7 +22,7 @@ void call_generator::read_outcome() {
 }
 
 void call_generator::remove() {
-  expected_call{by(), monitor(), {}}.from(untyped().remove());
+  expected_call{by(), monitor(), {}}.from(untyped().destroy());
 }
 
 void call_generator::wait_for_events() {

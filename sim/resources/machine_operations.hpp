@@ -132,6 +132,8 @@ class specification_of : public specification {
   friend Self;
   template <class, class, class, class, checker_model>
   friend class specification_with_listeners;
+  template <class, class>
+  friend class specified_requests;
   specification_of() = default;
 
   template <class Message>

@@ -110,7 +110,8 @@ class specification {
     return with(reply);
   }
 
-  /// Temporary resources came with version 1 of their types.
+  void make_temporary() { is_temporary_ = true; }
+  /// For the types that got temporary resources with their version 1.
   void make_temporary_if(bool is_asked) { is_temporary_ |= is_asked && version() >= 1; }
   template <class Answer>
   [[nodiscard]] specified_answer prune() {

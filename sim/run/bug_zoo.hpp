@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The catalogue of bugs that the simulator has to find, most seen in other systems. Those
-/// that can be planted stand as one condition where the bug would live (`raft/base/planted.hpp`).
+/// \file The catalogue of bugs that the simulator has to find, most seen in other systems. Each
+/// stands as one condition where the bug would live (`raft/base/planted.hpp`).
 #pragma once
 
 #include "raft/base/planted.hpp"
@@ -11,13 +11,12 @@
 namespace atomix::sim {
 
 struct zoo_entry {
-  std::string_view id;        ///< "M05"
-  bug planted = bug::none;    ///< none: cannot be planted yet
+  std::string_view id;  ///< "M05"
+  bug planted = bug::none;
   unsigned level = 1;         ///< 1 easy to 4 rare
   std::string_view name;      ///< "old-term-counted"
   std::string_view sentence;  ///< what is wrong
   std::string_view seen;      ///< where
-  std::string_view pending;   ///< what must be built first; empty: can be planted
 };
 
 [[nodiscard]] std::span<const zoo_entry> bug_zoo();

@@ -55,6 +55,7 @@ void each_knob(Options& o, Visit visit) {
   visit("compared_bytes", o.compared_bytes);
   visit("machine_thread", o.machine_thread);
   visit("access_rules", o.access_rules);
+  visit("member_readers", o.member_readers);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

@@ -72,6 +72,7 @@ constexpr number_field number_fields[] = {
     {"compared_bytes", 1, 4U << 20U, may_be_absent},
     {"machine_thread", 0, 1, may_be_absent},
     {"access_rules", 0, shared_certificate, may_be_absent},
+    {"member_readers", 0, 511, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},

@@ -1,5 +1,5 @@
 # Documents whose commands are executed.
-foreach(page README docs/operations docs/backups)
+foreach(page README docs/operations docs/backups docs/member_kinds)
   cmake_path(GET page FILENAME name)
   string(TOLOWER "${name}" name)
   add_test(NAME docs.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/run_readme.py" "${PROJECT_SOURCE_DIR}/${page}.md"

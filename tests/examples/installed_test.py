@@ -29,6 +29,7 @@ ROUNDS = 3
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
 from cluster import Process, call, free_ports, until  # noqa: E402
+import embedded_cases  # noqa: E402
 import semaphore_cases  # noqa: E402
 
 
@@ -47,7 +48,7 @@ def setUpModule():
     write_documented_project()
     # All of examples/ but bank_test: that is built as the document says.
     builds = [(os.path.join(SOURCE, "examples"), EXAMPLES, "leader_election", "distributed_value", "distributed_lock",
-               "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank"),
+               "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank", "embedded_replica"),
               (os.path.join(SOURCE, "examples", "semaphore"), semaphore_cases.BUILT, "all"),
               (os.path.join(SOURCE, "examples", "scheduler"), SCHEDULER, "all"),
               (DOCUMENTED, os.path.join(DOCUMENTED, "build"), "all"),
@@ -231,6 +232,10 @@ class Examples(unittest.TestCase):
 
 class Semaphore(semaphore_cases.Semaphore):
     """In this module, so that setUpModule runs first."""
+
+
+class Embedded(embedded_cases.Embedded):
+    program = os.path.join(EXAMPLES, "embedded_replica")
 
 
 class Scheduler(unittest.TestCase):

@@ -2,6 +2,8 @@
 // A command line, one argument a line, for a program with options of every kind that ours has.
 #include "tools/cli/arguments.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <absl/strings/str_split.h>
 
 #include <chrono>
@@ -9,7 +11,6 @@
 #include <vector>
 
 #include "tests/fuzz/target.hpp"
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/strict_arguments.hpp"
 
 namespace {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Numbers, durations and sizes, as users write them.
-#include "tools/cli/quantities.hpp"
+#include "actors/config/quantities.hpp"
 
 #include "tests/fuzz/target.hpp"
 
 namespace {
 
-using namespace atomix::tools;
+using namespace atomix;
 
 // A double holds every whole number up to here, and no user means more.
 constexpr std::uint64_t exact_max = std::uint64_t{1} << 53U;
@@ -15,7 +15,7 @@ void check_duration(const absl::StatusOr<std::chrono::milliseconds>& duration) {
   if (!duration.ok()) return;
   ATOMIX_CHECK(duration->count() >= 0, "no duration is negative");
   if (static_cast<std::uint64_t>(duration->count()) > exact_max) return;
-  const auto again = parse_duration(to_text(*duration));
+  const auto again = parse_duration(format_duration(*duration));
   ATOMIX_CHECK(again.ok() && *again == *duration, "a duration that is printed can be read");
 }
 

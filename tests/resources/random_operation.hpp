@@ -87,7 +87,7 @@ struct typed_tests<type_list<Machines...>> {
 struct machine_names {
   template <class Machine>
   static std::string GetName(int /*position*/) {  // NOLINT(readability-identifier-naming)
-    return std::string(Machine::type_name);
+    return std::string(Machine::type_name.substr(Machine::type_name.find('.') + 1));
   }
 };
 

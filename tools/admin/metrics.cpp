@@ -123,6 +123,8 @@ void add_clients(exposition& out, const member_status& s) {
   out.metric("atomix_resources", "Resources of the cluster.").is(s.resources);
   out.metric("atomix_client_connections", "Clients connected here.").is(s.local.connections);
   out.metric("atomix_denied_total", "Requests that access rules refused.").is(s.local.denied);
+  out.metric("atomix_member_reads_total", "Queries answered for clients that chose this member.")
+      .is(s.local.member_reads);
   out.metric("atomix_queue_used", "Level of a bounded queue; the fullest one of its kind.");
   for (const queue_level& q : s.local.queues)
     out.is(q.used, label("queue", q.name));

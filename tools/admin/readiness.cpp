@@ -68,13 +68,16 @@ std::vector<readiness_check> check_readiness(
   if (!own.ok()) return checks;
   const member_status::peer* const entry = actors::entry_of(*own, *own);
   const bool votes = entry != nullptr && !entry->learns && own->role != "learner";
-  checks.push_back({"voter", votes ? "" : "this member has no vote yet"});
+  const member_kind kind = entry == nullptr ? member_kind::active : entry->kind;
+  if (kind == member_kind::active)
+    checks.push_back({"voter", votes ? "" : "this member has no vote yet"});
   const member_status* const leader = leader_in(found.answers);
   checks.push_back({"leader", leader == nullptr ? why_no_leader(found.answers, *own) : ""});
   if (leader == nullptr) return checks;
   const std::uint64_t lag = leader->commit - std::min(leader->commit, own->applied);
+  const bool has_caught_up = lag <= lag_max || kind == member_kind::reserve;
   checks.push_back(
-      {"caught_up", lag <= lag_max ? "" : absl::StrCat(lag, " entries are not applied")});
+      {"caught_up", has_caught_up ? "" : absl::StrCat(lag, " entries are not applied")});
   add_findings(found.health, checks);
   return checks;
 }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix bench write|read|mixed|type|snapshot|failover`
+// `atomix bench write|read|mixed|type|snapshot|embedded|failover`
+#include "actors/config/quantities.hpp"
 #include "sim/real/local_cluster.hpp"
 
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
 
+#include "tools/bench/embedded.hpp"
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/members.hpp"
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/server_launcher.hpp"
 #include "tools/cli/strict_arguments.hpp"
 
@@ -150,6 +151,21 @@ int run_failover(arguments& a) {
   return exit_ok;
 }
 
+int run_embedded(arguments& a) {
+  if (a.local.members == 0) a.local.members = 3;
+  a.load.outstanding = 1;
+  const auto cluster = start_local_cluster(a);
+  if (!cluster.ok()) return fail(cluster.status());
+  const auto leader = (*cluster)->wait_until_in_sync(milliseconds{20'000});
+  if (!leader.ok()) return fail(leader.status());
+  for (const bool own_reads : {false, true}) {
+    const auto result = measure_embedded_reads((*cluster)->servers(), own_reads, a.load.time);
+    if (!result.ok()) return fail(result.status());
+    print_one(a.output, report_of(own_reads ? "own_read" : "leader_read", a, *result));
+  }
+  return exit_ok;
+}
+
 void add_local(CLI::App& command, arguments& a) {
   command
       .add_option(
@@ -246,6 +262,16 @@ void add_type(CLI::App& noun, int& exit_code) {
   });
 }
 
+void add_embedded(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<arguments>();
+  CLI::App& command = *noun.add_subcommand(
+      "embedded",
+      "Sequential reads of a replica in this process: through the leader, then by itself");
+  add_local(command, *a);
+  add_duration(command, "--time", a->load.time, "How long to measure each");
+  command.callback([a, &exit_code] { exit_code = run_embedded(*a); });
+}
+
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
@@ -256,6 +282,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_load_of(noun, exit_code, "mixed", "Half writes, half reads", load_kind::mixed);
   add_type(noun, exit_code);
   add_snapshot(noun, exit_code);
+  add_embedded(noun, exit_code);
   const auto a = std::make_shared<arguments>();
   CLI::App* failover = noun.add_subcommand(
       "failover", "Kill or stop the leader of a local cluster; time until writes succeed again");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/bench/failover.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include "resources/counter/counter.hpp"
 
 #include "raft/base/prng.hpp"
@@ -9,8 +11,6 @@
 
 #include <csignal>
 #include <thread>
-
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools {
 namespace {

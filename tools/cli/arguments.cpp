@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/arguments.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include "net/address.hpp"
 
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/strict_arguments.hpp"
 
 namespace atomix::tools {
@@ -24,9 +25,9 @@ CLI::Option* add_duration(
     const std::string& description) {
   CLI::Option* option = app.add_option_function<std::string>(
       flag, [&into](const std::string& text) { into = parse_duration(text).value(); }, description);
-  return option->type_name("DURATION")->default_str(to_text(into))->check([](const std::string& t) {
-    return complaint_of(parse_duration(t));
-  });
+  return option->type_name("DURATION")
+      ->default_str(format_duration(into))
+      ->check([](const std::string& t) { return complaint_of(parse_duration(t)); });
 }
 
 CLI::Option* add_size(
@@ -100,6 +101,15 @@ void add_consistency(CLI::App& app, consistency& into) {
        {"local", consistency::local}},
       "Consistency of the answer: atomic, sequential or local")
       ->type_name("LEVEL");
+}
+
+CLI::Option* add_kind(CLI::App& app, const std::string& name, member_kind& into) {
+  std::vector<std::pair<std::string, member_kind>> kinds;
+  for (const auto kind : {member_kind::active, member_kind::passive, member_kind::reserve})
+    kinds.emplace_back(to_string(kind), kind);
+  const char* const help =
+      "active: votes; passive: has all data and serves reads; reserve: only waits";
+  return add_choice(app, name, into, kinds, help)->type_name("KIND");
 }
 
 void add_ttl(CLI::App& app, std::chrono::milliseconds& into) {

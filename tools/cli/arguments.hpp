@@ -42,6 +42,7 @@ void add_request_options(
 void add_tls(CLI::App& app, tls_options& into);
 /// `--consistency atomic|sequential|local`.
 void add_consistency(CLI::App& app, consistency& into);
+CLI::Option* add_kind(CLI::App& app, const std::string& name, member_kind& into);
 /// `--ttl DURATION`.
 void add_ttl(CLI::App& app, std::chrono::milliseconds& into);
 

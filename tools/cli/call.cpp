@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/call.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <future>
-
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -41,6 +41,7 @@ absl::StatusOr<client> open_client(const call_arguments& a) {
   options.servers = split_list(a.servers);
   options.cluster = a.cluster;
   options.tls = a.tls;
+  options.read_from = a.read_from;
   options.connect_timeout = a.timeout;
   options.session_timeout = a.session_timeout;
   options.end_if_refused = true;
@@ -87,7 +88,7 @@ int with_client(
 absl::Status no_answer(std::chrono::milliseconds waited) {
   return unknown_outcome(absl::DeadlineExceededError(absl::StrCat(
       "No answer within ",
-      to_text(waited),
+      format_duration(waited),
       ". Is a majority of the members up (`atomix status`)? A longer --timeout waits longer.")));
 }
 

@@ -31,6 +31,7 @@ struct call_arguments {
   output_format output = output_format::table;
   std::string name;          ///< of the resource
   int failed = exit_failed;  ///< exit code of a failed call; `exit_no_answer` where 1 means "no"
+  std::string read_from;     ///< see `client_options`
 };
 
 /// Opens a session as the arguments say.

@@ -15,8 +15,8 @@ bool needs_mark(std::string_view argument) {
 }
 
 bool runs_command(std::string_view noun, std::string_view verb) {
-  return (noun == "lock" && verb == "run") || (noun == "group" && verb == "join")
-         || (noun == "tasks" && verb == "work") || (noun == "bus" && verb == "serve");
+  return verb == "run" || (noun == "group" && verb == "join") || (noun == "tasks" && verb == "work")
+         || (noun == "bus" && verb == "serve");
 }
 
 }  // namespace

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/members.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <algorithm>
 #include <future>
 #include <set>
 #include <thread>
 #include <utility>
-
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -146,7 +146,7 @@ field::datum lag_of(const member_status& member, const member_status* leader) {
   if (leader == nullptr || !actors::is_same_cluster(member, *leader)) return {};
   if (member.id == leader->id) return std::uint64_t{0};
   const member_status::peer* const entry = actors::entry_of(member, *leader);
-  if (entry == nullptr) return {};
+  if (entry == nullptr || entry->kind == member_kind::reserve) return {};
   return leader->last - std::min(leader->last, entry->match);
 }
 

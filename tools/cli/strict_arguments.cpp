@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/strict_arguments.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 
@@ -8,8 +10,6 @@
 #include <cctype>
 #include <numeric>
 #include <string_view>
-
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools {
 namespace {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix member list` and `atomix member remove NAME`. A server joins by itself: `atomix server
-// --join`.
+// `atomix member list|remove|set`. A server joins by itself: `atomix server --join`.
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -16,12 +16,18 @@ namespace {
 const char* role_of(const member_status::peer& member, const member_status& leader) {
   if (actors::is_entry_of(member, leader)) return "leader";
   if (!member.active) return "unreachable";
+  if (member.kind != member_kind::active) return "spare";
   return member.learns ? "learner" : "follower";
 }
 
 int list(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls);
   if (!leader.ok()) return fail(leader.status());
+  // Scripts from before there were kinds expect three columns.
+  const bool shows_kinds = std::ranges::any_of(
+      leader->status.members, [](const auto& m) { return m.kind != member_kind::active; });
+  std::vector<std::string> columns{"name", "address", "role"};
+  if (shows_kinds) columns.emplace_back("kind");
   std::vector<record> lines;
   lines.reserve(leader->status.members.size());
   for (const member_status::peer& member : leader->status.members) {
@@ -29,8 +35,10 @@ int list(const call_arguments& a) {
         {{"name", member.name},
          {"address", unless_empty(member.address)},
          {"role", std::string(role_of(member, leader->status))}});
+    if (shows_kinds || a.output == output_format::json)
+      lines.back().push_back({"kind", std::string{to_string(member.kind)}});
   }
-  print_table(a.output, {"name", "address", "role"}, lines);
+  print_table(a.output, columns, lines);
   return exit_ok;
 }
 
@@ -57,6 +65,23 @@ int remove(const call_arguments& a) {
   return exit_ok;
 }
 
+struct kind_arguments : call_arguments {
+  member_kind kind = member_kind::active;
+};
+
+int set_kind(const kind_arguments& a) {
+  const absl::Status outcome = retry_for(a.timeout, [&a] {
+    const auto leader = find_leader(a.servers, a.timeout, a.tls);
+    if (!leader.ok()) return leader.status();
+    return client::set_member_kind(leader->endpoint, a.name, a.kind, a.timeout, a.tls);
+  });
+  if (absl::IsDeadlineExceeded(outcome))
+    return fail("The change is not complete, and may go on. See: atomix member list");
+  if (!outcome.ok()) return fail(outcome);
+  print_record(a.output, {{"name", a.name}, {"kind", std::string{to_string(a.kind)}}});
+  return exit_ok;
+}
+
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
@@ -73,6 +98,13 @@ void add_to(CLI::App& app, int& exit_code) {
   add_request_options(remove_verb, *removed);
   remove_verb.add_option("NAME", removed->name, "The member")->required();
   remove_verb.callback([removed, &exit_code] { exit_code = check_output(remove(*removed)); });
+  const auto changed = std::make_shared<kind_arguments>();
+  CLI::App& set_verb = *noun.add_subcommand(
+      "set", "Change the kind of a member; an active one votes when this returns. May be repeated");
+  add_request_options(set_verb, *changed);
+  set_verb.add_option("NAME", changed->name, "The member")->required();
+  add_kind(set_verb, "KIND", changed->kind)->required()->default_str("");
+  set_verb.callback([changed, &exit_code] { exit_code = check_output(set_kind(*changed)); });
 }
 
 }  // namespace atomix::tools::member_command

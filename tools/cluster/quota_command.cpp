@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix quota show` and `atomix quota set SIZE`.
 #include "actors/base/escaped_text.hpp"
+#include "actors/config/quantities.hpp"
 
 #include <memory>
 #include <string>
@@ -8,7 +9,6 @@
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/members.hpp"
-#include "tools/cli/quantities.hpp"
 
 namespace atomix::tools::quota_command {
 namespace {

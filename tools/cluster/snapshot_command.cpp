@@ -134,6 +134,7 @@ int take_snapshots(const call_arguments& a) {
   int code = exit_ok;
   std::vector<record> lines;
   for (const auto& [endpoint, before] : *all) {
+    if (before.ok() && before->role == "reserve") continue;
     const auto index =
         before.ok() ? client::take_snapshot(endpoint, a.timeout, a.tls) : before.status();
     const auto after = index.ok() ? client::status_of(endpoint, a.timeout, a.tls) : index.status();

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/resources/lock_wait.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <absl/strings/str_cat.h>
 
-#include "tools/cli/quantities.hpp"
+#include "tools/resources/waiting_verbs.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -29,15 +31,10 @@ awaited_lock::awaited_lock(const client& c, const lock_arguments& a)
 
 std::optional<int> awaited_lock::acquire(const signal_source& signals) {
   const auto asked = ask(lock_, arguments_.wait);
-  asked.then([loss = loss_](const auto&) { loss->news().ring(); });
-  while (!asked.is_ready()) {
-    wait_for_any({signals.fd(), loss_->news().fd()});
-    loss_->news().clear();
-    if (const auto signal = signals.take()) {
-      // Closing the session withdraws the request too; this is only faster.
-      (void)lock_.cancel();
-      return 128 + *signal;
-    }
+  if (const auto code = await_or_signal(asked, signals)) {
+    // Closing the session withdraws the request too; this is only faster.
+    (void)lock_.cancel();
+    return code;
   }
   const auto granted = asked.get();
   if (!granted.ok()) {
@@ -46,7 +43,11 @@ std::optional<int> awaited_lock::acquire(const signal_source& signals) {
   }
   if (!*granted) {
     return fail(absl::StrCat(
-        "The lock '", arguments_.name, "' was not free within ", to_text(*arguments_.wait), "."));
+        "The lock '",
+        arguments_.name,
+        "' was not free within ",
+        format_duration(*arguments_.wait),
+        "."));
   }
   grant_ = *granted;
   return std::nullopt;

@@ -3,6 +3,7 @@
 #include "resources/election/election.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/lock/lock.hpp"
+#include "resources/shared_lock/shared_lock.hpp"
 #include "resources/topic/topic.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -37,7 +38,7 @@ int remove(const client& c, const call_arguments& a) {
   const auto first = await(c.resources_after("", 1, a.name), a.timeout);
   if (!first.ok()) return show(a, first.status());
   if (!first->empty() && first->front().name == a.name)
-    return finish(a, any_resource{c, first->front()}.remove());
+    return finish(a, any_resource{c, first->front()}.destroy());
   say(absl::StrCat("There is no resource '", a.name, "'; see `atomix resource list`."));
   return exit_no;
 }
@@ -46,6 +47,7 @@ std::vector<future<bool>> prune_each(const client& c, const std::vector<resource
   std::vector<future<bool>> calls;
   for (const auto& [name, type] : all) {
     if (type == lock::type_name) calls.push_back(c.get<lock>(name).prune());
+    if (type == shared_lock::type_name) calls.push_back(c.get<shared_lock>(name).prune());
     if (type == election::type_name) calls.push_back(c.get<election>(name).prune());
     if (type == topic<>::type_name) calls.push_back(c.get<topic<>>(name).prune());
   }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/resources/resource_verbs.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include <utility>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/kept_arguments.hpp"
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/strict_arguments.hpp"
 #include "tools/cli/value_argument.hpp"
 
@@ -68,6 +69,9 @@ void ttl(CLI::App& verb, verb_arguments& into) {
 
 void level(CLI::App& verb, verb_arguments& into) {
   add_consistency(verb, into.level);
+  verb.add_option(
+          "--read-from", into.read_from, "Ask this member, and the leader only if it cannot answer")
+      ->type_name("HOST:PORT");
 }
 
 void no_header(CLI::App& verb, verb_arguments& into) {

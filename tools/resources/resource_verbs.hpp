@@ -36,7 +36,7 @@ namespace takes {
 /// `VALUE`, `--stdin` or `--file`.
 [[nodiscard]] verb_option value(const char* description);
 void ttl(CLI::App& verb, verb_arguments& into);
-/// `--consistency`.
+/// `--consistency` and `--read-from`.
 void level(CLI::App& verb, verb_arguments& into);
 void no_header(CLI::App& verb, verb_arguments& into);
 /// `--count` and `--resume`.
@@ -145,7 +145,7 @@ class resource_verbs : public verb_list {
   }
   void add_delete() {
     add("delete", "Delete the resource with its listeners", {}, [](auto& resource, auto& a) {
-      return finish(a, static_cast<const handle&>(resource).remove());
+      return finish(a, resource.destroy());
     });
   }
 };

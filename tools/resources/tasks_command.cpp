@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix tasks VERB NAME ...`
+#include "actors/config/quantities.hpp"
+
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -8,7 +10,6 @@
 #include <array>
 
 #include "tools/cli/bench_operation.hpp"
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/read_in_parts.hpp"
 #include "tools/resources/resource_verbs.hpp"
 #include "tools/resources/tasks_work.hpp"
@@ -163,10 +164,10 @@ int reconfigure(const strings& t, const arguments& a, const tasks_changes& given
   if (!now.ok()) return show(a, now.status());
   const record line{
       {"tries", now->tries_max},
-      {"pause", to_text(now->pause)},
-      {"pause_max", to_text(now->pause_max)},
-      {"time_limit", to_text(now->time_limit)},
-      {"key_lifetime", to_text(now->key_lifetime)}};
+      {"pause", format_duration(now->pause)},
+      {"pause_max", format_duration(now->pause_max)},
+      {"time_limit", format_duration(now->time_limit)},
+      {"key_lifetime", format_duration(now->key_lifetime)}};
   print_table(a.output, keys_of(line), {line});
   return exit_ok;
 }

@@ -4,6 +4,8 @@
 //      '----------------------- session ended -----------------------^
 #include "tools/resources/tasks_work.hpp"
 
+#include "actors/config/quantities.hpp"
+
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -14,7 +16,6 @@
 #include <mutex>
 #include <utility>
 
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/service_end.hpp"
 #include "tools/jobs/command_keeper.hpp"
 #include "tools/os/process_tree.hpp"
@@ -135,7 +136,8 @@ class command_worker {
     if (!signalled_at_) signalled_at_ = steady::now();
     stop();
     if (is_busy() && !is_grace_cut_)
-      say("Running tasks have " + to_text(a_.grace) + " to finish; another signal ends them now.");
+      say("Running tasks have " + format_duration(a_.grace)
+          + " to finish; another signal ends them now.");
   }
 
   void stop() {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix server`: options from flags, environment and a file, in this order of precedence.
+#include "actors/config/config_file.hpp"
+#include "actors/config/quantities.hpp"
+#include "actors/config/settings_file.hpp"
+
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
-#include <sstream>
 
 #include "tools/cli/commands.hpp"
 #include "tools/cli/output.hpp"
-#include "tools/cli/quantities.hpp"
-#include "tools/server/config_file.hpp"
 #include "tools/server/server_config.hpp"
 #include "tools/server/server_run.hpp"
 
@@ -22,15 +22,8 @@ namespace {
 
 absl::Status read_config(CLI::App& command, server_arguments& a) {
   if (a.config.empty()) return absl::OkStatus();
-  std::ifstream file{a.config};
-  file.peek();  // an empty file is one, too; a directory is none
-  if (!file.is_open() || file.bad()) {
-    return absl::NotFoundError(absl::StrCat(
-        "The configuration file '", a.config, "' cannot be read: ", std::strerror(errno), "."));
-  }
-  std::ostringstream text;
-  text << file.rdbuf();
-  return apply_config(command, a, text.str());
+  const auto text = read_settings_file(a.config);
+  return text.ok() ? apply_config(command, a, *text) : text.status();
 }
 
 std::string origin_of(
@@ -69,7 +62,7 @@ absl::Status complete(server_arguments& a) {
   const bool needs_members = a.join.empty() && !has_been_started(a.options.directory);
   const std::vector<std::pair<const char*, bool>> needed{
       {"--id", a.options.name.empty()},
-      {"--data", a.options.directory.empty()},
+      {"--data", a.options.directory.empty() && a.options.storage == storage_kind::disk},
       {"--cluster", a.members.empty() && needs_members}};
   for (const auto& [flag, is_missing] : needed) {
     if (!is_missing) continue;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/server/server_config.hpp"
 
-#include "actors/base/byte_order_mark.hpp"
+#include "actors/config/settings_file.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
@@ -11,8 +11,6 @@
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/strict_arguments.hpp"
-#include "tools/server/config_file.hpp"
-#include "tools/server/invisible_text.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -27,36 +25,51 @@ void name_environment(CLI::App& command) {
   }
 }
 
-// `lines` has the options that the file has given so far.
-absl::Status apply_entry(
-    CLI::App& command,
-    server_arguments& a,
-    const config_entry& entry,
-    std::map<std::string, std::size_t>& lines) {
-  const auto error = [&](const std::string& what) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("'", entry.key, "' in '", a.config, "', line ", entry.line, ", ", what));
-  };
-  // INI files are not particular about them.
-  const std::string name = absl::StrReplaceAll(absl::AsciiStrToLower(entry.key), {{"_", "-"}});
+absl::Status apply_setting(
+    CLI::App& command, server_arguments& a, const std::string& name, const std::string& value) {
   CLI::Option* option = command.get_option_no_throw("--" + name);
-  if (option == nullptr || !is_setting(*option))
-    return error("is no option; see atomix server --help.");
-  if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new) {
-    return error(
-        absl::StrCat("was given in line ", first->second, " already. Remove one of them."));
-  }
-  if (entry.is_array && name != "cluster" && name != "join") return error("takes only one value.");
-  // --print-config writes "" for a mode that is not set.
-  if (option->count() > 0 || (name == "tls" && entry.value.empty())) return absl::OkStatus();
+  if (option == nullptr || !is_setting(*option)) return absl::NotFoundError(name);
+  if (option->count() > 0) return absl::OkStatus();
   try {
-    option->add_result(entry.value);
+    option->add_result(value);
     option->run_callback();
   } catch (const CLI::Error& refusal) {
-    return error(absl::StrCat("has a wrong value: ", refusal.what()));
+    return absl::InvalidArgumentError(refusal.what());
   }
   a.from_file[bare_name(*option)] = a.config;
   return absl::OkStatus();
+}
+
+void add_kind_and_storage(CLI::App& command, replica_options& o) {
+  add_kind(command, "--kind", o.kind);
+  command
+      .add_option(
+          "--quorum-hint",
+          o.quorum_hint,
+          "Keep so many voters, and replace dead ones by spares; 0: no balancing")
+      ->capture_default_str();
+  command
+      .add_option(
+          "--backup-count",
+          o.backup_count,
+          "With --quorum-hint: keep so many passive members; all others are reserves")
+      ->capture_default_str();
+  add_duration(
+      command,
+      "--replace-after",
+      o.replace_after,
+      "With --quorum-hint: replace a member that was silent for so long");
+  add_choice<storage_kind>(
+      command,
+      "--storage",
+      o.storage,
+      {{"disk", storage_kind::disk}, {"memory", storage_kind::memory}},
+      "disk, or memory: without --data, and empty at each start")
+      ->type_name("WHERE");
+  command.add_flag(
+      "--new-cluster",
+      o.new_cluster,
+      "With --storage memory, at the first start only: found an empty cluster");
 }
 
 void add_monitoring(CLI::App& command, server_settings& a) {
@@ -153,6 +166,7 @@ void add_server_options(CLI::App& command, server_arguments& a) {
           a.options.tls.shared_name,
           "A certificate with this name is good for any member: one certificate for all")
       ->type_name("NAME");
+  add_kind_and_storage(command, a.options);
   add_monitoring(command, a);
   command.add_option("--config", a.config, "TOML or INI file with these options, without dashes")
       ->type_name("FILE")
@@ -164,20 +178,9 @@ void add_server_options(CLI::App& command, server_arguments& a) {
 
 // Not CLI11's own reading, which puts the file before the environment.
 absl::Status apply_config(CLI::App& command, server_arguments& a, const std::string& text) {
-  const std::string plain = without_byte_order_mark(text);
-  if (const auto found = find_invisible(plain)) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("In '", a.config, "', ", *found, " Type a plain space, or nothing."));
-  }
-  const auto entries = read_config_entries(plain);
-  if (!entries.ok()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("In '", a.config, "', ", entries.status().message()));
-  }
-  std::map<std::string, std::size_t> lines;
-  for (const config_entry& entry : *entries)
-    if (auto status = apply_entry(command, a, entry, lines); !status.ok()) return status;
-  return absl::OkStatus();
+  return for_each_setting(text, a.config, [&](const std::string& name, const std::string& value) {
+    return apply_setting(command, a, name, value);
+  });
 }
 
 }  // namespace atomix::tools

@@ -122,7 +122,7 @@ int run_server(const server_settings& settings) {
           options.name,
           options.cluster,
           member->address(),
-          options.directory));
+          options.directory.empty() ? "memory" : options.directory));
   // Ready does not need a leader: at boot there is none until a majority of the machines is up.
   log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));
   if (const absl::Status why = serve_until_stopped(*member, signals, log); !why.ok())

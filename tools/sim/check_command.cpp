@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix check`: is this history linearizable?
+#include "actors/config/quantities.hpp"
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/formats/edn.hpp"
@@ -28,7 +29,6 @@
 #include <utility>
 #include <vector>
 
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/cli/strict_arguments.hpp"
 #include "tools/cli/verdict_codes.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix sim`: runs seeds in the simulator and says what they found.
+#include "actors/config/quantities.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
@@ -21,7 +22,6 @@
 #include <string>
 #include <string_view>
 
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/cli/verdict_codes.hpp"
 #include "tools/os/stopwatch.hpp"
@@ -109,7 +109,7 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
 
 bool plant_bug(const std::string& name) {
   const sim::zoo_entry* const found = sim::find_bug(name);
-  if (found == nullptr || !found->pending.empty()) return false;
+  if (found == nullptr) return false;
   plant(found->planted);
   return true;
 }

@@ -42,15 +42,13 @@ std::string show_bugs() {
   std::string text =
       absl::StrFormat("%-4s %-30s %-5s %-26s %s\n", "ID", "NAME", "LEVEL", "STATE", "WHAT");
   for (const sim::zoo_entry& e : sim::bug_zoo()) {
-    const std::string state =
-        e.pending.empty() ? "planted" : absl::StrCat("needs ", std::string{e.pending});
     absl::StrAppendFormat(
         &text,
         "%-4s %-30s %-5d %-26s %s\n",
         std::string{e.id},
         std::string{e.name},
         e.level,
-        state,
+        "planted",
         std::string{e.sentence});
   }
   return text;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix torture`: real processes under faults, and whether their clients were lied to.
+#include "actors/config/quantities.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
@@ -15,7 +16,6 @@
 #include <string>
 
 #include "tools/cli/output.hpp"
-#include "tools/cli/quantities.hpp"
 #include "tools/cli/server_launcher.hpp"
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/cli/strict_arguments.hpp"
@@ -61,7 +61,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
       verdict_name(report.answer()),
       o.members,
       o.clients,
-      to_text(o.time),
+      format_duration(o.time),
       flags.bug.empty() ? "" : absl::StrCat(", with the bug ", flags.bug));
   absl::StrAppendFormat(
       &text,
@@ -138,7 +138,7 @@ absl::Status choose_server(torture_flags& flags) {
     return absl::OkStatus();
   }
   const sim::zoo_entry* const found = sim::find_bug(flags.bug);
-  if (found == nullptr || !found->pending.empty()) {
+  if (found == nullptr) {
     return absl::InvalidArgumentError(absl::StrCat(
         "--bug: '", flags.bug, "' cannot be planted; atomix sim --list-bugs lists those that can"));
   }

@@ -77,8 +77,8 @@ void rule_administrator::produce() {
       return static_cast<void>(disputed_.increment_and_get());
     default:
       // Whichever type it has.
-      static_cast<void>(disputed_.remove());
-      static_cast<void>(value<std::string>{client_.shared_session(), guarded::disputed}.remove());
+      static_cast<void>(disputed_.destroy());
+      static_cast<void>(value<std::string>{client_.shared_session(), guarded::disputed}.destroy());
   }
 }
 

@@ -64,7 +64,7 @@ void tenant::act() {
     case 9:
       return static_cast<void>(group_.join());
     case 10:
-      return static_cast<void>(chance_.chance(1, 3) ? value_.remove() : group_.remove());
+      return static_cast<void>(chance_.chance(1, 3) ? value_.destroy() : group_.destroy());
     default:
       return static_cast<void>(lock_.state(consistency::local));
   }

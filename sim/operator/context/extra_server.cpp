@@ -27,7 +27,7 @@ absl::Status extra_server::start(actors::core_observer* observer) {
       host == context_.host() ? operator_name : context_.cluster.machine_of(host).name();
   is_alive_ = std::make_shared<bool>(true);
   context_.network.paths().set_power(host, true);
-  process_ = std::make_unique<process>(where, lane, local_clock{});
+  process_ = std::make_unique<process>(where, lane, clock_);
   const process_id who = process_->id();
   port_ = context_.network.attach(host, who);
   port_->show(shown_);
@@ -59,6 +59,12 @@ bool extra_server::start_or_report(actors::core_observer* observer) {
         operator_name);
   }
   return started.ok();
+}
+
+void extra_server::empty_disk() {
+  media_ = context_.new_disk();
+  setup_.uuid = context_.new_uuid();
+  setup_.no_new_cluster = true;
 }
 
 void extra_server::end(ending how) {

@@ -36,6 +36,11 @@ class extra_server {
   /// Another certificate than its own, for its next start.
   void show(certificate other) { shown_ = std::move(other); }
 
+  /// For its next start.
+  void use_clock(const local_clock& clock) { clock_ = clock; }
+  /// Requires: it does not run.
+  void empty_disk();
+
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }
@@ -46,6 +51,8 @@ class extra_server {
   [[nodiscard]] const absl::Status& failure() const { return failure_; }
   // These require that it runs.
   [[nodiscard]] net::address listening_on() const { return actors_->listening_on(); }
+  [[nodiscard]] actors::replica_actors& replica() const { return *actors_; }
+  [[nodiscard]] process_id id() const { return process_->id(); }
   void note_directory(bool is_gone) { actors_->note_directory(is_gone); }
   [[nodiscard]] const actors::replica_view& view() const { return actors_->view(); }
   [[nodiscard]] const std::set<std::string>& hosts_dialled() const { return port_->dialled(); }
@@ -56,6 +63,7 @@ class extra_server {
   std::unique_ptr<disk> media_;
   certificate shown_;
   disk_manner manner_;
+  local_clock clock_;
   std::string log_;
   absl::Status failure_;
   std::shared_ptr<bool> is_alive_;  // expires with the process

@@ -20,7 +20,9 @@ void run_scripted_drill(operator_context& context) {
       run_status_drill,
       run_upgrade_drill,
       run_difference_drill,
-      run_callback_drill};
+      run_callback_drill,
+      run_kinds_drill,
+      run_reads_drill};
   static_assert(std::size(drills) == scripted_drills);
   cluster& c = context.cluster;
   const std::uint64_t number = c.options().scripted_drill;

@@ -25,6 +25,8 @@ void run_status_drill(operator_context& context, prng chance);
 void run_upgrade_drill(operator_context& context, prng chance);
 void run_difference_drill(operator_context& context, prng chance);
 void run_callback_drill(operator_context& context, prng chance);
+void run_kinds_drill(operator_context& context, prng chance);
+void run_reads_drill(operator_context& context, prng chance);
 /// A share of the runs of `run_request_drill`.
 void run_peer_drill(operator_context& context, prng chance);
 // Parts of the drills of handles, machines, status, backups, upgrades and differences.

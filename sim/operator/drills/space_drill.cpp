@@ -92,7 +92,7 @@ class space_drill {
   void get_out() {
     const map<> fresh{cluster_.connect(), "data"};
     cluster_.value_of("a removal", fresh.remove("0"));
-    cluster_.value_of("a deletion", fresh.remove());
+    cluster_.value_of("a deletion", fresh.destroy());
     cluster_.context().wait(2 * second);
     cluster_.value_of("a write after a deletion", fresh.set("key", std::string(value_bytes, 'x')));
     expect_no_failure();
@@ -116,7 +116,7 @@ void run_space_drill(operator_context& context, prng chance) {
   if (!cluster.found(members)) return;
   space_drill drill{cluster, members};
   if (chance.chance(1, 2)) drill.take_all_room();
-  cluster.value_of("a deletion", map<>{cluster.connect(), "data"}.remove());
+  cluster.value_of("a deletion", map<>{cluster.connect(), "data"}.destroy());
   chance.chance(1, 3) ? drill.reach_quota() : drill.fill_disks();
 }
 

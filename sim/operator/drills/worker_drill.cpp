@@ -94,7 +94,7 @@ class worker_drill {
     cluster_.value_of("submit", list.submit("task"));
     const promise<void> never;
     const task_worker busy = start_hanging(list, never);
-    cluster_.value_of("delete", list.remove());
+    cluster_.value_of("delete", list.destroy());
     const task_worker idle = list.work([](const auto&) { return absl::OkStatus(); });
     cluster_.value_of("a task beside a worker that is busy", list.run("task"));
     never.set(absl::OkStatus());

@@ -163,7 +163,7 @@ class contended_lock final : public lock_calls {
 
 /// It is deleted under its holders, and used by several handles of a session: one is gone before
 /// its answer comes, another releases what the first one was given.
-class shared_lock final : public lock_calls {
+class lock_of_many_handles final : public lock_calls {
  public:
   using lock_calls::lock_calls;
 
@@ -299,7 +299,7 @@ class shared_lock final : public lock_calls {
 }  // namespace
 
 std::unique_ptr<call_generator> generate_lock_calls(const generator_parts& parts) {
-  if (parts.calls == repertoire::everything) return std::make_unique<shared_lock>(parts);
+  if (parts.calls == repertoire::everything) return std::make_unique<lock_of_many_handles>(parts);
   return std::make_unique<contended_lock>(parts);
 }
 

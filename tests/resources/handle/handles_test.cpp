@@ -105,7 +105,7 @@ TEST_F(handles, a_subscription_that_a_deletion_ended_takes_no_other_along) {
     ++heard;
   };
   subscription deleted = v.on_change(count);
-  ok(v.remove());
+  ok(v.destroy());
   const subscription after = v.on_change(count);
   deleted.cancel();
   heard = 0;
@@ -266,7 +266,7 @@ TEST_F(handles, calls_inside_listeners_wait_their_turn) {
 TEST_F(handles, remove_deletes_the_state_for_everybody) {
   const counter here{mine, "c"};
   ok(here.set(5));
-  ok(counter{yours, "c"}.remove());
+  ok(counter{yours, "c"}.destroy());
   EXPECT_EQ(ok(here.get()), 0);
 }
 
@@ -280,8 +280,8 @@ TEST_F(handles, listeners_hear_what_a_deletion_took) {
       [&](const value_change<std::string>& e) { heard.push_back(e.new_value.value_or("unset")); });
   ok(c.set(5));
   ok(v.set("a"));
-  ok(counter{yours, "c"}.remove());
-  ok(value<>{yours, "v"}.remove());
+  ok(counter{yours, "c"}.destroy());
+  ok(value<>{yours, "v"}.destroy());
   EXPECT_EQ(heard, (std::vector<std::string>{"5", "a", "0", "unset"}));
   ok(c.set(6));
   EXPECT_EQ(heard.size(), 4U) << "this is another counter";
@@ -292,19 +292,19 @@ TEST_F(handles, a_name_has_one_type) {
   const absl::Status status = value<>{yours, "x"}.set("a").get();
   EXPECT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(certainty_of(status), certainty::not_done);
-  ok(counter{mine, "x"}.remove());
+  ok(counter{mine, "x"}.destroy());
   ok(value<>{yours, "x"}.set("a"));
 }
 
 TEST_F(handles, what_only_looks_or_takes_back_makes_nothing) {
   const counter gone{mine, "x"};
   subscription s = gone.on_change([](const counter_change&) {});
-  ok(gone.remove());
+  ok(gone.destroy());
   s.cancel();
   EXPECT_EQ(ok(gone.get()), 0);
   EXPECT_FALSE(ok(lock{mine, "x"}.release()));
   EXPECT_FALSE(ok(election{mine, "x"}.resign()));
-  ok(map<>{mine, "x"}.remove());
+  ok(map<>{mine, "x"}.destroy());
   ok(value<>{mine, "x"}.set("a"));
 }
 

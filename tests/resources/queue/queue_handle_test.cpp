@@ -64,7 +64,7 @@ TEST_F(queue_handle, gives_nothing_to_a_session_that_has_ended) {
 
 TEST_F(queue_handle, tells_those_who_wait_that_it_was_deleted) {
   const future<int> waits = there.take();
-  EXPECT_TRUE(static_cast<const handle&>(here).remove().get().ok());
+  EXPECT_TRUE(static_cast<const handle&>(here).destroy().get().ok());
   EXPECT_EQ(waits.get().status().code(), absl::StatusCode::kAborted);
 }
 
@@ -140,7 +140,7 @@ TEST_F(queue_handle, ends_a_subscription_when_it_is_deleted) {
   int deletions = 0;
   const subscription first = here.on_add([&heard](const auto&) { ++heard; });
   first.on_deleted([&deletions] { ++deletions; });
-  ok(there.remove());
+  ok(there.destroy());
   EXPECT_EQ(deletions, 1);
   EXPECT_FALSE(first.is_active());
   const subscription second = here.on_add([&heard](const auto&) { heard += 10; });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/cli/quantities.hpp"
+#include "actors/config/quantities.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -73,7 +73,7 @@ TEST(size, refuses_everything_else) {
 
 RC_GTEST_PROP(duration_property, text_is_read_back, ()) {
   const milliseconds any{*rc::gen::inRange<std::int64_t>(0, 1LL << 40)};
-  RC_ASSERT(parse_duration(to_text(any)).value() == any);
+  RC_ASSERT(parse_duration(format_duration(any)).value() == any);
 }
 
 RC_GTEST_PROP(size_property, text_is_read_back, ()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/cli/quantities.hpp"
+#include "actors/config/quantities.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
@@ -12,7 +12,7 @@
 #include <limits>
 #include <system_error>
 
-namespace atomix::tools {
+namespace atomix {
 namespace {
 
 struct unit {
@@ -102,7 +102,7 @@ absl::StatusOr<std::uint64_t> parse_size(std::string_view text) {
   return static_cast<std::uint64_t>(std::llround(*bytes));
 }
 
-std::string to_text(std::chrono::milliseconds duration) {
+std::string format_duration(std::chrono::milliseconds duration) {
   const auto ms = duration.count();
   if (ms == 0 || ms % 1000 != 0) return absl::StrCat(ms, "ms");
   if (ms % 3'600'000 == 0) return absl::StrCat(ms / 3'600'000, "h");
@@ -130,4 +130,4 @@ std::vector<std::string> split_list(std::string_view text) {
   return parts;
 }
 
-}  // namespace atomix::tools
+}  // namespace atomix

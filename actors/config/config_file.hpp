@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::tools {
+namespace atomix {
 
 struct config_entry {
   std::string key;    ///< as written; "SECTION.KEY" in another section than [default]
@@ -25,4 +25,4 @@ struct config_entry {
 /// `value` as a string of TOML, with its quotes.
 [[nodiscard]] std::string toml_string(const std::string& value);
 
-}  // namespace atomix::tools
+}  // namespace atomix

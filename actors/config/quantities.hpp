@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace atomix::tools {
+namespace atomix {
 
 /// Digits, with a sign if the type has one: decimal, zeros in front change nothing; or hexadecimal
 /// after 0x. Errors of all functions here: invalid_argument, with what is expected.
@@ -27,11 +27,11 @@ namespace atomix::tools {
 [[nodiscard]] absl::StatusOr<std::uint64_t> parse_size(std::string_view text);
 
 /// The shortest text that `parse_duration` reads back.
-[[nodiscard]] std::string to_text(std::chrono::milliseconds duration);
+[[nodiscard]] std::string format_duration(std::chrono::milliseconds duration);
 /// The shortest text that `parse_size` reads back.
 [[nodiscard]] std::string size_text(std::uint64_t bytes);
 
 /// The parts between commas, without empty ones.
 [[nodiscard]] std::vector<std::string> split_list(std::string_view text);
 
-}  // namespace atomix::tools
+}  // namespace atomix

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/server/invisible_text.hpp"
+#include "actors/config/invisible_text.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <array>
 
-namespace atomix::tools {
+namespace atomix {
 namespace {
 
 struct character {
@@ -81,4 +81,4 @@ std::optional<std::string> find_invisible(std::string_view text) {
   return std::nullopt;
 }
 
-}  // namespace atomix::tools
+}  // namespace atomix

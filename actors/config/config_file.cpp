@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/server/config_file.hpp"
+#include "actors/config/config_file.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
@@ -8,13 +8,15 @@
 #include <absl/strings/str_split.h>
 #include <absl/strings/strip.h>
 
+// The parser asserts on some malformed input, which it reports properly without the assertions.
+#define TOML_ASSERT(condition) static_cast<void>(0)
 #include <algorithm>
 #include <optional>
 #include <sstream>
 
 #include <toml++/toml.h>
 
-namespace atomix::tools {
+namespace atomix {
 namespace {
 
 using config_entries = std::vector<config_entry>;
@@ -157,4 +159,4 @@ std::string toml_string(const std::string& value) {
   return out.str();
 }
 
-}  // namespace atomix::tools
+}  // namespace atomix

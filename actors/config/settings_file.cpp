@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/config/settings_file.hpp"
+
+#include "actors/base/byte_order_mark.hpp"
+#include "actors/config/config_file.hpp"
+#include "actors/config/invisible_text.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+namespace atomix {
+namespace {
+
+// `lines` has the options that the file has given so far. Returns what is wrong, if anything.
+std::string pass_on_setting(
+    const config_entry& entry, std::map<std::string, std::size_t>& lines, setting_sink take) {
+  // INI files are not particular about them.
+  const std::string name = absl::StrReplaceAll(absl::AsciiStrToLower(entry.key), {{"_", "-"}});
+  if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new)
+    return absl::StrCat("was given in line ", first->second, " already. Remove one of them.");
+  // --print-config writes "" for a mode that is not set.
+  if (name == "tls" && entry.value.empty()) return {};
+  const absl::Status taken = take(name, entry.value);
+  if (absl::IsNotFound(taken)) return "is no option; see atomix server --help.";
+  if (entry.is_array && name != "cluster" && name != "join") return "takes only one value.";
+  return taken.ok() ? "" : absl::StrCat("has a wrong value: ", taken.message());
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> read_settings_file(const std::string& path) {
+  std::ifstream file{path};
+  file.peek();  // an empty file is one, too; a directory is none
+  if (!file.is_open() || file.bad()) {
+    return absl::NotFoundError(absl::StrCat(
+        "The configuration file '", path, "' cannot be read: ", std::strerror(errno), "."));
+  }
+  std::ostringstream text;
+  text << file.rdbuf();
+  return text.str();
+}
+
+absl::Status for_each_setting(const std::string& text, const std::string& path, setting_sink take) {
+  const std::string plain = without_byte_order_mark(text);
+  if (const auto found = find_invisible(plain)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("In '", path, "', ", *found, " Type a plain space, or nothing."));
+  }
+  const auto entries = read_config_entries(plain);
+  if (!entries.ok())
+    return absl::InvalidArgumentError(
+        absl::StrCat("In '", path, "', ", entries.status().message()));
+  std::map<std::string, std::size_t> lines;
+  for (const config_entry& entry : *entries) {
+    const std::string wrong = pass_on_setting(entry, lines, take);
+    if (wrong.empty()) continue;
+    return absl::InvalidArgumentError(
+        absl::StrCat("'", entry.key, "' in '", path, "', line ", entry.line, ", ", wrong));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace atomix

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the gateway does with a query: for the leader, or for this member, whatever its role.
+#pragma once
+
+#include "actors/gateway/gateway_state.hpp"
+
+namespace atomix::actors {
+
+/// Errors: the client exceeds a limit, and must be refused.
+[[nodiscard]] absl::Status handle_query(
+    gateway_self self, const client_connection& client, const wire::Query& r);
+
+/// See `direct_reads`.
+[[nodiscard]] bool admit_direct_read(gateway_self self, query_order& order);
+
+}  // namespace atomix::actors

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/node/node_kinds.hpp"
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/base/parse.hpp"
+#include "actors/rules/member_lists.hpp"
+
+#include "net/wire.pb.h"
+
+#include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+namespace atomix::actors {
+namespace {
+
+/// The answer, if there is one by now.
+std::optional<absl::Status> advance_kind_change(
+    node_self self, const kind_change& order, log_time asked) {
+  const auto& s = self->state;
+  const raft::status now = s.core->view();
+  if (now.role != raft::role_name::leader)
+    return absl::UnavailableError(s.parts.members.name + " does not lead: ask the leader");
+  if (!s.core->may_reconfigure()) return std::nullopt;
+  auto next = s.members->with_kind(*s.core, order.name, order.kind);
+  if (!next.ok()) return next.status();
+  const node_id id = *members_called(*next, order.name).begin();
+  const bool lacks_vote = order.kind == member_kind::active && !next->voters.contains(id);
+  const bool is_recorded = *next == s.core->members();
+  if (lacks_vote && s.told_absent.contains(id)) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        order.name,
+        " is out of reach: ",
+        is_recorded ? "it votes once it has caught up" : "start it first"));
+  }
+  if (is_recorded) return lacks_vote ? std::nullopt : std::optional{absl::OkStatus()};
+  // As for a removal, only answers from after the request count.
+  const std::uint64_t since_ms = now.now.value() - std::min(now.now, asked).value();
+  if (s.core->can_carry(*next, since_ms)) {
+    step(self, raft::reconfigure{*std::move(next)});
+  } else if (since_ms > 3 * s.parts.members.election_timeout_ms) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "a majority of the ",
+        next->voters.size(),
+        " voters that would remain must be running and up to date"));
+  }
+  return std::nullopt;
+}
+
+std::set<node_id> find_absent(const node_state& s) {
+  std::set<node_id> absent;
+  for (const known_member& m : s.told_roster.members)
+    if (m.id != s.parts.options.self && !s.members->is_connected(m.id)) absent.insert(m.id);
+  for (const auto& [id, peer] : s.core->peers())
+    if (peer.silent_ms > 2 * s.parts.members.election_timeout_ms) absent.insert(id);
+  return absent;
+}
+
+}  // namespace
+
+void change_kind(node_self self, const kind_change& order) {
+  auto& s = self->state;
+  const kind_change earlier =
+      std::exchange(s.kind_changes[order.name], {order, s.core->view().now}).first;
+  if (!earlier.done) return;
+  if (earlier.kind != order.kind)
+    return earlier.done(absl::AbortedError("a later request asks for another kind"));
+  s.kind_changes[order.name].first.done = [earlier, order](const absl::Status& outcome) {
+    earlier.done(outcome);
+    order.done(outcome);
+  };
+}
+
+void retire(node_self self, const retirement& order) {
+  auto& s = self->state;
+  s.retiring = order;
+  s.members->begin_stop();
+  s.configured.reset();
+}
+
+void follow_kinds(node_self self) {
+  auto& s = self->state;
+  std::erase_if(s.kind_changes, [self](const auto& each) {
+    const auto& [order, asked] = each.second;
+    const auto outcome = advance_kind_change(self, order, asked);
+    if (outcome) order.done(*outcome);
+    return outcome.has_value();
+  });
+  if (!s.retiring.done) return;
+  const node_id own = s.parts.options.self;
+  const bool is_needed =
+      s.members->newest(*s.core).outgoing.contains(own) || s.members->can_be_relieved(*s.core, own);
+  if (!is_needed) std::exchange(s.retiring, {}).done();
+}
+
+void review_members(node_self self) {
+  auto& s = self->state;
+  if (std::set<node_id> absent = find_absent(s); absent != s.told_absent) {
+    s.told_absent = std::move(absent);
+    self->send(s.actors.gateway, absent_members{s.told_absent});
+  }
+  const bool has_work = s.parts.members.balance.is_on() || !s.core->members().spares.empty();
+  if (!has_work || !s.core->may_reconfigure() || self->clock().now() < s.next_review) return;
+  s.next_review =
+      self->clock().now() + std::chrono::milliseconds{s.parts.members.election_timeout_ms};
+  s.configured.reset();
+}
+
+void tell_reserves(node_self self) {
+  const auto& s = self->state;
+  const raft::configuration& c = s.core->members();
+  if (c.spares.empty() || !s.core->may_reconfigure()) return;
+  wire::Members message;
+  message.set_index(s.core->configured_by().index.value());
+  message.set_configuration(raft::encode(c));
+  for (const auto& [id, kind] : c.spares)
+    if (kind == member_kind::reserve) send_to_peer(self, id, net::frame_type::members, message);
+}
+
+void on_members_told(node_self self, const peer_said& in) {
+  auto& s = self->state;
+  const auto said = parse<wire::Members>(in.frame);
+  if (!said || in.from != s.core->view().leader) return;
+  auto c = raft::decode_configuration(said->configuration());
+  if (c.ok() && s.members->hear_configuration(index_t{said->index()}, *std::move(c)))
+    s.configured.reset();
+}
+
+void warn_of_other_balance(node_self self, const peer_hello& said) {
+  const auto& s = self->state;
+  const balance_goal& own = s.parts.members.balance;
+  if (said.balance == own || s.members->is_connected(said.id)) return;
+  s.parts.log(
+      severity::warning,
+      absl::StrFormat(
+          "%s has --quorum-hint %d and --backup-count %d, and this member %d and %d. Those of the "
+          "leader count, so give all members the same.",
+          escaped(said.name),
+          said.balance.quorum_hint,
+          said.balance.backup_count,
+          own.quorum_hint,
+          own.backup_count));
+}
+
+}  // namespace atomix::actors

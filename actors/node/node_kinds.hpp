@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The node's part in kinds of members: requests of operators, orderly stops, and reserves.
+#pragma once
+
+#include "actors/node/node.hpp"
+
+namespace atomix::actors {
+
+void change_kind(node_self self, const kind_change& order);
+void retire(node_self self, const retirement& order);
+/// Takes the next step for both, and answers those that are over.
+void follow_kinds(node_self self);
+
+/// At each wake: silence changes nothing in the core, so it must be looked for.
+void review_members(node_self self);
+
+/// Sends the configuration to the reserves, if this node leads.
+void tell_reserves(node_self self);
+void on_members_told(node_self self, const peer_said& in);
+
+void warn_of_other_balance(node_self self, const peer_hello& said);
+
+}  // namespace atomix::actors

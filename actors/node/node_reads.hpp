@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Read indexes: the leader's core grants them, and other members ask the leader
+/// (thesis 6.4).
+#pragma once
+
+#include "actors/node/node.hpp"
+
+namespace atomix::actors {
+
+/// Nothing repeats a request that is lost: its clients ask again.
+void request_read(node_self self, std::uint64_t id);
+void on_read_index(node_self self, const peer_said& in);
+/// To the gateway, or to the members that have asked.
+void pass_on_grants(node_self self, std::vector<raft::read_grant> grants);
+
+}  // namespace atomix::actors

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Keeps a number of voters and of passive members, one change at a time. Pure.
+#pragma once
+
+#include "raft/core/entry.hpp"
+
+#include <optional>
+
+namespace atomix::actors {
+
+/// See `replica_options`.
+struct balance_goal {
+  std::uint64_t quorum_hint = 0;  ///< 0: balancing is off
+  std::uint64_t backup_count = 0;
+
+  [[nodiscard]] bool is_on() const { return quorum_hint != 0; }
+  friend bool operator==(const balance_goal&, const balance_goal&) = default;
+};
+
+/// As the leader sees a member, from worst to best.
+enum class fitness : std::uint8_t {
+  gone,  ///< silent for too long, stopping, or to be removed
+  silent,
+  running,
+  caught_up,
+  leading,
+};
+
+/// The next configuration; none if nothing needs to be done, or can be. A voter loses its vote only
+/// to a passive member that has caught up, or because there are too many.
+/// Requires: `members` has all of `c`, which is not joint.
+[[nodiscard]] std::optional<raft::configuration> rebalance(
+    raft::configuration c, const balance_goal& goal, const std::map<node_id, fitness>& members);
+
+}  // namespace atomix::actors

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which members are active, passive or reserve.
+#include "actors/base/escaped_text.hpp"
+#include "actors/rules/member_lists.hpp"
+#include "actors/rules/membership.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+namespace atomix::actors {
+
+bool membership::hear_configuration(index_t index, raft::configuration c) {
+  if (index <= heard_at_) return false;
+  heard_at_ = index;
+  heard_ = std::move(c);
+  return true;
+}
+
+const raft::configuration& membership::newest(const raft::core& core) const {
+  // The log of a former voter may end with a later configuration that was never committed.
+  return heard_at_ > core.view().commit ? heard_ : core.members();
+}
+
+absl::Status membership::use_kinds(raft::configuration& c) const {
+  if (c.features.contains(feature_kinds)) return absl::OkStatus();
+  std::vector<std::string> lacking;
+  for (const auto& [id, facts] : c.members)
+    if (!offers_of(c, id).contains(feature_kinds)) lacking.push_back(facts.name);
+  if (!lacking.empty()) return absl::FailedPreconditionError(why_not_on(feature_kinds, lacking));
+  c.features.insert(feature_kinds);
+  return absl::OkStatus();
+}
+
+std::string membership::why_kinds_prevent_founding() const {
+  std::set<member_kind> kinds{own_.kind};
+  for (const auto& [id, g] : greeted_)
+    kinds.insert(g.is_new ? g.is_new->kind : member_kind::active);
+  if (!kinds.contains(member_kind::active))
+    return "A new cluster needs an active member: start one with --kind active.";
+  const std::string old = who_lacks(feature_kinds);
+  return kinds.size() == 1 || old.empty() ? "" : why_not_on(feature_kinds, {old}) + ".";
+}
+
+member_kind membership::kind_of_newcomer(
+    const peer_hello& g, const raft::configuration& c, const std::set<node_id>& replaced) const {
+  if (!replaced.empty())
+    return planted(bug::emptied_spare_votes) ? member_kind::active : c.kind_of(*replaced.begin());
+  const bool is_balanced = own_.balance.is_on() && c.features.contains(feature_kinds);
+  return is_balanced ? member_kind::reserve : g.is_new->kind;
+}
+
+std::map<node_id, fitness> membership::fitness_of_all(const raft::core& core) const {
+  std::map<node_id, fitness> all;
+  auto peers = core.peers();
+  const bool leads = core.view().role == raft::role_name::leader;
+  for (const auto& [id, facts] : newest(core).members) {
+    const raft::peer_status& peer = peers[id];
+    fitness& state = all[id] = peer.has_caught_up ? fitness::caught_up : fitness::running;
+    if (!is_connected(id) || (leads && !peer.active)) state = fitness::silent;
+    if (id == own_.self) state = fitness::leading;
+    if (stopping_.contains(id) || to_remove_.contains(facts.name)
+        || peer.silent_ms >= own_.replace_after_ms)
+      state = fitness::gone;
+  }
+  return all;
+}
+
+bool membership::can_be_relieved(const raft::core& core, node_id member) const {
+  const raft::configuration& c = newest(core);
+  if (!own_.balance.is_on() || !c.voters.contains(member)) return false;
+  return std::ranges::any_of(fitness_of_all(core), [&c](const auto& each) {
+    return c.spares.contains(each.first) && each.second >= fitness::running;
+  });
+}
+
+std::optional<raft::configuration> membership::next_balance(
+    const raft::core& core, raft::configuration c) const {
+  if (!own_.balance.is_on() || !use_kinds(c).ok()) return std::nullopt;
+  const auto next = rebalance(c, own_.balance, fitness_of_all(core));
+  if (next && core.can_carry(*next)) return next;
+  return c == core.members() ? std::nullopt : std::optional{c};
+}
+
+absl::StatusOr<raft::configuration> membership::with_kind(
+    const raft::core& core, const std::string& name, member_kind kind) const {
+  raft::configuration c = core.members();
+  const std::set<node_id> called = members_called(c, name);
+  if (called.empty())
+    return absl::NotFoundError(
+        absl::StrCat("there is no member '", escaped(name), "'; there are ", names_of(c)));
+  const node_id id = *called.begin();
+  if (c.kind_of(id) == kind) return c;
+  if (own_.balance.is_on()) {
+    return absl::FailedPreconditionError(
+        "the leader sets the kinds itself, because it runs with --quorum-hint. Change that option "
+        "or --backup-count instead");
+  }
+  if (std::ranges::any_of(
+          c.successors, [id](const auto& s) { return s.first == id || s.second == id; }))
+    return absl::FailedPreconditionError(name + " takes part in a replacement: wait for its end");
+  c.spares.erase(id);
+  if (kind != member_kind::active) raft::make_spare(c, id, kind);
+  if (c.voters.empty())
+    return absl::FailedPreconditionError(
+        name + " is the last voter: make another member active first");
+  return c;
+}
+
+}  // namespace atomix::actors

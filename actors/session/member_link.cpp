@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/member_link.hpp"
+
+#include "actors/base/batch_frames.hpp"
+#include "actors/base/parse.hpp"
+
+namespace atomix::actors {
+
+wire::Query& member_link::add_query() {
+  if (!connection_) connection_ = network_.dial(*options_.read_from, handler_);
+  return *out_.add_requests()->mutable_query();
+}
+
+void member_link::flush() {
+  if (!its_cluster_ || out_.requests().empty()) return;
+  network_.send(
+      *connection_, take_frames(net::frame_type::requests, out_, options_.frame_bytes_max));
+}
+
+void member_link::close() {
+  if (const auto open = std::exchange(connection_, {})) network_.close(*open);
+  its_cluster_.reset();
+  out_.Clear();
+}
+
+void member_link::on_opened() {
+  wire::ClientHello hello;
+  hello.set_cluster(options_.cluster);
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::client_hello, hello);
+  network_.send(*connection_, std::move(bytes));
+}
+
+absl::StatusOr<wire::ResponseBatch> member_link::read(
+    const net::frame& frame, const std::string& cluster) {
+  if (frame.type == net::frame_type::refusal)
+    return absl::UnavailableError(parse<wire::Refusal>(frame).value_or(wire::Refusal{}).message());
+  if (frame.type == net::frame_type::server_hello) {
+    const auto hello = parse<wire::ServerHello>(frame);
+    if (!hello || !hello->serves_reads()) return absl::UnavailableError("it runs an older program");
+    its_cluster_ = hello->cluster_uuid();
+  }
+  if (!its_cluster_ || frame.type != net::frame_type::responses) return wire::ResponseBatch{};
+  if (!cluster.empty() && *its_cluster_ != cluster)
+    return absl::UnavailableError("it is no member of this client's cluster");
+  return parse<wire::ResponseBatch>(frame).value_or(wire::ResponseBatch{});
+}
+
+}  // namespace atomix::actors

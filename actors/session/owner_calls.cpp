@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/session/owner_calls.hpp"
+
+#include "actors/base/parse.hpp"
+#include "actors/session/state_notifier.hpp"
+
+#include "resources/session.pb.h"
+
+namespace atomix::actors {
+namespace {
+
+future<std::vector<resource_name>> query_catalog(
+    invoker& session, const std::string& name, const log::CatalogPart& part = {}) {
+  const promise<std::vector<resource_name>> p{session.callbacks()};
+  session.query(
+      {name, ""},
+      part.SerializeAsString(),
+      consistency::atomic,
+      [p, part](absl::StatusOr<outcome> r) {
+        if (!r.ok()) return p.set(r.status());
+        const auto catalog = parse<log::Catalog>(r->result);
+        if (!catalog)
+          return p.set(absl::InternalError("the server's list of resources is malformed"));
+        std::vector<resource_name> names;
+        // Older servers list all.
+        for (const auto& entry : catalog->resources()) {
+          if (entry.name() <= part.after() || !entry.name().starts_with(part.prefix())) continue;
+          if (part.limit() == 0 || names.size() < part.limit())
+            names.push_back({entry.name(), entry.type()});
+        }
+        p.set(std::move(names));
+      });
+  return p.get_future();
+}
+
+}  // namespace
+
+session_state wait_for_session(invoker& session, std::chrono::milliseconds timeout) {
+  const promise<session_state> settled;
+  const auto listener = session.watch_state([settled](session_state now) {
+    if (now == session_state::connected || now == session_state::closed) settled.set(now);
+  });
+  const auto result = settled.get_future().get_for(timeout);
+  session.forget(listener);
+  return result && result->ok() ? **result : session_state::connecting;
+}
+
+void notify_of_states(invoker& session, state_listener listener) {
+  const auto notifier = std::make_shared<state_notifier>(session.notices(), std::move(listener));
+  session.watch_state([notifier](session_state now) { notifier->add(now); });
+  notifier->notify_here();
+}
+
+future<std::vector<resource_name>> resources_after(
+    invoker& session, const std::string& after, std::size_t count, const std::string& prefix) {
+  log::CatalogPart part;
+  part.set_prefix(prefix);
+  part.set_after(after);
+  part.set_limit(count);
+  return query_catalog(session, "", part);
+}
+
+future<bool> resource_exists(invoker& session, const std::string& name) {
+  return transform<bool>(
+      query_catalog(session, name),
+      [](const absl::StatusOr<std::vector<resource_name>>& found) -> absl::StatusOr<bool> {
+        if (!found.ok()) return found.status();
+        return !found->empty();
+      });
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a client and a replica both do with their sessions: see `client` for the contracts.
+#pragma once
+
+#include "actors/session/session.hpp"
+
+namespace atomix::actors {
+
+/// Blocks until the session is connected, or closed; `connecting` after the timeout.
+[[nodiscard]] session_state wait_for_session(invoker& session, std::chrono::milliseconds timeout);
+void notify_of_states(invoker& session, state_listener listener);
+
+[[nodiscard]] future<std::vector<resource_name>> resources_after(
+    invoker& session, const std::string& after, std::size_t count, const std::string& prefix);
+[[nodiscard]] future<bool> resource_exists(invoker& session, const std::string& name);
+
+}  // namespace atomix::actors

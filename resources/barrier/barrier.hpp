@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file `atomix::barrier`: waits until a count is down to zero, or until several calls have met.
+#pragma once
+
+#include "resources/handle/handle.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+namespace atomix {
+namespace resources {
+class waiting_calls;
+}  // namespace resources
+
+struct barrier_state {
+  std::uint64_t count = 0;    ///< of the latch
+  std::uint64_t waiting = 0;  ///< at the latch
+  std::uint64_t parties = 0;  ///< of the meeting; 0 if none has arrived
+  std::uint64_t arrived = 0;
+};
+
+/// A latch and a meeting, which are independent. Dropping the future of a wait unread gives the
+/// call up. Thread-safe.
+class barrier : public handle {
+ public:
+  static constexpr std::string_view type_name = "atomix.barrier";
+
+  barrier(const std::shared_ptr<invoker>& session, const std::string& name);
+
+  /// A copy whose queries ask for `level` unless the call says otherwise.
+  [[nodiscard]] barrier with(consistency level) const { return asking(*this, level); }
+
+  /// The latch is open while its count is 0. A new one has 1.
+  [[nodiscard]] future<void> set_count(std::uint64_t count) const;
+  /// Returns the new count, which never falls below 0.
+  [[nodiscard]] future<std::uint64_t> count_down() const;
+  /// Until the latch opens, however briefly.
+  /// Errors: cancelled – by the future; aborted – the barrier was deleted, or the session ended;
+  ///         resource_exhausted – 40,000 calls wait.
+  [[nodiscard]] future<void> wait() const;
+  /// The same for at most `patience` of log time; then false.
+  [[nodiscard]] future<bool> try_wait(std::chrono::milliseconds patience) const;
+
+  /// Until so many calls wait here, this one included; then the next meeting begins. A call that
+  /// gives up, or whose session ends, no longer counts. All get the same number, which grows.
+  /// Errors: invalid_argument – `parties` is outside [1, 40,000]; failed_precondition – the others
+  ///         wait for another number; and those of `wait`.
+  [[nodiscard]] future<index_t> meet(std::uint64_t parties) const;
+  /// The same for at most `patience` of log time; then absent.
+  [[nodiscard]] future<std::optional<index_t>> try_meet(
+      std::uint64_t parties, std::chrono::milliseconds patience) const;
+
+  [[nodiscard]] future<barrier_state> state(freshness level = {}) const;
+
+ private:
+  std::shared_ptr<resources::waiting_calls> calls_;
+};
+
+}  // namespace atomix

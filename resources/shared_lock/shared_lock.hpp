@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file `atomix::shared_lock`: many readers, or one writer.
+#pragma once
+
+#include "resources/handle/fenced_grant.hpp"
+#include "resources/handle/handle.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+namespace atomix {
+
+struct shared_lock_state {
+  std::uint64_t readers = 0;
+  bool has_writer = false;
+  std::uint64_t waiting = 0;
+};
+
+/// Granted in the order of asking, so a writer that waits holds back later readers. Each call is a
+/// reader or writer of its own, also within one session: a holder that asks again may wait for
+/// itself. A grant ends with its session. Thread-safe.
+class shared_lock : public handle {
+ public:
+  static constexpr std::string_view type_name = "atomix.shared_lock";
+
+  shared_lock(const std::shared_ptr<invoker>& session, const std::string& name);
+
+  /// A copy whose queries ask for `level` unless the call says otherwise.
+  [[nodiscard]] shared_lock with(consistency level) const { return asking(*this, level); }
+
+  /// As the writer. Dropping the future unread gives the call up.
+  /// Errors: cancelled – by the future; aborted – the lock was deleted, or the session ended;
+  ///         resource_exhausted – 40,000 calls wait.
+  [[nodiscard]] future<fenced_grant> acquire() const;
+  /// The same as a reader.
+  [[nodiscard]] future<fenced_grant> acquire_shared() const;
+  /// These two wait for at most `patience` of log time; then absent.
+  [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
+      std::chrono::milliseconds patience = {}) const;
+  [[nodiscard]] future<std::optional<fenced_grant>> try_acquire_shared(
+      std::chrono::milliseconds patience = {}) const;
+
+  /// A copy that asks the cluster to remove the lock whenever it is free.
+  [[nodiscard]] shared_lock temporary() const { return made_temporary(*this); }
+  /// Removes the lock if it is free. False if it stays.
+  [[nodiscard]] future<bool> prune() const;
+
+  [[nodiscard]] future<shared_lock_state> state(freshness level = {}) const;
+  /// Whether the grant with this token is held: true at some moment of the call.
+  [[nodiscard]] future<bool> check(index_t token) const;
+
+ private:
+  std::shared_ptr<resources::waiting_calls> calls_;
+};
+
+}  // namespace atomix

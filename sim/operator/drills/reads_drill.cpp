@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads at a member that does not lead: how fresh they are, and what they do without a leader.
+#include "sim/operator/drills/drill_cluster.hpp"
+#include "sim/operator/drills/scripted_drills.hpp"
+
+#include "resources/access/access.hpp"
+#include "resources/access/machine.hpp"
+#include "resources/counter/counter.hpp"
+
+namespace atomix::sim {
+namespace {
+
+class reads_drill {
+ public:
+  reads_drill(drill_cluster& cluster, extra_server& member, bool is_embedded)
+      : cluster_(cluster), member_(member), is_embedded_(is_embedded) {}
+
+  void read_what_is_written() {
+    for (int round = 0; round < 3; ++round) {
+      write(of_writer_);
+      expect_latest("an atomic read sees another client's write", consistency::atomic);
+      write(of_reader_);
+      const sim_time asked = context().world.now();
+      expect_latest("a sequential read sees the session's write", consistency::sequential);
+      cluster_.expect(
+          "a read waits for no heartbeat", context().world.now() - asked < 60 * millisecond);
+    }
+    if (is_embedded_) {
+      cluster_.expect_soon("a replica answers its own read at once", [&] {
+        return of_reader_.get(consistency::sequential).is_ready();
+      });
+    }
+  }
+
+  void read_without_a_leader() {
+    stop_voters();
+    context().wait(3 * second);
+    cluster_.expect(
+        "the session has expired", reader_.session().state() == session_state::connecting);
+    expect_latest("a sequential read needs no leader", consistency::sequential);
+    expect_latest("a local read needs no leader", consistency::local);
+    expect_refusal(consistency::atomic, "out of reach");
+    member_.end(ending::killed);
+    member_.start_or_report();
+    expect_refusal(consistency::local, "has not caught up");
+  }
+
+  void read_without_the_member() {
+    context().world.pause(member_.id());
+    write(of_reader_);
+    expect_latest("the leader answers for a silent member", consistency::sequential);
+  }
+
+  void revoke_the_rule() {
+    const access_control rules{writer_.shared_session()};
+    cluster_.value_of("a rule", rules.allow({"writer", access_level::own, ""}));
+    cluster_.value_of("a rule", rules.allow({"t3", access_level::read, ""}));
+    expect_latest("a reader may read", consistency::local);
+    cluster_.value_of("a revocation", rules.revoke("t3", ""));
+    context().wait(200 * millisecond);
+    cluster_.expect_error(
+        "a read",
+        cluster_.finish(of_reader_.get(consistency::local)).status(),
+        absl::StatusCode::kPermissionDenied,
+        "");
+  }
+
+  // For all that the member knows, the others go on and revoke the rule.
+  void outlast_the_lease() {
+    context().wait(2 * second);
+    expect_latest("a read renews the lease", consistency::local);
+    context().wait(20 * millisecond);
+    stop_voters();
+    const sim_time cut_off = context().world.now();
+    expect_latest("a read within the lease needs no leader", consistency::local);
+    context().wait(cut_off + 5 * second - context().world.now());
+    expect_refusal(consistency::local, "needs a leader");
+  }
+
+ private:
+  [[nodiscard]] operator_context& context() const { return cluster_.context(); }
+  [[nodiscard]] refused_client client_called(const std::string& name) const {
+    actors::session_options options;
+    options.servers = cluster_.addresses();
+    options.timeout_ms = 2'500;
+    const bool reads = name == member_.setup().name;
+    if (reads) options.read_from = member_.setup().listen;
+    if (reads && is_embedded_) {
+      options.own_replica = member_.replica().reader();
+      options.turn_lock = std::make_shared<actors::actor_lock>();
+    }
+    return {context(), options, context().host(), operator_name, name};
+  }
+  void write(const counter& by) { latest_ = cluster_.value_of("a write", by.increment_and_get()); }
+  void expect_latest(const char* rule, consistency level) const {
+    cluster_.expect(rule, cluster_.value_of(rule, of_reader_.get(level)) == latest_);
+  }
+  void expect_refusal(consistency level, const char* words) const {
+    cluster_.expect_error(
+        "a read without a leader",
+        cluster_.finish(of_reader_.get(level)).status(),
+        absl::StatusCode::kUnavailable,
+        words);
+  }
+  void stop_voters() const {
+    for (std::size_t i = 0; i < cluster_.addresses().size(); ++i)
+      if (&cluster_.member(i) != &member_) cluster_.member(i).end(ending::killed);
+  }
+
+  drill_cluster& cluster_;
+  extra_server& member_;
+  const bool is_embedded_;
+  refused_client writer_ = client_called("writer");
+  refused_client reader_ = client_called("t3");
+  counter of_writer_{writer_.shared_session(), "number"};
+  counter of_reader_{reader_.shared_session(), "number"};
+  std::int64_t latest_ = 0;
+};
+
+}  // namespace
+
+void run_reads_drill(operator_context& context, prng chance) {
+  const bool has_tls = chance.chance(1, 2);
+  const member_kind kind = member_kind_from(chance.below(2));
+  const auto adjust = [=](actors::replica_setup& setup) {
+    setup.registry = resources::access::with_rules(setup.registry);
+    if (has_tls) setup.tls = tls_mode::require;
+    if (setup.name == "t3") setup.kind = kind;
+  };
+  drill_cluster cluster{context};
+  if (!cluster.found(3, adjust)) return;
+  std::size_t place = 0;
+  while (cluster.member(place).setup().name != "t3")
+    ++place;
+  extra_server& member = cluster.member(place);
+  member.end(ending::killed);
+  member.use_clock({0, 920'000});
+  if (!cluster.await_leader() || !member.start_or_report()) return;
+  context.wait(2 * second);
+
+  reads_drill drill{cluster, member, chance.chance(1, 2)};
+  drill.read_what_is_written();
+  if (context.world.halted()) return;
+  if (chance.chance(1, 3))
+    return has_tls ? drill.revoke_the_rule() : drill.read_without_the_member();
+  has_tls ? drill.outlast_the_lease() : drill.read_without_a_leader();
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a program can do with a replica of its own.
+#include "tests/actors/running_cluster.hpp"
+
+namespace atomix::embedded_test {
+namespace {
+
+replica_options passive_in_memory(running_cluster& cluster) {
+  replica_options options = cluster.options(0);
+  options.name = "cache";
+  options.members.clear();
+  options.directory.clear();
+  options.listen = absl::StrCat("127.0.0.1:", free_ports(1).front());
+  options.join = {cluster.server(0)};
+  options.storage = storage_kind::memory;
+  options.kind = member_kind::passive;
+  return options;
+}
+
+/// Reads until the replica has answered by itself.
+bool reads_by_itself(const replica& member, const counter& number) {
+  for (const stopwatch watch; watch.elapsed() < long_enough;) {
+    EXPECT_TRUE(await(number.get(consistency::sequential)).ok());
+    if (member.status(long_enough)->local.member_reads != 0) return true;
+  }
+  return false;
+}
+
+TEST(embedded, a_replica_has_the_calls_of_a_client) {
+  log_of<session_state> states;
+  started_cluster cluster{1};
+  const replica& member = cluster.at(0);
+  member.on_state_change([&](session_state now) { states.add(now); });
+  const auto first = member.create<lock>("door");
+  const auto second = member.create<lock>("door");
+  ASSERT_TRUE(first.ok() && second.ok());
+  ASSERT_TRUE(await(first->acquire()).ok());
+  EXPECT_FALSE(await(second->try_acquire())->has_value());
+  EXPECT_EQ(await(member.resources())->size(), 1U);
+  EXPECT_TRUE(await(first->destroy()).ok());
+  EXPECT_FALSE(*await(member.exists("door")));
+  EXPECT_EQ(member.state(), session_state::connected);
+  cluster.at(0).stop();
+  EXPECT_TRUE(states.await(session_state::closed));
+  EXPECT_TRUE(absl::IsFailedPrecondition(member.create<lock>("door").status()));
+}
+
+TEST(embedded, a_passive_member_reads_its_writes_also_without_a_leader) {
+  started_cluster cluster{1};
+  auto member = replica::start(passive_in_memory(cluster));
+  ASSERT_TRUE(member.ok()) << member.status();
+  const auto number = member->get<counter>("number");
+  ASSERT_TRUE(reads_by_itself(*member, number));
+  for (std::int64_t expected = 1; expected <= 100; ++expected) {
+    const auto written = number.increment_and_get();
+    if (expected % 2 == 0) written.get().IgnoreError();
+    EXPECT_EQ(*await(number.get(consistency::sequential)), expected);
+  }
+  for (const stopwatch watch; *await(number.get(consistency::local)) != 100;)
+    ASSERT_LT(watch.elapsed(), long_enough);
+  cluster.stop(0);
+  EXPECT_EQ(*await(number.get(consistency::local)), 100);
+  EXPECT_TRUE(absl::IsUnavailable(member->leave(milliseconds{200})));
+}
+
+TEST(embedded, listeners_hear_of_members_and_leaders) {
+  log_of<std::string> heard;
+  started_cluster cluster{3};
+  const client watcher = cluster.connect();
+  const auto of_members = watcher.cluster().on_member_change([&](const member_change& c) {
+    const std::string state =
+        std::string{to_string(c.member.kind)} + " " + std::string{to_string(c.member.status)};
+    heard.add(c.member.name + " " + (c.what == member_change::kind::left ? "left" : state));
+  });
+  auto member = replica::start(passive_in_memory(cluster));
+  ASSERT_TRUE(member.ok()) << member.status();
+  EXPECT_TRUE(heard.await("cache passive available"));
+  member->stop();
+  EXPECT_TRUE(heard.await("cache passive unavailable"));
+
+  const std::size_t leader = cluster.leader();
+  const std::string name = cluster.options(leader).name;
+  const auto of_leader =
+      watcher.cluster().on_leader_change([&heard, name](const cluster_leader& now) {
+        if (!now.name.empty() && now.name != name) heard.add("another leader");
+      });
+  EXPECT_EQ(cluster.at(leader).leave(), absl::OkStatus());
+  EXPECT_EQ(cluster.at(leader).wait(), absl::OkStatus());
+  EXPECT_TRUE(heard.await(name + " left"));
+  EXPECT_TRUE(heard.await("another leader"));
+  EXPECT_EQ(watcher.cluster().members().size(), 3U);
+}
+
+}  // namespace
+}  // namespace atomix::embedded_test

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Nine processes of examples/embedded_replica.cpp, of which three vote. installed_test.py runs this."""
+
+import json
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from cluster import Process, call, free_ports, until
+
+
+class Embedded(unittest.TestCase):
+    program = ""
+
+    def start_nine(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")))
+        addresses = {f"n{i}": f"127.0.0.1:{port}" for i, port in enumerate(free_ports(9), 1)}
+        members = ",".join(f"{name}={address}" for name, address in addresses.items())
+        self.servers = ",".join(addresses.values())
+        self.running, self.acknowledged, self.sent = {}, set(), 0
+        for name in addresses:
+            config = folder / f"{name}.toml"
+            config.write_text(f'id = "{name}"\ncluster = "{members}"\ndata = "{folder / name}"\nsegment-size = "1MiB"\n'
+                              'quorum-hint = 3\nbackup-count = 1\nreplace-after = "2s"\n', encoding="utf-8")
+            self.running[name] = self.enterContext(Process(self.program, config))
+
+    def rows(self, *command):
+        return json.loads(call(*command, "--connect", self.servers, "-o", "json").stdout or "[]")
+
+    def send_orders(self):
+        for process in self.running.values():
+            process.process.stdin.write("".join(f"{self.sent + i}\n" for i in range(200)))
+            process.process.stdin.flush()
+            self.sent += 200
+
+    def await_orders(self, count):
+        for process in self.running.values():
+            self.acknowledged.update(process.line_with("Stored ").split()[1] for _ in range(count))
+
+    def balanced_members(self):
+        """The running members, if they have all places. Each process stores orders meanwhile."""
+        self.send_orders()
+        members = [m for m in self.rows("member", "list") if m["name"] in self.running]
+        self.await_orders(200)
+        expected = 3 * ["active"] + ["passive"] + (len(self.running) - 4) * ["reserve"]
+        return sorted(m["kind"] for m in members) == expected and members
+
+    def test_three_voters_die_in_turn_and_nothing_is_lost(self):
+        self.start_nine()
+        for role in ("leader", "follower", "leader"):
+            victim = next(m["name"] for m in until(self.balanced_members, "balance") if m["role"] == role)
+            self.send_orders()
+            self.await_orders(20)
+            self.running.pop(victim).end()
+            self.await_orders(180)
+        until(self.balanced_members, "balance")
+        self.assertGreater(len(self.acknowledged), 9000)
+        self.assertEqual(self.acknowledged - {row["value"] for row in self.rows("set", "values", "orders")}, set())
+
+    def test_it_reads_every_option_of_a_server(self):
+        options = set(re.findall(r"^  --([a-z-]+)", call("server", "--help").stdout, re.M)) - {"config", "print-config"}
+        self.assertGreater(len(options), 25)
+        with tempfile.NamedTemporaryFile("w") as config:
+            for option in (*options, "no-such"):
+                Path(config.name).write_text(f'{option} = "1"\n', encoding="utf-8")
+                said = subprocess.run([self.program, config.name], capture_output=True, text=True, check=False).stderr
+                self.assertEqual("is no option" in said, option == "no-such", said)

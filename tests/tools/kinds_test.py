@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Passive members and reserves, reads at them, and members in memory."""
+
+import json
+import signal
+import unittest
+
+from cluster import PROGRAM, Cluster, call, until
+
+
+class InMemory(Cluster):
+    def command(self, name):
+        first = [] if name in self.processes else ["--new-cluster"]
+        return [PROGRAM, "server", "--id", name, "--cluster", self.members, "--storage", "memory", *first]
+
+
+def kinds(cluster):
+    return {m["name"]: m["kind"] for m in json.loads(cluster.call("member", "list", "-o", "json").stdout or "[]")}
+
+
+def await_health(cluster):
+    until(lambda: cluster.call("status").returncode == 0, "a healthy cluster")
+
+
+class Kinds(unittest.TestCase):
+    def test_a_passive_member_answers_without_a_leader_and_a_reserve_does_not(self):
+        cluster = self.enterContext(Cluster())
+
+        def read(name, level):
+            return cluster.call("value", "get", "v", "--consistency", level, "--timeout", "3s",
+                                "--read-from", f"127.0.0.1:{cluster.ports[name]}")
+
+        for name, kind in (("n2", "passive"), ("n3", "reserve")):
+            self.assertEqual(cluster.call("member", "set", name, kind).stderr, "")
+        self.assertIn("last voter", cluster.call("member", "set", "n1", "passive").stderr)
+        self.assertEqual(kinds(cluster), {"n1": "active", "n2": "passive", "n3": "reserve"})
+        cluster.call("value", "set", "v", "hello")
+        await_health(cluster)
+        self.assertEqual([read(name, "atomic").stdout for name in cluster.names], 3 * ["hello\n"])
+        cluster.kill("n1")
+        self.assertEqual([read("n2", level).stdout for level in ("sequential", "local")], 2 * ["hello\n"])
+        self.assertEqual([read("n2", "atomic").returncode, read("n3", "local").returncode], [3, 3])
+
+    def test_voters_that_stop_in_order_are_replaced_at_once(self):
+        cluster = self.enterContext(Cluster(5, ["--quorum-hint", "3"]))
+        until(lambda: list(kinds(cluster).values()).count("reserve") == 2, "two reserves")
+        for _ in range(2):
+            leader = cluster.leader()
+            cluster.kill(leader, signal.SIGTERM)
+            self.assertEqual(cluster.processes[leader].wait(), 0)
+            self.assertEqual(kinds(cluster)[leader], "reserve")
+        self.assertIn("--quorum-hint", cluster.call("member", "set", leader, "passive").stderr)
+        cluster.kill(cluster.leader())
+        self.assertEqual(cluster.call("counter", "increment", "c").stdout, "1\n")
+
+    def test_members_in_memory_keep_the_data_through_restarts_in_turn(self):
+        cluster = self.enterContext(InMemory())
+        cluster.call("value", "set", "v", "hello")
+        for name in cluster.names:
+            await_health(cluster)
+            cluster.kill(name)
+            cluster.start(name)
+        self.assertEqual(cluster.call("value", "get", "v").stdout, "hello\n")
+
+    def test_options_that_contradict_each_other(self):
+        for flags, words in (("", "needs --new-cluster"), ("--data d", "leave out --data"),
+                             ("--new-cluster --backup-count 1", "needs --quorum-hint"),
+                             ("--new-cluster --quorum-hint 3 --kind passive", "leave out --kind")):
+            done = call("server", "--id", "n1", "--cluster", "n1=127.0.0.1:1", "--storage", "memory", *flags.split())
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(words, done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How fast a replica in this process reads.
+#pragma once
+
+#include "tools/bench/load.hpp"
+
+namespace atomix::tools {
+
+/// Joins `servers` as a passive member, and makes one sequential read after the other for `time`.
+/// Then it leaves.
+[[nodiscard]] absl::StatusOr<load_result> measure_embedded_reads(
+    const std::string& servers, bool own_reads, std::chrono::milliseconds time);
+
+}  // namespace atomix::tools
