@@ -99,6 +99,10 @@ absl::Status client::set_member_kind(
   what.mutable_set_kind()->set_name(name);
   what.mutable_set_kind()->set_kind(static_cast<std::uint32_t>(kind));
   const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (absl::IsUnimplemented(answer.status())) {
+    return absl::FailedPreconditionError(
+        "the leader runs a version before 0.7.0, which has no kinds of members");
+  }
   if (!answer.ok() || answer->kind_set().code() == 0) return answer.status();
   return actors::status_from_wire(answer->kind_set().code(), answer->kind_set().error());
 }

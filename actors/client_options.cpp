@@ -35,9 +35,10 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
   out.outstanding_max = options.outstanding_max;
   if (!options.read_from.empty()) {
     const auto member = net::parse_address(options.read_from);
-    if (!member.ok())
+    if (!member.ok()) {
       return absl::InvalidArgumentError(
           absl::StrCat("the member to read from: ", member.status().message()));
+    }
     out.read_from = *member;
   }
   out.ends_if_rejected = true;

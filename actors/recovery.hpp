@@ -29,6 +29,7 @@ struct survivor {
   std::string cluster_name = {};
   /// Features that are on, and that this program lacks. It cannot run the recovered member.
   std::vector<std::string> missing_features = {};
+  bool is_reserve = false;  ///< its log ends where it became one
 };
 
 struct recovery_options {

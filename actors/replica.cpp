@@ -55,9 +55,10 @@ std::vector<net::address> servers_for_own_session(
   std::vector<net::address> servers;
   if (const auto told = net::parse_address(setup.address); setup.tls && told.ok())
     servers.push_back(*told);
-  for (const actors::member& m : setup.members)
+  for (const actors::member& m : setup.members) {
     servers.insert(
         m.name == setup.name && setup.address.empty() ? servers.begin() : servers.end(), m.address);
+  }
   if (!setup.tls || servers.empty()) servers.insert(servers.begin(), bound);
   servers.insert(servers.end(), setup.join.begin(), setup.join.end());
   return servers;

@@ -17,7 +17,7 @@ using option_setter = std::function<absl::Status(const std::string& value)>;
 
 template <class T, class Parse>
 option_setter parsed_into(T& field, Parse parse) {
-  return [&field, parse](const std::string& text) {
+  return [&field, parse = std::move(parse)](const std::string& text) {
     const absl::StatusOr<T> value = parse(text);
     if (value.ok()) field = *value;
     return value.status();

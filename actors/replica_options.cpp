@@ -104,9 +104,10 @@ absl::Status read_kind(const replica_options& options, replica_setup& setup) {
     return absl::InvalidArgumentError("--quorum-hint and --backup-count are at most 1000");
   if (options.quorum_hint == 0 && options.backup_count != 0)
     return absl::InvalidArgumentError("--backup-count needs --quorum-hint");
-  if (options.quorum_hint != 0 && options.kind != member_kind::active)
+  if (options.quorum_hint != 0 && options.kind != member_kind::active) {
     return absl::InvalidArgumentError(
         "with --quorum-hint the leader sets the kinds: leave out --kind");
+  }
   if (options.replace_after < 2 * options.election_timeout)
     return absl::InvalidArgumentError("--replace-after must be at least two election timeouts");
   setup.kind = options.kind;

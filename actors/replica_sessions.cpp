@@ -50,7 +50,7 @@ std::shared_ptr<invoker> replica::session() const {
 }
 
 absl::StatusOr<std::shared_ptr<invoker>> replica::open_session() const {
-  const auto own = parts_->get_session(parts::sharing::separate);
+  auto own = parts_->get_session(parts::sharing::separate);
   const session_state state = actors::wait_for_session(*own, parts_->options.session_timeout);
   if (state == session_state::connected) return own;
   if (state == session_state::closed)

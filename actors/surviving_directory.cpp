@@ -57,8 +57,9 @@ absl::Status surviving_directory::read() {
   auto held = files_->lock(directory_);
   if (!held.ok()) return held.status();
   lock_ = *std::move(held);
-  auto identity =
-      identity_of(owner_.node, owner_.uuid, owner_.made_in, {*files_, directory_, owner_.uuid});
+  const member_notes notes{*files_, directory_, owner_.uuid};
+  is_reserve_ = !notes.read(note::reserve).value_or(note_values{}).empty();
+  auto identity = identity_of(owner_.node, owner_.uuid, owner_.made_in, notes);
   if (!identity.ok()) return identity.status();
   identity_ = *std::move(identity);
   const auto names = files_->list(directory_);
@@ -76,6 +77,7 @@ absl::Status surviving_directory::read() {
 survivor surviving_directory::summary() const {
   const raft::entry_id end = last().id;
   survivor found{owner_.node, {}, {}, end.term.value(), end.index.value(), owner_.cluster};
+  found.is_reserve = is_reserve_;
   found.missing_features = missing_features(members_, machines_);
   for (const auto& [id, facts] : members_.members)
     (facts.name == owner_.node ? found.address : found.others[facts.name]) = facts.address;

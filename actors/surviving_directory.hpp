@@ -59,6 +59,7 @@ class surviving_directory {
   member_identity identity_;
   raft::recovered_state log_;
   raft::configuration members_;
+  bool is_reserve_ = false;
 };
 
 /// `open` and `recover` in one call.

@@ -56,7 +56,7 @@ class cluster_view {
   explicit cluster_view(std::shared_ptr<actors::cluster_tracker> of) : of_(std::move(of)) {}
 
   /// Once the session has reached a leader; there are no members before that.
-  /// Errors: failed_precondition – the session was closed before.
+  /// Errors: failed_precondition – the session is closed.
   [[nodiscard]] future<void> ready() const;
   /// By name.
   [[nodiscard]] std::vector<cluster_member> members() const;

@@ -36,7 +36,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.log_time_ms = r.log_time_ms();
   s.sessions = r.sessions();
   s.resources = r.resources();
-  for (const auto& m : r.members())
+  for (const auto& m : r.members()) {
     s.members.push_back(
         {m.name(),
          m.address(),
@@ -45,6 +45,7 @@ member_status read_status(const wire::StatusReply& r) {
          m.learns(),
          m.id(),
          member_kind_from(m.kind())});
+  }
   s.log_bytes = r.log_bytes();
   s.snapshot = r.snapshot();
   s.snapshot_bytes = r.snapshot_bytes();

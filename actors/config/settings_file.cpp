@@ -54,9 +54,10 @@ absl::Status for_each_setting(const std::string& text, const std::string& path, 
         absl::StrCat("In '", path, "', ", *found, " Type a plain space, or nothing."));
   }
   const auto entries = read_config_entries(plain);
-  if (!entries.ok())
+  if (!entries.ok()) {
     return absl::InvalidArgumentError(
         absl::StrCat("In '", path, "', ", entries.status().message()));
+  }
   std::map<std::string, std::size_t> lines;
   for (const config_entry& entry : *entries) {
     const std::string wrong = pass_on_setting(entry, lines, take);

@@ -116,9 +116,10 @@ absl::Status handle_query(
   order.id = r.id();
   absl::Status verdict = read_query(r, order);
   if (r.at_member()) order.reader = client.principal;
-  if (verdict.ok())
+  if (verdict.ok()) {
     verdict = r.at_member() ? admit_at_member(s, order)
                             : s.access.authorize_query(client.principal, order);
+  }
   if (!verdict.ok()) {
     // First, so that a client whose session has ended does not take this for a missing rule.
     if (!r.at_member() && !s.access.guard().owns({client.principal, session_id{r.session()}}))

@@ -78,11 +78,20 @@ void on_access(gateway_self self, access_guard& now) {
   if (s.announced.leader != s.elected.leader) on_leadership(self, s.elected);
 }
 
+// Also without queries: the first one may come when the leader has just died.
+void keep_lease(gateway_self self) {
+  auto& s = self->state;
+  const bool is_of_use = !s.elected.leader.is_none() && s.roster.kind != member_kind::reserve;
+  if (is_of_use && s.reads.renew_lease(s.now_ms)) s.this_turn.gather();
+  self->delayed_send(gateway_actor{self}, std::chrono::seconds{1}, lease_due{});
+}
+
 void on_actors(gateway_self self, replica_refs& actors) {
   auto& s = self->state;
   s.actors = std::move(actors);
   s.actors.direct->admit = s.direct =
       std::make_shared<direct_reads::admission>(std::bind_front(admit_direct_read, self));
+  if (s.setup.tls) keep_lease(self);
 }
 
 void greet_all(gateway_self self) {
@@ -147,6 +156,7 @@ gateway_actor::behavior_type gateway(
       [=](const member_removed& r) { in_turn([&] { answer_removal(self, r); }); },
       [=](const kind_changed& k) { in_turn([&] { answer_kind_change(self, k); }); },
       [=](absent_members& now) { on_absent(self, now); },
+      [=](const lease_due&) { in_turn([&] { keep_lease(self); }); },
       [=](client_frame& part) { on_snapshot_part(self, part); },
       [=](const keep_alives_due&) { in_turn([&] { on_keep_alives_due(self); }); },
       [=](access_guard& now) { in_turn([&] { on_access(self, now); }); },

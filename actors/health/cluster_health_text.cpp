@@ -43,6 +43,8 @@ health_finding silence_of(const member_status::peer& entry, const member_answers
     text +=
         "The leader has just heard it. Either it has just ended, or that address does not lead "
         "to it from here: name one that does with --connect.";
+  } else if (entry.kind != member_kind::active) {
+    text += "It has no vote. Start it, or use: atomix member remove";
   } else {
     text += "Start it, or replace it with: atomix server --join --replace";
   }

@@ -67,6 +67,7 @@ using gateway_actor = caf::typed_actor<
     caf::reacts_to<member_removed>,
     caf::reacts_to<kind_changed>,
     caf::reacts_to<absent_members>,
+    caf::reacts_to<lease_due>,
     caf::reacts_to<client_frame>,
     caf::reacts_to<keep_alives_due>,
     caf::reacts_to<access_guard>,
@@ -148,6 +149,6 @@ struct replica_refs {
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) \
-  X(absent_members) X(kind_change) X(kind_changed) X(peer_said) X(retirement)
+  X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

@@ -60,4 +60,7 @@ struct direct_reads {
   std::weak_ptr<answering> answer;
 };
 
+/// The gateway's timer for its `read_lease`.
+struct lease_due {};
+
 }  // namespace atomix::actors

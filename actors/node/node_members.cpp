@@ -68,6 +68,8 @@ void tell(node_self self) {
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
   const bool is_founded = !s.core->configured_by().index.is_none();
   if (is_founded && !s.has_log) return;
+  if (auto values = s.members->update_reserve_note(*s.core))
+    s.parts.notes.write_later(*s.parts.disk, note::reserve, *std::move(values), [](const auto&) {});
   roster now{s.members->introduction(*s.core), s.members->members(*s.core), {}, {}, {}};
   if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();
@@ -130,11 +132,12 @@ void answer_removals(node_self self) {
 /// taken in again.
 void change_members(node_self self, const raft::input& change) {
   auto& s = self->state;
-  const auto before = s.core->members().members;
+  const raft::configuration before = s.core->members();
   step(self, change);
-  for (const auto& [id, facts] : before) {
+  for (const auto& [id, facts] : before.members) {
     if (s.core->members().members.contains(id) || !s.members->is_newcomer(id)) continue;
     if (planted(bug::unreachable_newcomer_admitted)) continue;
+    if (before.kind_of(id) == member_kind::reserve) s.members->on_reserve_removed(id);
     s.members->left(id);
     self->send(
         s.actors.peers,

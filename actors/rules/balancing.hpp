@@ -28,7 +28,7 @@ enum class fitness : std::uint8_t {
 
 /// The next configuration; none if nothing needs to be done, or can be. A voter loses its vote only
 /// to a passive member that has caught up, or because there are too many.
-/// Requires: `members` has all of `c`, which is not joint.
+/// Requires: `c` is not joint, and `members` has its voters. Spares that it lacks are left alone.
 [[nodiscard]] std::optional<raft::configuration> rebalance(
     raft::configuration c, const balance_goal& goal, const std::map<node_id, fitness>& members);
 

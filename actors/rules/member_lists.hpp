@@ -28,6 +28,12 @@ namespace atomix::actors {
   return absl::StrJoin(names, ", ");
 }
 
+[[nodiscard]] inline std::string names_of_active(raft::configuration c) {
+  for (const auto& [id, kind] : c.spares)
+    c.members.erase(id);
+  return names_of(c);
+}
+
 /// A learner that was to replace it stays as an ordinary learner.
 inline void erase_member(raft::configuration& c, node_id id) {
   c.voters.erase(id);

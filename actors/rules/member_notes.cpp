@@ -26,6 +26,8 @@ const char* file_name_of(note which) {
       return "duplicate";
     case note::copy:
       return "copy";
+    case note::reserve:
+      return "reserve-member";
   }
   return "";
 }

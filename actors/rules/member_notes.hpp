@@ -21,6 +21,7 @@ enum class note : std::uint8_t {
   former_addresses,  ///< recorded addresses that may belong to the original of a copy
   duplicate,         ///< the UUID of the cluster that this one was founded beside, by mistake
   copy,              ///< the UUID of the cluster in which the original of this directory runs
+  reserve,           ///< the index of a committed configuration that has it as a reserve
 };
 
 using note_values = std::set<std::string>;

@@ -137,7 +137,7 @@ std::optional<raft::input> membership::next_step(const raft::core& core) const {
   if (auto without = next_removal(core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : greeted_) {
     if (!g.is_new || core.members().members.contains(id)) continue;
-    if (!who_cannot_reach(core, g).empty()) continue;
+    if (!who_cannot_reach(core, g).empty() || is_removed_reserve(core, g)) continue;
     if (to_remove_.contains(g.name) && !planted(bug::unreachable_newcomer_admitted)) continue;
     raft::configuration with_it = next;
     if (!admit(g, with_it).ok()) continue;
@@ -220,14 +220,20 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
         next.spares.empty() ? " is the last member: stop it instead"
                             : " is the last voter: make another member active first"));
   }
-  if (core.can_carry(next)) return absl::OkStatus();
+  // Right after another change, or an election, healthy members may not have answered yet.
+  const bool is_recent = !to_remove_.contains(name)
+                         || core.view().now < later(to_remove_.at(name), own_.election_timeout_ms);
+  const bool may_answer = is_recent && std::ranges::all_of(next.voters, [this](node_id id) {
+                            return id == own_.self || is_connected(id);
+                          });
+  if (core.can_carry(next) || may_answer) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat(
       "without ",
       name,
       " a majority of the remaining ",
       next.voters.size(),
       " members must be running and up to date: ",
-      names_of(next)));
+      names_of_active(next)));
 }
 
 std::set<std::string> membership::heard() const {

@@ -93,6 +93,10 @@ class membership {
   [[nodiscard]] const raft::configuration& newest(const raft::core& core) const;
   /// This member is about to stop, so a spare should take its place.
   void begin_stop() { stopping_.insert(own_.self); }
+  /// It may not have its note yet, and a reset of its connection may swallow the refusal.
+  void on_reserve_removed(node_id id) { removed_reserves_.insert(id); }
+  /// The values for `note::reserve`, if they have changed.
+  [[nodiscard]] std::optional<std::set<std::string>> update_reserve_note(const raft::core& core);
   /// Balancing is on, the member votes, and a spare is there to take its place.
   [[nodiscard]] bool can_be_relieved(const raft::core& core, node_id member) const;
   /// The configuration in which the member called `name` is of that kind, or why there is none.
@@ -100,6 +104,9 @@ class membership {
       const raft::core& core, const std::string& name, member_kind kind) const;
 
  private:
+  [[nodiscard]] bool is_removed_reserve(const raft::core& core, const peer_hello& g) const;
+  /// The members in memory, unless all are.
+  [[nodiscard]] std::set<node_id> unfit_to_vote(const raft::configuration& c) const;
   [[nodiscard]] std::map<node_id, fitness> fitness_of_all(const raft::core& core) const;
   [[nodiscard]] std::optional<raft::configuration> next_balance(
       const raft::core& core, raft::configuration c) const;
@@ -133,6 +140,7 @@ class membership {
   std::map<std::string, log_time> to_remove_;  // and when that was asked for
   std::set<std::string> wanted_;               // features
   std::optional<std::uint64_t> wanted_quota_;
+  std::set<node_id> removed_reserves_;
   std::set<node_id> stopping_;  // until they greet again
   index_t heard_at_;
   raft::configuration heard_;

@@ -133,6 +133,8 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
   if (!g.is_new || !core.may_reconfigure() || format_1::is_in_use(core.members())
       || core.members().members.contains(g.id))
     return absl::OkStatus();
+  if (is_removed_reserve(core, g))
+    return absl::AbortedError(g.name + " was removed from the cluster");
   const log_time now = core.view().now;
   const log_time since = waiting_since_.try_emplace(g.id, now).first->second;
   if (now >= later(since, std::max(time_to_fall_silent_ms, 2 * own_.election_timeout_ms))) {

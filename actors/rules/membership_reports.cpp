@@ -26,6 +26,7 @@ peer_hello membership::introduction(const raft::core& core) const {
   g.program = version;
   g.is_stopping = stopping_.contains(own_.self);
   g.balance = own_.balance;
+  g.is_in_memory = own_.is_in_memory;
   const bool is_member = core.is_member();
   if (is_member) g.cluster = c.cluster;
   g.configured = core.configured_by().index;
@@ -35,6 +36,7 @@ peer_hello membership::introduction(const raft::core& core) const {
     const bool is_blank = core.view().last.index.is_none();
     g.is_new = newcomer{expected(), newcomers(), own_.joins, own_.replaces, is_blank, reached_by_};
     g.is_new->kind = own_.kind;
+    g.is_new->reserve_at = own_.reserve_at;
     if (g.is_certain) g.is_new->log_of = c.cluster;
   }
   return g;
@@ -121,9 +123,11 @@ std::string membership::what_is_missing(const raft::core& core) const {
       absl::StrJoin(names, ", "),
       names.size() == 1 ? " has" : " have",
       " lost the data directory, and too few of the other members of ",
-      names_of(c),
+      names_of_active(c),
       " are running to go on. Start those, or bring the old data directories back. If they are "
-      "lost for good, see: atomix recover --help");
+      "lost for good, ",
+      own_.is_in_memory ? "save this member's data before it stops: atomix snapshot save --stale"
+                        : "see: atomix recover --help");
 }
 
 }  // namespace atomix::actors

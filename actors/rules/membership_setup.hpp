@@ -44,6 +44,7 @@ struct membership_setup {
   balance_goal balance;
   std::uint64_t replace_after_ms = 0;
   bool is_in_memory = false;
+  index_t reserve_at;  ///< see `note::reserve`
 };
 
 }  // namespace atomix::actors

@@ -21,6 +21,7 @@ void write_newcomer(const newcomer& n, wire::Newcomer& out) {
     out.add_reached_by(caller.value());
   out.set_log_of(n.log_of);
   out.set_kind(static_cast<std::uint32_t>(n.kind));
+  out.set_reserve_at(n.reserve_at.value());
 }
 
 newcomer read_newcomer(const wire::Newcomer& in) {
@@ -35,6 +36,7 @@ newcomer read_newcomer(const wire::Newcomer& in) {
     n.reached_by.emplace(caller);
   n.log_of = in.log_of();
   n.kind = member_kind_from(in.kind());
+  n.reserve_at = index_t{in.reserve_at()};
   return n;
 }
 
@@ -54,6 +56,7 @@ void write(const peer_hello& g, wire::PeerHello& hello) {
   hello.set_founding(std::string(g.founding.view()));
   hello.set_program(g.program);
   hello.set_is_stopping(g.is_stopping);
+  hello.set_is_in_memory(g.is_in_memory);
   hello.set_quorum_hint(g.balance.quorum_hint);
   hello.set_backup_count(g.balance.backup_count);
 }
@@ -73,6 +76,7 @@ peer_hello read_peer_hello(const wire::PeerHello& hello) {
   g.program = hello.program();
   g.is_stopping = hello.is_stopping();
   g.balance = {hello.quorum_hint(), hello.backup_count()};
+  g.is_in_memory = hello.is_in_memory();
   return g;
 }
 

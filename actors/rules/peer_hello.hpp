@@ -29,6 +29,7 @@ struct newcomer {
   std::set<node_id> reached_by = {};       ///< that have dialled it; told with `feature_successors`
   std::string log_of = {};                 ///< UUID of the cluster whose entries it holds
   member_kind kind = member_kind::active;  ///< that it asks for
+  index_t reserve_at = {};                 ///< see `note::reserve`
   friend bool operator==(const newcomer&, const newcomer&) = default;
 };
 
@@ -46,6 +47,7 @@ struct peer_hello {
   std::string program = {};  ///< its version; empty: before 0.3.0
   bool is_stopping = false;
   balance_goal balance = {};
+  bool is_in_memory = false;
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 

@@ -75,12 +75,13 @@ struct replica_setup {
   /// How often a leader has the members compare a slice of their states.
   std::chrono::milliseconds compare_every{1'000};
   std::size_t compared_bytes = 256U << 10U;  ///< in one such slice
-  bool machine_thread = false;               ///< see `replica_options`
   std::uint64_t quota_bytes = 2ULL << 30U;   ///< of a cluster that this member founds; 0: none
-  member_kind kind = member_kind::active;    ///< these four as in `replica_options`
+  // These five as in `replica_options`.
   balance_goal balance;
   std::chrono::milliseconds replace_after{300'000};
+  member_kind kind = member_kind::active;
   bool is_in_memory = false;
+  bool machine_thread = false;
   /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
   /// unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;

@@ -10,6 +10,7 @@
 #include "raft/storage/identity.hpp"
 #include "raft/storage/origin.hpp"
 
+#include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
@@ -251,6 +252,10 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   m.balance = setup.balance;
   m.replace_after_ms = static_cast<std::uint64_t>(setup.replace_after.count());
   m.is_in_memory = setup.is_in_memory;
+  const auto reserve = notes.read(note::reserve);
+  if (!reserve.ok()) return reserve.status();
+  if (std::uint64_t at = 0; !reserve->empty() && absl::SimpleAtoi(*reserve->begin(), &at))
+    m.reserve_at = index_t{at};
   m.election_timeout_ms = setup.timing.election_ticks * setup.timing.tick_ms;
   if (auto s = check_address(m, recorded_address(known, m.self) == m.address, log); !s.ok())
     return s;

@@ -64,6 +64,7 @@ void cluster_tracker::lose_leader() {
 
 void cluster_tracker::close(const absl::Status& why) {
   lose_leader();
+  closed_.set(why);
   ready_.set(why);
 }
 
@@ -76,6 +77,7 @@ std::string_view to_string(member_state state) {
 
 // Each caller gets its own future, which it may cancel.
 future<void> cluster_view::ready() const {
+  if (future<void> closed = of_->closed_.get_future(); closed.is_ready()) return closed;
   return transform<void>(of_->ready_.get_future(), [](const absl::Status& how) { return how; });
 }
 

@@ -39,6 +39,7 @@ class cluster_tracker {
 
   const std::shared_ptr<callback_queue> callbacks_;
   const promise<void> ready_;
+  const promise<void> closed_;
   std::mutex mutex_;  // guards all below
   member_map members_;
   cluster_leader leader_;

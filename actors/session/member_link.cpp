@@ -40,6 +40,11 @@ absl::StatusOr<wire::ResponseBatch> member_link::read(
     if (!hello || !hello->serves_reads()) return absl::UnavailableError("it runs an older program");
     its_cluster_ = hello->cluster_uuid();
   }
+  if (its_cluster_ && !its_cluster_->empty() && !cluster.empty() && *its_cluster_ != cluster) {
+    return absl::FailedPreconditionError(
+        "the member to read from, " + options_.read_from->to_string()
+        + ", is of another cluster than this client's servers");
+  }
   if (!its_cluster_ || frame.type != net::frame_type::responses) return wire::ResponseBatch{};
   if (!cluster.empty() && *its_cluster_ != cluster)
     return absl::UnavailableError("it is no member of this client's cluster");

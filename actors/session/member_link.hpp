@@ -24,7 +24,8 @@ class member_link {
 
   void on_opened();
   /// The responses in the frame. `cluster` is the UUID of the session's cluster, or empty.
-  /// Errors: why the member is of no use.
+  /// Errors: failed_precondition – it is of another cluster; unavailable – why else it is of no
+  /// use.
   [[nodiscard]] absl::StatusOr<wire::ResponseBatch> read(
       const net::frame& frame, const std::string& cluster);
 

@@ -82,6 +82,13 @@ void member_reads::send(read&& query, std::uint64_t now) {
 void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_t now) {
   for (const net::frame& frame : frames) {
     auto batch = link_.read(frame, leader_.cluster());
+    // If the leader answered instead, this mistake would only show in an outage.
+    if (absl::IsFailedPrecondition(batch.status()) && has_leader()) {
+      link_.close();
+      for (const session_call& call : take_all())
+        complete_call(call.done, batch.status());
+      return;
+    }
     if (!batch.ok()) return on_failure(batch.status(), now);
     for (wire::Response& r : *batch->mutable_responses()) {
       if (r.has_query_reply()) on_reply(*r.mutable_query_reply(), now);

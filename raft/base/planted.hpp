@@ -143,6 +143,8 @@ enum class bug : std::uint8_t {
   member_read_overtakes_event,
   emptied_spare_votes,
   voter_demoted_without_spare,
+  member_in_memory_votes,
+  removed_reserve_returns,
 };
 
 #ifdef ATOMIX_SIMULATION

@@ -176,21 +176,19 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
 bus_consumer bus::consume_async(const std::string& topic, async_consumer answer) const {
   bus_proto::Consume op;
   op.set_topic(topic);
+  auto serve = [answer = std::move(answer), of = name(), log = callbacks()](
+                   const std::string& message, const auto& reply) {
+    resources::await_answer(
+        {"A consumer", of, log.get()},
+        [&] { return answer(message); },
+        [reply](auto said) { reply(checked_answer(std::move(said))); });
+  };
   listening service;
   if (const std::shared_ptr<direct_port> port = exchange_->port) {
     const std::string own = exchange_->own_address();
     op.set_address(own.empty() ? port->registry().address_of(name()) : own);
     const std::string service_name = exchange_->service_of(topic);
-    const std::uint64_t number = port->registry().add(
-        *port,
-        service_name,
-        [answer = std::move(answer), of = name(), log = callbacks()](
-            const std::string& message, const auto& reply) {
-          resources::await_answer(
-              {"A consumer", of, log.get()},
-              [&] { return answer(message); },
-              [reply](auto said) { reply(checked_answer(std::move(said))); });
-        });
+    const std::uint64_t number = port->registry().add(*port, service_name, std::move(serve));
     service = listening{[port, service_name, number] {
       port->registry().remove(*port, service_name, number);
     }};

@@ -44,7 +44,7 @@ class grant_guard {
   explicit grant_guard(fenced_grant held) : held_(std::move(held)) {}
   grant_guard(const grant_guard&) = delete;
   grant_guard& operator=(const grant_guard&) = delete;
-  ~grant_guard() {
+  ~grant_guard() {  // NOLINT(bugprone-exception-escape): an exception ends the process
     if (held_.is_held()) held_.release();
   }
 

@@ -28,6 +28,7 @@ class queue : public queue_base {
   using event = queue_event<T>;
   using listener = std::function<void(const event&)>;
   using maybe = std::optional<T>;
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): only to add the warning
   [[deprecated(
       "this deletes the whole queue: use destroy(), or poll() for the head")]] [[nodiscard]] future<void>
   remove() const {

@@ -27,6 +27,7 @@ class machine : public permit_pool {
   [[nodiscard]] bool is_temporary() const { return is_temporary_; }
   [[nodiscard]] static bool asks_for_removal(std::string_view operation);
 
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it includes that one
   auto state() { return std::tuple_cat(permit_pool::state(), std::tie(is_temporary_)); }
 
  private:

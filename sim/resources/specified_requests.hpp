@@ -82,9 +82,10 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
   /// False if there is no such request.
   template <class Which>
   bool end_if(waiting_proto::Ended::How how, Which which) {
-    for (const request& r : all_)
+    for (const request& r : all_) {
       if (which(r))
         tell_end(r, how, how == waiting_proto::Ended::SUCCEEDED ? this->index() : index_t{});
+    }
     const bool has_any = std::erase_if(all_, which) != 0;
     grant();
     return has_any;

@@ -125,10 +125,11 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
   void forget_lost() {
     std::erase_if(held_, [this](const auto& each) {
       const holding& h = each.second;
-      if (h.grant.is_held() == h.is_lost || *h.was_told != h.is_lost)
+      if (h.grant.is_held() == h.is_lost || *h.was_told != h.is_lost) {
         this->by().report(
             "handles",
             h.is_lost ? "a grant was not told of its loss" : "a grant ended for no reason");
+      }
       return h.is_lost;
     });
   }

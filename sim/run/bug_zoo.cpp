@@ -137,6 +137,8 @@ constexpr zoo_entry zoo_entries[] = {
     {"M127", bug::member_read_overtakes_event, 2, "member-read-overtakes-event", "a follower's answer shows a change before the leader's event about it has arrived", ""},
     {"M128", bug::emptied_spare_votes, 2, "emptied-spare-votes", "a passive member that has lost its disk comes back as a voter", ""},
     {"M129", bug::voter_demoted_without_spare, 2, "voter-demoted-without-spare", "a silent voter loses its vote although no spare takes its place", ""},
+    {"M130", bug::member_in_memory_votes, 2, "member-in-memory-votes", "balancing counts on a member in memory as on one with a disk", ""},
+    {"M131", bug::removed_reserve_returns, 2, "removed-reserve-returns", "a reserve that was removed joins again at its next start", ""},
 };
 // clang-format on
 

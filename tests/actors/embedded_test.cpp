@@ -63,6 +63,23 @@ TEST(embedded, a_passive_member_reads_its_writes_also_without_a_leader) {
   EXPECT_TRUE(absl::IsUnavailable(member->leave(milliseconds{200})));
 }
 
+TEST(embedded, all_but_one_leave_at_once) {
+  running_cluster cluster{5};
+  std::vector<replica> members;
+  for (std::size_t i = 0; i < 5; ++i) {
+    replica_options options = cluster.options(i);
+    options.quorum_hint = 3;
+    members.push_back(replica::start(options).value());
+  }
+  for (const replica& each : members)
+    ASSERT_TRUE(await(each.get<counter>("number").increment_and_get()).ok());
+  std::vector<std::jthread> leaving;
+  for (std::size_t i = 1; i < 5; ++i)
+    leaving.emplace_back([&members, i] { EXPECT_EQ(members[i].leave(), absl::OkStatus()); });
+  leaving.clear();
+  EXPECT_EQ(*await(members[0].get<counter>("number").increment_and_get()), 6);
+}
+
 TEST(embedded, listeners_hear_of_members_and_leaders) {
   log_of<std::string> heard;
   started_cluster cluster{3};

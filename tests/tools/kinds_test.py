@@ -40,6 +40,9 @@ class Kinds(unittest.TestCase):
         cluster.kill("n1")
         self.assertEqual([read("n2", level).stdout for level in ("sequential", "local")], 2 * ["hello\n"])
         self.assertEqual([read("n2", "atomic").returncode, read("n3", "local").returncode], [3, 3])
+        cluster.kill("n2")
+        cluster.kill("n3")
+        self.assertIn("n3 is a reserve", call("recover", "--data", f"{cluster.directory}/n3").stderr)
 
     def test_voters_that_stop_in_order_are_replaced_at_once(self):
         cluster = self.enterContext(Cluster(5, ["--quorum-hint", "3"]))

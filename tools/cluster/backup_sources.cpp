@@ -97,6 +97,10 @@ absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members
     return a.at_least > b.at_least;
   });
   if (!sources.empty()) return sources;
+  if (found.front().status.role == "reserve") {
+    return absl::FailedPreconditionError(
+        found.front().status.name + " is a reserve, which gets no data: choose another member.");
+  }
   return absl::FailedPreconditionError(absl::StrCat(
       found.front().status.name,
       " has had no leader since it started, so it has applied nothing. "

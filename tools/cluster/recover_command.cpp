@@ -65,6 +65,10 @@ absl::Status confirm(const survivor& found, const arguments& a) {
       found.name,
       found.last_index,
       found.last_term));
+  if (found.is_reserve) {
+    say(found.name
+        + " is a reserve, and lacks all writes since it became one. Prefer any other member.");
+  }
   if (found.address.empty() && !a.is_copy) {
     say("This log is of format 1, and does not say where the other members are: "
         "make sure yourself that they are stopped.");

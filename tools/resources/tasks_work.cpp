@@ -135,9 +135,10 @@ class command_worker {
     is_grace_cut_ = signalled_at_.has_value();
     if (!signalled_at_) signalled_at_ = steady::now();
     stop();
-    if (is_busy() && !is_grace_cut_)
+    if (is_busy() && !is_grace_cut_) {
       say("Running tasks have " + format_duration(a_.grace)
           + " to finish; another signal ends them now.");
+    }
   }
 
   void stop() {

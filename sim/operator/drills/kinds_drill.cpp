@@ -40,6 +40,7 @@ class kinds_drill {
     spare.empty_disk();
     spare.start_or_report();
     await_kinds(2, 1, 1);
+    remove_a_reserve();
     for (int round = 0; round < 6 && goes_on(); ++round) {
       const cluster_member one = any_member();
       const member_kind kind = member_kind_from(chance_.below(3));
@@ -74,6 +75,8 @@ class kinds_drill {
       }
       await_kinds(3, backups, 2 - backups);
     }
+    if (goes_on()) leave_only_a_spare_in_memory(backups);
+    if (goes_on()) remove_a_reserve();
     check_outcome();
   }
 
@@ -81,10 +84,11 @@ class kinds_drill {
   [[nodiscard]] bool goes_on() const { return !cluster_.context().world.halted(); }
   extra_server& add(extra_server& server) { return *(servers_[server.setup().name] = &server); }
 
-  extra_server& join(const std::string& name, member_kind kind) {
+  extra_server& join(const std::string& name, member_kind kind, bool is_in_memory = false) {
     actors::replica_setup setup = cluster_.leader().setup();
     setup.name = name;
     setup.kind = kind;
+    setup.is_in_memory = is_in_memory;
     setup.listen = cluster_.context().new_address();
     setup.uuid.clear();
     setup.members.clear();
@@ -92,13 +96,45 @@ class kinds_drill {
     return add(cluster_.start(setup));
   }
 
+  void remove(const std::string& name) {
+    wire::Request request;
+    request.mutable_remove_member()->set_name(name);
+    static_cast<void>(ask_leader(request, &wire::Response::member_removed));
+  }
+
+  // It has no log that could tell it from a newcomer.
+  void remove_a_reserve() {
+    extra_server& reserve = join("gone", member_kind::reserve);
+    await("a reserve joins", [&] { return is_available("gone"); });
+    cluster_.context().wait(2 * second);
+    reserve.end(ending::killed);
+    remove("gone");
+    reserve.start_or_report();
+    await("a removed reserve stays out", [&] {
+      return !reserve.is_running() && !heard_.contains("gone");
+    });
+  }
+
+  void leave_only_a_spare_in_memory(std::size_t backups) {
+    std::set<std::string> lost{leader_.name};
+    for (const auto& [name, member] : heard_)
+      if (member.kind != member_kind::active) lost.insert(name);
+    join("cache", member_kind::active, true);
+    await_kinds(3, backups + 1, 2 - backups);
+    for (const std::string& name : lost)
+      servers_.at(name)->end(ending::killed);
+    cluster_.context().wait(4 * second);
+    await_kinds(2, 1, 0);
+    for (const std::string& name : lost)
+      servers_.at(name)->start_or_report();
+    await_kinds(3, backups + 1, 2 - backups);
+  }
+
   /// True if it is no member any more.
   bool take_away(extra_server& server) {
     const std::uint64_t how = chance_.below(4);
     if (how == 0) {
-      wire::Request request;
-      request.mutable_remove_member()->set_name(server.setup().name);
-      static_cast<void>(ask_leader(request, &wire::Response::member_removed));
+      remove(server.setup().name);
       await("a removed member stops", [&] { return !server.is_running(); });
     } else if (how == 1) {
       const promise<void> retired;
@@ -195,6 +231,7 @@ class kinds_drill {
     cluster_.expect("no write is lost", cluster_.value_of("the last write", written_) == writes_);
     cluster_.context().wait(2 * second);
     std::vector<net::address> all;
+    all.reserve(heard_.size());
     for (const auto& [name, member] : heard_)
       all.push_back(servers_.at(name)->setup().listen);
     cluster_.expect_words(

@@ -32,6 +32,19 @@ class reads_drill {
     }
   }
 
+  void read_while_an_event_is_late() {
+    const auto heard = std::make_shared<bool>(false);
+    const subscription listener = of_reader_.on_change([heard](const auto&) { *heard = true; });
+    cluster_.value_of("listen", listener.ready());
+    reader_.filter().hold(wire::Response::kEvent);
+    write(of_writer_);
+    context().wait(200 * millisecond);
+    const future<std::int64_t> read = of_reader_.get(consistency::sequential);
+    cluster_.expect("an event comes before a read that shows it", *heard || !read.is_ready());
+    reader_.filter().release();
+    cluster_.value_of("a read after a late event", read);
+  }
+
   void read_without_a_leader() {
     stop_voters();
     context().wait(3 * second);
@@ -51,6 +64,23 @@ class reads_drill {
     expect_latest("the leader answers for a silent member", consistency::sequential);
   }
 
+  void read_from_another_cluster() {
+    drill_cluster other{context()};
+    if (!other.found(1)) return;
+    context().wait(second);
+    actors::session_options options;
+    options.servers = cluster_.addresses();
+    options.read_from = other.addresses().front();
+    refused_client misled{context(), options, context().host(), operator_name, "misled"};
+    const counter number{misled.shared_session(), "other number"};
+    cluster_.value_of("a write", number.increment_and_get());
+    cluster_.expect_error(
+        "a read at another cluster",
+        cluster_.finish(number.get(consistency::sequential)).status(),
+        absl::StatusCode::kFailedPrecondition,
+        "another cluster");
+  }
+
   void revoke_the_rule() {
     const access_control rules{writer_.shared_session()};
     cluster_.value_of("a rule", rules.allow({"writer", access_level::own, ""}));
@@ -66,10 +96,8 @@ class reads_drill {
   }
 
   // For all that the member knows, the others go on and revoke the rule.
-  void outlast_the_lease() {
-    context().wait(2 * second);
-    expect_latest("a read renews the lease", consistency::local);
-    context().wait(20 * millisecond);
+  void outlast_the_lease(sim_time idle) {
+    context().wait(idle);
     stop_voters();
     const sim_time cut_off = context().world.now();
     expect_latest("a read within the lease needs no leader", consistency::local);
@@ -140,10 +168,14 @@ void run_reads_drill(operator_context& context, prng chance) {
 
   reads_drill drill{cluster, member, chance.chance(1, 2)};
   drill.read_what_is_written();
+  drill.read_while_an_event_is_late();
+  if (!has_tls) drill.read_from_another_cluster();
+  context.wait(200 * millisecond);  // the member has applied all that the reader has seen
   if (context.world.halted()) return;
   if (chance.chance(1, 3))
     return has_tls ? drill.revoke_the_rule() : drill.read_without_the_member();
-  has_tls ? drill.outlast_the_lease() : drill.read_without_a_leader();
+  has_tls ? drill.outlast_the_lease(chance.between(6'000, 7'100) * millisecond)
+          : drill.read_without_a_leader();
 }
 
 }  // namespace atomix::sim

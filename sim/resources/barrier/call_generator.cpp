@@ -32,9 +32,10 @@ class barrier_calls final : public waiting_calls_of<atomix::barrier, resources::
   void meet(prng& chance) {
     const std::uint64_t n = chance.chance(3, 4) ? 3 : chance.below(3);
     const auto limit = draw_patience(chance, 800);
-    if (chance.chance(1, 2))
+    if (chance.chance(1, 2)) {
       return await<index_t>(
           command<barrier_proto::Meet>(std::nullopt, n), [&] { return it().meet(n); });
+    }
     await<std::optional<index_t>>(
         command<barrier_proto::Meet>(limit, n), [&] { return it().try_meet(n, limit); });
   }

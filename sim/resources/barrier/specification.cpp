@@ -45,7 +45,8 @@ class barrier_specification final
     return {};
   }
   specified_answer apply(session_id, const barrier_proto::CountDown&) {
-    if (count_ > 0 && --count_ == 0) end_if(waiting_proto::Ended::SUCCEEDED, is_at_latch);
+    if (count_ > 0) --count_;
+    if (count_ == 0) end_if(waiting_proto::Ended::SUCCEEDED, is_at_latch);
     barrier_proto::Count reply;
     reply.set_count(count_);
     return with(reply);

@@ -34,9 +34,10 @@ class semaphore_calls final
     const std::uint64_t n = chance.chance(1, 2) ? 1 : chance.below(4);
     const auto limit =
         chance.chance(1, 4) ? std::chrono::milliseconds{} : draw_patience(chance, 500);
-    if (chance.chance(1, 3))
+    if (chance.chance(1, 3)) {
       return acquire(
           command<semaphore_proto::Acquire>(std::nullopt, n), [&] { return it().acquire(n); });
+    }
     acquire(
         command<semaphore_proto::Acquire>(limit, n), [&] { return it().try_acquire(limit, n); });
   }

@@ -69,6 +69,27 @@ TEST(cluster_operator, each_scripted_drill_runs_and_passes) {
   }
 }
 
+TEST(cluster_operator, the_drills_that_draw_their_faults_pass_with_more_seeds) {
+  scenario s;
+  s.time = 100 * millisecond;
+  s.cluster.replicas = s.cluster.clients = 1;
+  for (s.seed = 5; s.seed <= 80; ++s.seed) {
+    SCOPED_TRACE(s.seed);
+    s.cluster.scripted_drill = scripted_drills - s.seed % 2;
+    clean_run(s);
+  }
+}
+
+// A reset overtook the refusal, and the reserve had not yet heard that it was a member.
+TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
+  scenario s;
+  s.seed = 511;
+  s.time = 100 * millisecond;
+  s.cluster.replicas = s.cluster.clients = 1;
+  s.cluster.scripted_drill = 12;
+  clean_run(s);
+}
+
 // The leader held the keep-alive back for a transfer, and closed the session right behind it.
 TEST(regression, a_held_keep_alive_keeps_an_overdue_session) {
   const fault f{.kind = fault_kind::late_keep_alive, .detail = 2};

@@ -27,7 +27,8 @@ simulated::result check_process(const atomix::program_function& main) {
   return simulated::check([&] { return simulated::experiment{}.process("p", main); }, how);
 }
 
-caf::behavior echo_actor(caf::event_based_actor* /*self*/) {
+// CAF dereferences a null pointer if it spawns a function without arguments.
+caf::behavior echo_actor(int /*unused*/) {
   return {
       [](const atomix::resource_question<std::string>& q) { q.answer.set("bus " + q.value); },
       [](const atomix::resource_question<atomix::group_message>& q) {
@@ -36,7 +37,7 @@ caf::behavior echo_actor(caf::event_based_actor* /*self*/) {
 }
 
 main_task ask_an_actor(context& c, std::set<std::string>& answers) {
-  const caf::actor echo = c.actor_system().spawn(echo_actor);
+  const caf::actor echo = c.actor_system().spawn(echo_actor, 0);
   const auto bus = c.get<atomix::bus>("bus of " + c.name());
   (co_await bus.open("127.0.0.1:0")).IgnoreError();
   const auto consumer = bus.consume_async("echo", atomix::as_questions(echo.address()));
@@ -64,6 +65,7 @@ TEST(actor, answers_messages_of_a_bus_and_a_group) {
 
 main_task give_up_two_takes(context& c) {
   const auto line = c.get<atomix::queue<int>>("queue of " + c.name());
+  co_await c.sleep(4s);  // some runs begin with an upgrade, before which a take cannot be withdrawn
   const auto resource = atomix::spawn_resource(c.actor_system(), line);
   const auto taker = [resource](caf::event_based_actor* self, std::chrono::seconds timeout) {
     atomix::request(
@@ -103,7 +105,7 @@ TEST(program, awaits_calls_with_options_in_braces) {
 
 TEST(actor, that_throws_fails_the_run) {
   const auto r = check_process([](context& c) -> main_task {
-    c.actor_system().spawn([](caf::event_based_actor*) { throw std::runtime_error("broken"); });
+    c.actor_system().spawn([](int) { throw std::runtime_error("broken"); }, 0);
     co_return co_await c.stop_requested();
   });
   ASSERT_FALSE(r.ok());
