@@ -81,6 +81,16 @@ class Report(unittest.TestCase):
         b.click("#violation")
         self.assertTrue(b.shown(".explanation"))
 
+    def test_a_violation_at_the_end_is_shown_at_a_call_with_an_unknown_outcome(self):
+        called = self.browser.script("""
+            record.impossible.length = 0;
+            record.calm = record.findings[0].at = record.duration;
+            record.calls.forEach((call, i) => { call.outcome = i === 5 ? 'info' : 'ok'; });
+            showViolation();
+            return record.calls[5].call / 1e9""")
+        self.browser.frame()
+        self.assertAlmostEqual(self.cursor(), called, places=5)
+
     def test_the_panel_shows_the_moment_of_the_cursor(self):
         b = self.browser
         table = b.text("#state")
