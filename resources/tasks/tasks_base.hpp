@@ -45,8 +45,10 @@ class task_key {
  public:
   task_key() = default;
   template <std::convertible_to<std::string_view> Text>
-  task_key(const Text& text)  // NOLINT(*-explicit-constructor): it stands for a string
-      : size_(std::string_view{text}.copy(bytes_.data(), bytes_.size())) {}
+  task_key(const Text& text) {  // NOLINT(*-explicit-constructor): it stands for a string
+    const std::string_view all{text};
+    size_ = all.copy(bytes_.data(), bytes_.size());
+  }
 
   [[nodiscard]] std::string text() const { return {bytes_.data(), size_}; }
 
