@@ -75,8 +75,8 @@ class Subproject(unittest.TestCase):
         self.assertEqual([name for name in made if not name.startswith("libatomix_")], [])
         with open(os.path.join(FETCHED, "CMakeCache.txt"), encoding="utf-8") as file:
             names = re.findall(r"^(\w+):(?!INTERNAL|STATIC)", file.read(), re.M)
-        # CMake's own, and those of the packages that find_package(atomix) looks for as well.
-        known = r"ATOMIX_|atomix_DIR|CMAKE_|FETCHCONTENT_|GIT_|OPENSSL_|PKG_CONFIG_|pkgcfg_lib__OPENSSL|Protobuf_|protobuf_|absl_DIR|nlohmann_json_DIR"
+        # CMake's own, and those of the packages that find_package(atomix) looks for as well. A replica has toml++ compiled in.
+        known = r"ATOMIX_|atomix_DIR|CMAKE_|FETCHCONTENT_|GIT_|OPENSSL_|PKG_CONFIG_|pkgcfg_lib__OPENSSL|Protobuf_|protobuf_|absl_DIR|nlohmann_json_DIR|tomlplusplus_DIR"
         self.assertEqual([name for name in names if not re.match(known, name)], [])
         self.assertNotIn("CMAKE_INSTALL_LIBDIR", names)
 
