@@ -92,7 +92,11 @@ void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_
     if (!batch.ok()) return on_failure(batch.status(), now);
     for (wire::Response& r : *batch->mutable_responses()) {
       if (r.has_query_reply()) on_reply(*r.mutable_query_reply(), now);
-      if (r.has_redirect()) defer_all();  // the member has dropped them
+      if (!r.has_redirect()) continue;
+      // The member has dropped them. It may know before this client that the leader is gone.
+      for (auto& [id, query] : std::exchange(sent_, {}))
+        now < query.deadline_ms ? send(std::move(query), now)
+                                : deferred_.push_back(std::move(query));
     }
   }
 }

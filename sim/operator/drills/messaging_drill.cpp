@@ -29,6 +29,7 @@ class messaging_drill {
     drain_a_group();
     answer_too_much();
     lose_answers_to_joins();
+    lose_a_consumer();
   }
 
  private:
@@ -64,6 +65,28 @@ class messaging_drill {
     expect_answer("the answer of the newest consumer", "shop", "second");
     second.stop();
     expect_answer("the answer of the consumer that is left", "shop", "first");
+  }
+
+  void lose_a_consumer() const {
+    const auto asked = std::make_shared<std::vector<std::size_t>>();
+    const std::vector sessions{cluster_.connect(), cluster_.connect()};
+    std::vector<bus_consumer> consumers;
+    for (std::size_t i = 0; i < sessions.size(); ++i) {
+      const bus own{sessions[i], "lost"};
+      open(own);
+      consumers.push_back(own.consume_async(
+          "topic", [asked, i, never = promise<std::string>{}](const std::string&) {
+            asked->push_back(i);
+            return never.get_future();
+          }));
+      cluster_.value_of("consume", consumers.back().ready());
+    }
+    const future<std::string> sent = bus{c_, "lost"}.send("topic", "");
+    cluster_.expect_soon("a consumer gets the message", [&] { return !asked->empty(); });
+    if (!asked->empty()) sessions[asked->front()]->close([] {});
+    const bool has_failed = !cluster_.finish(sent).ok();
+    cluster_.expect(
+        "a message whose consumer is lost goes to no other", has_failed && asked->size() == 1);
   }
 
   void spread_senders() const {

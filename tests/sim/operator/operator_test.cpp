@@ -80,6 +80,11 @@ TEST(cluster_operator, the_drills_that_draw_their_faults_pass_with_more_seeds) {
   }
 }
 
+// The member dropped the query when it lost its leader, and the client then sent it to that leader.
+TEST(regression, a_read_stays_with_its_member_when_the_leader_dies) {
+  clean_run_of_seed(938);
+}
+
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
   scenario s;
