@@ -108,7 +108,7 @@ class Notify(unittest.TestCase):
             done = subprocess.run(command, env=environment({"JOURNAL_STREAM": f"{file.st_dev}:{file.st_ino}"}),
                                   stderr=log, timeout=PATIENCE, check=False)
             log.seek(0)
-            self.assertEqual(done.returncode, 1)
+            self.assertEqual(done.returncode, 2)
             self.assertRegex(log.read().decode(), r"(?m)^<3>atomix: ")
 
 
