@@ -94,9 +94,10 @@ void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_
       if (r.has_query_reply()) on_reply(*r.mutable_query_reply(), now);
       if (!r.has_redirect()) continue;
       // The member has dropped them. It may know before this client that the leader is gone.
-      for (auto& [id, query] : std::exchange(sent_, {}))
+      for (auto& [id, query] : std::exchange(sent_, {})) {
         now < query.deadline_ms ? send(std::move(query), now)
                                 : deferred_.push_back(std::move(query));
+      }
     }
   }
 }
