@@ -10,7 +10,7 @@ namespace {
 
 namespace topic_proto = resources::topic::proto;
 
-class topic_calls final : public calls_of<topic<std::string>, resources::topic::machine> {
+class topic_calls final : public calls_of<atomix::topic<std::string>, resources::topic::machine> {
  public:
   using calls_of::calls_of;
 
