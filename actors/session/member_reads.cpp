@@ -80,6 +80,11 @@ void member_reads::send(read&& query, std::uint64_t now) {
 }
 
 void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_t now) {
+  // The member has dropped them. It may know before this client that the leader is gone.
+  const auto repeat_all = [this, now] {
+    for (auto& [id, query] : std::exchange(sent_, {}))
+      now < query.deadline_ms ? send(std::move(query), now) : deferred_.push_back(std::move(query));
+  };
   for (const net::frame& frame : frames) {
     auto batch = link_.read(frame, leader_.cluster());
     // If the leader answered instead, this mistake would only show in an outage.
@@ -92,12 +97,7 @@ void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_
     if (!batch.ok()) return on_failure(batch.status(), now);
     for (wire::Response& r : *batch->mutable_responses()) {
       if (r.has_query_reply()) on_reply(*r.mutable_query_reply(), now);
-      if (!r.has_redirect()) continue;
-      // The member has dropped them. It may know before this client that the leader is gone.
-      for (auto& [id, query] : std::exchange(sent_, {})) {
-        now < query.deadline_ms ? send(std::move(query), now)
-                                : deferred_.push_back(std::move(query));
-      }
+      if (r.has_redirect()) repeat_all();
     }
   }
 }
