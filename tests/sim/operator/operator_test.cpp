@@ -85,6 +85,11 @@ TEST(regression, a_read_stays_with_its_member_when_the_leader_dies) {
   clean_run_of_seed(938);
 }
 
+// A founder with an empty disk began a second cluster, and gave a client a session there.
+TEST(regression, a_session_of_a_second_cluster_may_be_refused) {
+  clean_run_of_seed(2987);
+}
+
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
   scenario s;
