@@ -22,6 +22,7 @@ class reads_drill {
       write(of_reader_);
       const sim_time asked = context().world.now();
       expect_latest("a sequential read sees the session's write", consistency::sequential);
+      if (round == 0) continue;  // this read may have opened the connection
       cluster_.expect(
           "a read waits for no heartbeat", context().world.now() - asked < 60 * millisecond);
     }

@@ -90,6 +90,11 @@ TEST(regression, a_session_of_a_second_cluster_may_be_refused) {
   clean_run_of_seed(2987);
 }
 
+// In coarse time, opening the connection took as long as waiting for a heartbeat.
+TEST(regression, the_first_read_at_a_member_may_be_slow) {
+  clean_run_of_seed(2793);
+}
+
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
   scenario s;
