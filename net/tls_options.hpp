@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Mutual TLS for clients and replicas: docs/security.md.
+/// \file Mutual TLS for clients and replicas: docs/operate/security.md.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Raft messages as bytes: the Protobuf messages of net/wire.proto, written and read without
-/// intermediate objects where it counts. Grammar in docs/wire_format.md.
+/// intermediate objects where it counts. Grammar in docs/internals/wire_format.md.
 #pragma once
 
 #include "net/frame.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The access rules of a cluster, for its administrators: docs/security.md.
+/// \file The access rules of a cluster, for its administrators: docs/operate/security.md.
 #pragma once
 
 #include "resources/handle/handle.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a machine does when an access rule is revoked: docs/security.md.
+/// \file What a machine does when an access rule is revoked: docs/operate/security.md.
 #pragma once
 
 #include "resources/machine/machine.hpp"

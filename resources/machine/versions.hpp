@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file How a type of resource changes while its replicas stay equal. The log says which version
-/// is in force, and a machine behaves like that one. See docs/resources/your_own_type.md.
+/// is in force, and a machine behaves like that one. See docs/use/resources/your_own_type.md.
 ///
 ///   static constexpr unsigned version = 2;                     // 0 if it is left out
 ///   using added = op_list<added_in<1, Resize>, added_in<2, Drain, Peek>>;  // commands, queries

@@ -6,7 +6,7 @@
 
 namespace atomix::resources {
 
-/// Counts from 0. See docs/resources/your_own_type.md.
+/// Counts from 0. See docs/use/resources/your_own_type.md.
 using type_version = unsigned;
 /// Outside of a cluster everything that a program has is in force.
 inline constexpr type_version newest_version = std::numeric_limits<type_version>::max();

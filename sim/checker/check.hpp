@@ -55,7 +55,7 @@ struct check_report {
 /// Errors: invalid_argument if the model does not know an operation of the history.
 /// Cost:   prechecks are about linear; the search is exponential in the number of operations that
 ///         overlap, in the worst case. If a limit is reached the answer is unknown, never valid.
-/// Source: docs/checker.md.
+/// Source: docs/use/checker.md.
 [[nodiscard]] absl::StatusOr<check_report> check(
     const history& h, model& m, const search_limits& limits = {});
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A fault plan as people write it, in TOML: docs/fault_plans.md.
+/// \file A fault plan as people write it, in TOML: docs/use/fault_plans.md.
 #pragma once
 
 #include "sim/faults/fault_plan.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The access rules at each index of a log, as docs/security.md describes them.
+/// \file The access rules at each index of a log, as docs/operate/security.md describes them.
 #pragma once
 
 #include "resources/access/access.hpp"

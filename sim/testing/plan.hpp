@@ -24,13 +24,13 @@ struct options {
   std::chrono::milliseconds time{20'000};  ///< with faults, virtual; a calm end follows
   std::size_t nodes = 0;                   ///< [1, 9]; 0: drawn, 1 to 7
   std::size_t clients = 0;                 ///< [1, 9]; 0: drawn, 1 to 6
-  /// "all", "none", or names as in docs/simulator.md, separated by commas. Each run takes some.
+  /// "all", "none", or names as in docs/use/simulator.md, separated by commas. Each run takes some.
   std::string faults = "all";
   /// A failure is made small, with at most so many further runs. 0: not at all.
   std::size_t shrink_runs = 1'500;
   /// Where the file that replays a failure is written; empty: nowhere.
   std::string directory = ".";
-  /// A file as in docs/fault_plans.md. It takes the place of `faults` and `time`.
+  /// A file as in docs/use/fault_plans.md. It takes the place of `faults` and `time`.
   std::string plan_file = {};
 };
 

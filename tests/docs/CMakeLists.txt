@@ -1,5 +1,5 @@
 # Documents whose commands are executed.
-foreach(page README docs/operations docs/backups docs/member_kinds)
+foreach(page README docs/operate/operations docs/operate/backups docs/operate/member_kinds)
   cmake_path(GET page FILENAME name)
   string(TOLOWER "${name}" name)
   add_test(NAME docs.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/run_readme.py" "${PROJECT_SOURCE_DIR}/${page}.md"
@@ -7,8 +7,8 @@ foreach(page README docs/operations docs/backups docs/member_kinds)
   set_tests_properties(docs.${name} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON)
 endforeach()
 
-# The page of each resource type that has one: docs/resources/set.md is the test resources.set.
-file(GLOB pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/resources/*.md")
+# The page of each resource type that has one: docs/use/resources/set.md is the test resources.set.
+file(GLOB pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/use/resources/*.md")
 foreach(page IN LISTS pages)
   cmake_path(GET page STEM type)
   if(NOT type IN_LIST ATOMIX_RESOURCE_TYPES)

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The version rises whenever a format or a feature is added: compares the table of docs/versions.md with the sources."""
+"""The version rises whenever a format or a feature is added: compares the table of docs/operate/versions.md with the sources."""
 
 import re
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-REMEDY = "raise the version in actors/base/version.hpp, and add its row to docs/versions.md"
+REMEDY = "raise the version in actors/base/version.hpp, and add its row to docs/operate/versions.md"
 
 
 def found(pattern, files):
@@ -14,7 +14,7 @@ def found(pattern, files):
     return [match for path in ROOT.glob(files) for match in re.findall(pattern, path.read_text(encoding="utf-8"), re.M)]
 
 
-ROWS = [[cell.strip() for cell in row.split("|")] for row in found(r"^\|( \d+\.\d+\.\d+ \|.*)\|$", "docs/versions.md")]
+ROWS = [[cell.strip() for cell in row.split("|")] for row in found(r"^\|( \d+\.\d+\.\d+ \|.*)\|$", "docs/operate/versions.md")]
 VERSIONS, DATA_FORMATS, WIRE_FORMATS, FEATURES, TYPES = zip(*ROWS)
 (VERSION,) = found(r' version = "(.*)"', "actors/base/version.hpp")
 
@@ -47,7 +47,7 @@ class Versions(unittest.TestCase):
 
     def test_documents_show_this_version(self):
         self.assertEqual(found(r"^\| status \| version ([\d.]+\d)", "README.md"), [VERSION])
-        self.assertEqual(set(found(r'"version":"([^"]*)"', "docs/*.md")), {VERSION})
+        self.assertEqual(set(found(r'"version":"([^"]*)"', "docs/**/*.md")), {VERSION})
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCUMENTED_SERVERS = '"127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"'
-PAGE_OF_A_PROJECT = ROOT / "docs/resources/your_own_type.md"
+PAGE_OF_A_PROJECT = ROOT / "docs/use/resources/your_own_type.md"
 INCLUDE = re.compile(r"^#include.*$", re.M)
 # A variable that a block declares outside any braces.
 DECLARATION = re.compile(r"^\w[\w:<>, ]* (\w+) =", re.M)

@@ -58,8 +58,8 @@ def setUpModule():
 
 
 def write_documented_project():
-    """The CMakeLists.txt of docs/testing_resources.md, beside the files of examples/ that it names."""
-    with open(os.path.join(SOURCE, "docs", "testing_resources.md"), encoding="utf-8") as file:
+    """The CMakeLists.txt of docs/learn/testing_resources.md, beside the files of examples/ that it names."""
+    with open(os.path.join(SOURCE, "docs", "learn", "testing_resources.md"), encoding="utf-8") as file:
         (shown,) = re.findall(r"^```cmake\n(.*?)^```$", file.read(), re.S | re.M)
     os.makedirs(DOCUMENTED, exist_ok=True)
     for name in ("bank.hpp", "bank.proto", "bank_test.cpp"):
@@ -192,7 +192,7 @@ class Examples(unittest.TestCase):
         self.assertIn("lock: ", run(os.path.join(USER_PROJECT, "app")))
 
     def test_a_test_of_a_resource_of_ones_own(self):
-        document = os.path.join(SOURCE, "docs", "testing_resources.md")
+        document = os.path.join(SOURCE, "docs", "learn", "testing_resources.md")
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             said = subprocess.run(
                 [sys.executable, "-B", os.path.join(SOURCE, "tests", "docs", "run_readme.py"), document,
@@ -200,7 +200,7 @@ class Examples(unittest.TestCase):
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
 
     def test_what_the_document_shows_is_what_is_compiled(self):
-        with open(os.path.join(SOURCE, "docs", "testing_resources.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs", "learn", "testing_resources.md"), encoding="utf-8") as file:
             shown = re.findall(r"^```cpp\n(.*?)^```$", file.read(), re.S | re.M)
         with open(os.path.join(SOURCE, "examples", "bank_test.cpp"), encoding="utf-8") as file:
             compiled = file.read()

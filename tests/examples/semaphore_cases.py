@@ -13,7 +13,7 @@ from commands import run
 
 SOURCES = Path(os.environ["ATOMIX_SOURCE"], "examples/semaphore")
 BUILT = os.path.join(os.environ["ATOMIX_WORK"], "semaphore")
-PAGE = Path(os.environ["ATOMIX_SOURCE"], "docs/resources/your_own_type.md")
+PAGE = Path(os.environ["ATOMIX_SOURCE"], "docs/use/resources/your_own_type.md")
 SEMAPHORE = os.path.join(BUILT, "semaphore_app")
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An operator's mistakes, on real processes: docs/troubleshooting.md."""
+"""An operator's mistakes, on real processes: docs/operate/troubleshooting.md."""
 
 import gzip
 import json

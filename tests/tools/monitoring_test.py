@@ -40,7 +40,7 @@ class Monitoring(unittest.TestCase):
         text = until(lambda: "atomix_healthy" in (t := cluster.get(cluster.leader(), "/metrics")[1]) and t, "all metrics")
         self.promtool("check", "rules", FILES / "alerts.yml")
         self.promtool("check", "metrics", text=text)
-        manual = (ROOT / "docs/monitoring.md").read_text()
+        manual = (ROOT / "docs/operate/monitoring.md").read_text()
         self.assertEqual([name for name in re.findall(r"# TYPE (\w+)", text) if f"`{name}`" not in manual], [])
 
         targets = [f"127.0.0.1:{port}" for port in cluster.admin.values()]

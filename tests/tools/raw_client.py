@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Speaks docs/wire_format.md by hand, to send what the library never does."""
+"""Speaks docs/internals/wire_format.md by hand, to send what the library never does."""
 
 import socket
 import struct

@@ -17,7 +17,7 @@ enum class output_format : std::uint8_t {
   lines,  ///< as `table`, but lists have no header and a tab between their columns
 };
 
-/// Exit codes that all commands share; docs/command_line.md has them all. Where 1 is the answer
+/// Exit codes that all commands share; docs/use/command_line.md has them all. Where 1 is the answer
 /// "no", a call that failed ends with `exit_no_answer`.
 enum exit_code : int {
   exit_ok = 0,

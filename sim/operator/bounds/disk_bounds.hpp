@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Checks the disk use of replicas against docs/operations.md: snapshots are taken as the log
+/// \file Checks the disk use of replicas against docs/operate/operations.md: snapshots are taken as the log
 /// grows, two of them are kept, and the log since the older one.
 #pragma once
 
