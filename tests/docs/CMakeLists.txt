@@ -1,5 +1,5 @@
 # Documents whose commands are executed.
-foreach(page README docs/operate/operations docs/operate/backups docs/operate/member_kinds)
+foreach(page README docs/learn/tutorial docs/operate/operations docs/operate/backups docs/operate/member_kinds)
   cmake_path(GET page FILENAME name)
   string(TOLOWER "${name}" name)
   add_test(NAME docs.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/run_readme.py" "${PROJECT_SOURCE_DIR}/${page}.md"
@@ -35,6 +35,9 @@ add_test(NAME docs.examples COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/exam
 set_tests_properties(
   docs.examples PROPERTIES LABELS e2e TIMEOUT 120
                            ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_EXAMPLES=$<TARGET_FILE:document_examples>")
+
+add_test(NAME docs.pages COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py")
+set_tests_properties(docs.pages PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 
 add_test(NAME docs.versions COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py")
 set_tests_properties(docs.versions PROPERTIES LABELS style TIMEOUT 120)

@@ -24,12 +24,8 @@ def main() -> int:
         try:
             shell.run(f"export ATOMIX_CONNECT={cluster.servers}")
             for command, expected in commands_of(page):
-                print(f"$ {command}", flush=True)
-                printed = shell.run(command)
                 count += 1
-                if printed != expected:
-                    wrong += 1
-                    print(f"  printed {printed}, but the page says {expected}")
+                wrong += not shell.check(command, expected)
         finally:
             shell.end()
             cluster.close()

@@ -4,6 +4,8 @@
 Usage: run_readme.py DOCUMENT BINARY
 Lines that start with `$ ` are typed; what follows is expected to the letter. The program that the document says is built
 is BINARY, and the documented ports 7001 to 7006 must be free.
+`...` stands for any text within a line, or alone for any lines. A command with the comment `# exit code N` must end so,
+and one with `# after a moment` is repeated until it prints what is expected.
 """
 
 import os
@@ -13,8 +15,10 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 
 MARK = "--- end of command ---"
+MOMENT_SECONDS = 60
 
 
 def commands_of(text):
@@ -32,6 +36,12 @@ def commands_of(text):
             yield command, expected
 
 
+def matches(printed, expected):
+    pattern = "".join(r"(?:.*\n)*" if line == "..." else ".*".join(map(re.escape, line.split("..."))) + "\n"
+                      for line in expected)
+    return re.fullmatch(pattern, "".join(f"{line}\n" for line in printed)) is not None
+
+
 def wait_for_servers(shell):
     """Servers of the document need a moment until one leads: asks until a call gets through."""
     shell.run("for i in 1 2 3 4 5 6 7 8 9 10; do atomix counter get readiness --timeout 2s >/dev/null 2>&1 && break; done")
@@ -40,19 +50,35 @@ def wait_for_servers(shell):
 class Shell:
     def __init__(self, folder, path):
         environment = {k: v for k, v in os.environ.items() if not k.startswith("ATOMIX_")}
+        self.exit_code = 0  # of the last command
         self.process = subprocess.Popen(["bash"], cwd=folder, env={**environment, "PATH": path}, stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True)
 
     def run(self, command):
         """What the command prints, as lines."""
-        self.process.stdin.write(f"{command}\necho; echo '{MARK}'\n")
+        self.process.stdin.write(f"{command}\nprintf '\\n%s%d\\n' '{MARK}' $?\n")
         self.process.stdin.flush()
         lines = []
         for line in self.process.stdout:
-            if line.rstrip("\n") == MARK:
+            if line.startswith(MARK):
+                self.exit_code = int(line[len(MARK):])
                 return lines[:-1] if lines and lines[-1] == "" else lines
             lines.append(line.rstrip("\n"))
         raise SystemExit(f"the shell ended at: {command}")
+
+    def check(self, command, expected):
+        """Whether the command does what the document says. Prints the difference."""
+        print(f"$ {command}", flush=True)
+        code = re.search(r"# exit code (\d+)", command)
+        deadline = time.monotonic() + (MOMENT_SECONDS if command.endswith("# after a moment") else 0)
+        while True:
+            printed = self.run(command)
+            if matches(printed, expected) and (code is None or int(code[1]) == self.exit_code):
+                return True
+            if time.monotonic() >= deadline:
+                print(f"  printed {printed} with exit code {self.exit_code}, but the document says {expected}")
+                return False
+            time.sleep(0.1)
 
     def end(self):
         os.killpg(self.process.pid, signal.SIGTERM)
@@ -74,12 +100,8 @@ def main():
         shell = Shell(folder, f"{os.path.dirname(os.path.abspath(binary))}:{os.environ['PATH']}")
         try:
             for command, expected in commands_of(text):
-                print(f"$ {command}", flush=True)
-                printed = shell.run(command)
                 count += 1
-                if printed != expected:
-                    failures += 1
-                    print(f"  printed {printed}, but the document says {expected}")
+                failures += not shell.check(command, expected)
                 if command.startswith("export ATOMIX_CONNECT"):
                     wait_for_servers(shell)
         finally:

@@ -24,18 +24,19 @@ EXAMPLES = os.path.join(WORK, "examples")
 DOCUMENTED = os.path.join(WORK, "documented")
 USER_PROJECT = os.path.join(WORK, "user_project")
 SCHEDULER = os.path.join(WORK, "scheduler")
+TUTORIAL = os.path.join(WORK, "tutorial")
 ROUNDS = 3
 
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
-from cluster import Process, call, free_ports, until  # noqa: E402
+from cluster import Cluster, Process, call, free_ports, until  # noqa: E402
 import embedded_cases  # noqa: E402
 import semaphore_cases  # noqa: E402
 
 
 def build_with_package(sources, build, *targets):
     # One project keeps the default linker, for which the order of libraries matters.
-    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, SCHEDULER, semaphore_cases.BUILT) and shutil.which("mold") else []
+    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, SCHEDULER, f"{TUTORIAL}/build", semaphore_cases.BUILT) and shutil.which("mold") else []
     run("cmake", "-S", sources, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}",
         f"-DCMAKE_PREFIX_PATH={PREFIX}", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
         f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}", *linker)
@@ -46,11 +47,13 @@ def setUpModule():
     shutil.rmtree(PREFIX, ignore_errors=True)
     run("cmake", "--install", BUILD, "--prefix", PREFIX)
     write_documented_project()
+    write_tutorial_project()
     # All of examples/ but bank_test: that is built as the document says.
     builds = [(os.path.join(SOURCE, "examples"), EXAMPLES, "leader_election", "distributed_value", "distributed_lock",
                "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank", "embedded_replica"),
               (os.path.join(SOURCE, "examples", "semaphore"), semaphore_cases.BUILT, "all"),
               (os.path.join(SOURCE, "examples", "scheduler"), SCHEDULER, "all"),
+              (TUTORIAL, f"{TUTORIAL}/build", "all"),
               (DOCUMENTED, os.path.join(DOCUMENTED, "build"), "all"),
               (os.path.join(SOURCE, "tests", "examples", "user_project"), USER_PROJECT, "app")]
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -66,6 +69,23 @@ def write_documented_project():
         shutil.copy2(os.path.join(SOURCE, "examples", name), DOCUMENTED)
     with open(os.path.join(DOCUMENTED, "CMakeLists.txt"), "w", encoding="utf-8") as file:
         file.write(shown)
+
+
+def only_block(document, language):
+    with open(os.path.join(SOURCE, document), encoding="utf-8") as file:
+        (shown,) = re.findall(rf"^```{language}\n(.*?)^```$", file.read(), re.S | re.M)
+    return shown
+
+
+def write_tutorial_project():
+    """The files of the tutorial, with the README's program as a second target."""
+    page = "docs/learn/tutorial.md"
+    second = "add_executable(readme readme.cpp)\ntarget_link_libraries(readme PRIVATE atomix::client)\n"
+    os.makedirs(TUTORIAL, exist_ok=True)
+    for name, text in (("CMakeLists.txt", only_block(page, "cmake") + second), ("main.cpp", only_block(page, "cpp")),
+                       ("readme.cpp", only_block("README.md", "cpp"))):
+        with open(os.path.join(TUTORIAL, name), "w", encoding="utf-8") as file:
+            file.write(text)
 
 
 class Candidates(contextlib.AbstractContextManager):
@@ -199,6 +219,15 @@ class Examples(unittest.TestCase):
                  os.path.join(DOCUMENTED, "build", "bank_test")], cwd=folder, capture_output=True, text=True, check=False)
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
 
+    def test_a_failure_prints_the_command_that_repeats_it(self):
+        command = [os.path.join(DOCUMENTED, "build", "bank_test"), "--gtest_also_run_disabled_tests", "--gtest_filter=*impatient*"]
+        with tempfile.TemporaryDirectory(dir=WORK) as folder:
+            first = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+            printed = re.search(r".*ATOMIX_REPLAY=.*", first.stdout)[0]
+            again = subprocess.run(["sh", "-c", printed], cwd=folder, capture_output=True, text=True, check=False)
+        for done in (first, again):
+            self.assertEqual((done.returncode, done.stdout.count('"no money comes from nowhere" is violated')), (1, 1))
+
     def test_what_the_document_shows_is_what_is_compiled(self):
         with open(os.path.join(SOURCE, "docs", "learn", "testing_resources.md"), encoding="utf-8") as file:
             shown = re.findall(r"^```cpp\n(.*?)^```$", file.read(), re.S | re.M)
@@ -228,6 +257,32 @@ class Examples(unittest.TestCase):
 
     def test_the_installed_program(self):
         self.assertIn("atomix ", call("--version").stdout)
+
+
+class Tutorial(unittest.TestCase):
+    def test_tickets_survive_the_leader_and_the_program(self):
+        def ticket(process):
+            return int(process.line_with("ticket ").split()[1])
+
+        cluster = self.enterContext(Cluster())
+        first = self.enterContext(Process(f"{TUTORIAL}/build/tickets", cluster.servers))
+        self.assertEqual(ticket(first), 1)
+        second = self.enterContext(Process(f"{TUTORIAL}/build/tickets", cluster.servers))
+        second.line_with("waiting for the desk")
+        cluster.kill(cluster.leader())
+        last = int(cluster.call("counter", "get", "tickets", "--timeout", "20s").stdout) + 3
+        for number in range(2, last + 1):
+            self.assertEqual(ticket(first), number)
+        self.assertTrue(second.lines.empty(), "the lock has survived")
+        first.end()
+        last += first.lines.qsize()
+        self.assertIn(ticket(second), (last + 1, last + 2))
+        cluster.close()
+        self.assertEqual(second.wait(), 1)
+
+    def test_the_program_of_the_readme(self):
+        with Cluster(1) as cluster:
+            self.assertRegex(run(f"{TUTORIAL}/build/readme", cluster.servers), r"^deploying with fencing token \d+\n$")
 
 
 class Semaphore(semaphore_cases.Semaphore):
