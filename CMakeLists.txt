@@ -54,5 +54,6 @@ if(ATOMIX_TESTS)
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)
+  include(AtomixDocs)
   include(AtomixPackage OPTIONAL)
 endif()

@@ -22,6 +22,7 @@
 
 namespace atomix {
 
+/// The settings of `client::connect`. Only `servers` is required.
 struct client_options {
   /// "host:port" of any members, at least one; the others are learned from them.
   std::vector<std::string> servers;
@@ -41,6 +42,7 @@ struct client_options {
   /// False: callbacks run on the thread that keeps the session alive. That saves a change of
   /// threads for each batch of answers, but they must not wait for anything, nor take long.
   bool callback_threads = true;
+  /// This client's certificate, and the authorities that it trusts. By default TLS is off.
   tls_options tls = {};
   /// Closing stops the client's workers, and waits this long for the tasks that they are doing.
   /// Then those tasks go back, and their tries do not count.
@@ -147,7 +149,9 @@ class client {
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
+  /// Takes over the session. The source may then only be destroyed or assigned to.
   client(client&&) noexcept;
+  /// Swaps the two clients: the previous session ends when the source is destroyed.
   client& operator=(client&&) noexcept;
   client(const client&) = delete;
   client& operator=(const client&) = delete;
@@ -172,17 +176,19 @@ class client {
     return Handle{*own, std::move(name)};
   }
 
-  /// Names of all resources, and whether one exists.
+  /// The names and types of all resources. For very many, use `resources_after`.
   [[nodiscard]] future<std::vector<resource_name>> resources() const;
+  /// Whether the cluster has a resource of this name, of any type. Does not create it.
   [[nodiscard]] future<bool> exists(const std::string& name) const;
   /// At most `count` of those whose names begin with `prefix`, behind the name `after`, in order;
   /// 0: all. For lists that are too large for one answer; each call is a moment of its own.
   [[nodiscard]] future<std::vector<resource_name>> resources_after(
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
 
-  /// Its members and its leader.
+  /// A live view of the cluster's members and its leader.
   [[nodiscard]] cluster_view cluster() const;
 
+  /// The state of the session, as this client last saw it. Sends no request.
   [[nodiscard]] session_state state() const;
   /// Why the cluster refuses this client; ok if it has not since the client was last connected.
   /// unauthenticated: the leader rejects its certificate, or TLS fails with most servers;
@@ -196,7 +202,7 @@ class client {
   /// Tasks that its workers are doing may finish first: see `task_grace`.
   void close();
 
-  /// For handles.
+  /// The session, to pass to the constructor of a handle.
   [[nodiscard]] std::shared_ptr<invoker> session() const;
 
  private:

@@ -21,17 +21,18 @@ class machine_registry;
 
 /// What the surviving member's data directory holds.
 struct survivor {
-  std::string name;
+  std::string name;                           ///< of the surviving member
   std::string address;                        ///< empty if the log is of format 1
   std::map<std::string, std::string> others;  ///< addresses of the other members, by name
-  std::uint64_t last_term = 0;
-  std::uint64_t last_index = 0;  ///< later writes are lost
-  std::string cluster_name = {};
+  std::uint64_t last_term = 0;                ///< of the last entry in its log
+  std::uint64_t last_index = 0;               ///< later writes are lost
+  std::string cluster_name = {};              ///< as in `replica_options::cluster`
   /// Features that are on, and that this program lacks. It cannot run the recovered member.
   std::vector<std::string> missing_features = {};
   bool is_reserve = false;  ///< its log ends where it became one
 };
 
+/// The settings of `recover`. Only `directory` is required.
 struct recovery_options {
   std::string directory;    ///< of a member that is stopped
   std::uint64_t above = 0;  ///< the new log begins above this number at least
@@ -51,13 +52,14 @@ struct recovery_options {
 [[nodiscard]] absl::StatusOr<std::uint64_t> recover(
     const recovery_options& options, const std::function<absl::Status(const survivor&)>& confirm);
 
+/// The settings of `restore`. The first four are required.
 struct restore_options {
   std::string backup;     ///< a file from `atomix snapshot save` or `client::save_snapshot`
   std::string directory;  ///< absent, empty, or left by a restore that failed
   std::string name;       ///< of the only member
   std::string address;    ///< "host:port" where others reach it
-  std::string cluster = "atomix";
-  std::uint64_t above = 0;  ///< the new log begins above this number at least
+  std::string cluster = "atomix";  ///< the name of the new cluster
+  std::uint64_t above = 0;         ///< the new log begins above this number at least
   /// As in `replica_options`. Null: the catalog.
   std::shared_ptr<const resources::machine_registry> machines = nullptr;
   /// Loads every resource first, which takes as much memory as a replica. False: another program

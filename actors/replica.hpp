@@ -22,11 +22,13 @@ namespace resources {
 class machine_registry;
 }  // namespace resources
 
+/// Where a member keeps its log and snapshots.
 enum class storage_kind : std::uint8_t {
-  disk,
+  disk,    ///< in `replica_options::directory`; they survive a restart
   memory,  ///< for tests and caches: at each start the member is one that has lost its disk
 };
 
+/// The settings of `replica::start`. Most are also options of `atomix server`.
 struct replica_options {
   std::string name;  ///< this member's name, one of `members`
   /// The members of a new cluster, "name=host:port" or just "host:port" (which is then also the
@@ -72,7 +74,7 @@ struct replica_options {
   /// Not 0: the leader keeps so many voters and `backup_count` passive members, and makes all
   /// others reserves. The same on every member, as are the next two.
   std::uint64_t quorum_hint = 0;
-  std::uint64_t backup_count = 0;
+  std::uint64_t backup_count = 0;  ///< passive members to keep; needs `quorum_hint`
   /// A spare then replaces a member that was silent for so long. At least two election timeouts.
   std::chrono::milliseconds replace_after{300'000};
   storage_kind storage = storage_kind::disk;  ///< with `memory`, `directory` must be empty
@@ -98,7 +100,9 @@ class replica {
   /// data_loss – damaged log.
   [[nodiscard]] static absl::StatusOr<replica> start(const replica_options& options);
 
+  /// Takes over the running member. The source may then only be destroyed or assigned to.
   replica(replica&&) noexcept;
+  /// Swaps the two replicas: the previous member stops when the source is destroyed.
   replica& operator=(replica&&) noexcept;
   replica(const replica&) = delete;
   replica& operator=(const replica&) = delete;
@@ -111,10 +115,11 @@ class replica {
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
   }
-  /// After `stop`: one whose calls fail.
+  /// This replica's own session, for the constructor of a handle. After `stop` its calls fail.
   [[nodiscard]] std::shared_ptr<invoker> session() const;
 
   // As those of `client`.
+  /// A handle with a session of its own: see `client::create`.
   /// Errors: unavailable – no session within `session_timeout`; failed_precondition – it has
   /// stopped.
   template <class Handle>
@@ -123,17 +128,27 @@ class replica {
     if (!own.ok()) return own.status();
     return Handle{*own, std::move(name)};
   }
+  /// The names and types of all resources. For very many, use `resources_after`.
   [[nodiscard]] future<std::vector<resource_name>> resources() const;
+  /// One page of that list: see `client::resources_after`.
   [[nodiscard]] future<std::vector<resource_name>> resources_after(
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
+  /// Whether the cluster has a resource of this name, of any type. Does not create it.
   [[nodiscard]] future<bool> exists(const std::string& name) const;
+  /// A live view of the cluster's members and its leader.
   [[nodiscard]] cluster_view cluster() const;
+  /// The state of this replica's own session, not its Raft role.
   [[nodiscard]] session_state state() const;
+  /// Why the cluster refuses this replica's own session: see `client::last_refusal`.
   [[nodiscard]] absl::Status last_refusal() const;
+  /// Calls `listener` with the state of this replica's own session, now and at each change.
   void on_state_change(state_listener listener) const;
 
   [[nodiscard]] std::string address() const;  ///< where it listens
+  /// Whether this member believes that it is the Raft leader. The answer may be stale: use an
+  /// `election` to guard work. False after `stop`.
   [[nodiscard]] bool is_leader() const;
+  /// What this member knows about itself and the cluster.
   /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
   [[nodiscard]] absl::StatusOr<member_status> status(
       std::chrono::milliseconds patience, const status_scope& scope = {}) const;

@@ -14,7 +14,9 @@
 
 namespace atomix {
 
+/// The settings of `run`.
 struct run_options {
+  /// How the program reaches its cluster.
   /// `callback_threads` and `task_grace` do not count. After `connect_timeout` without a session
   /// the log says why, and the program goes on waiting.
   client_options client = {};

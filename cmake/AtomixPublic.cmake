@@ -137,7 +137,9 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
 endforeach()
 
 # Umbrella headers, <atomix/lock.hpp> and so on: what users write.
+set(ATOMIX_UMBRELLAS "")  # NAME:HEADER
 macro(atomix_umbrella name header)
+  list(APPEND ATOMIX_UMBRELLAS ${name}.hpp:${header})
   atomix_forward(${name}.hpp ${header})
   # For tests here that include examples/: leads to the sources.
   configure_file("${PROJECT_SOURCE_DIR}/cmake/forward.hpp.in" "${PROJECT_BINARY_DIR}/umbrellas/atomix/${name}.hpp" @ONLY)

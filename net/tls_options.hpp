@@ -13,6 +13,7 @@ namespace net {
 class tls_credentials;
 }  // namespace net
 
+/// Whether a process with a certificate also accepts plain connections.
 enum class tls_mode : std::uint8_t {
   require,  ///< connections without TLS are refused
   allow,    ///< TLS if the other side has it. Protects nothing: for turning TLS on step by step
@@ -30,6 +31,7 @@ struct tls_options {
   /// Internal: the files, if they have been read already.
   std::shared_ptr<net::tls_credentials> loaded = nullptr;
 
+  /// True if `mode` or any path is set. Does not check the files.
   [[nodiscard]] bool is_on() const {
     return mode || !certificate.empty() || !key.empty() || !ca.empty() || !crl.empty();
   }

@@ -15,23 +15,27 @@ namespace actors {
 class cluster_tracker;
 }  // namespace actors
 
+/// The condition of a member, as the leader sees it.
 enum class member_state : std::uint8_t {
-  available,
+  available,    ///< the leader reaches it
   catching_up,  ///< it is active, and has no vote yet
   unavailable,  ///< the leader has no connection to it, or no answer for two election timeouts
 };
 
+/// "available", "catching up" or "unavailable".
 [[nodiscard]] std::string_view to_string(member_state state);
 
+/// One member, as the leader last described it.
 struct cluster_member {
-  std::string name;
-  std::string address;
-  member_kind kind = member_kind::active;
-  member_state status = member_state::available;
+  std::string name;                               ///< as in `replica_options::name`
+  std::string address;                            ///< "host:port" where others reach it
+  member_kind kind = member_kind::active;         ///< whether it votes and holds data
+  member_state status = member_state::available;  ///< as the leader sees it
 
   friend bool operator==(const cluster_member&, const cluster_member&) = default;
 };
 
+/// The leader that this client is connected to.
 struct cluster_leader {
   std::string name;        ///< empty while this client reaches none
   std::uint64_t term = 0;  ///< of the last one that it has reached
@@ -39,34 +43,38 @@ struct cluster_leader {
   friend bool operator==(const cluster_leader&, const cluster_leader&) = default;
 };
 
+/// The event of `cluster_view::on_member_change`.
 struct member_change {
+  /// What can happen to a member.
   enum class kind : std::uint8_t {
-    joined,
-    left,
+    joined,   ///< it was added, or is reported for the first time
+    left,     ///< it was removed from the cluster
     changed,  ///< its kind, status or address
   };
-  kind what = kind::joined;
-  cluster_member member;  ///< as it is now, or was when it left
+  kind what = kind::joined;  ///< what happened to `member`
+  cluster_member member;     ///< as it is now, or was when it left
 };
 
 /// What the leader has last told a session. No call waits, and changes that undo each other while
 /// the session reaches no leader are not seen. Cheap to copy. Thread-safe.
 class cluster_view {
  public:
+  /// For the library. Programs call `client::cluster` or `replica::cluster`.
   explicit cluster_view(std::shared_ptr<actors::cluster_tracker> of) : of_(std::move(of)) {}
 
-  /// Once the session has reached a leader; there are no members before that.
+  /// Ready once the session has reached a leader; there are no members before that.
   /// Errors: failed_precondition – the session is closed.
   [[nodiscard]] future<void> ready() const;
-  /// By name.
+  /// All members, sorted by name.
   [[nodiscard]] std::vector<cluster_member> members() const;
+  /// The current leader. Its name is empty while this client reaches none.
   [[nodiscard]] cluster_leader leader() const;
 
   // Listeners run with the other callbacks, in order, for as long as the result lives.
-  /// It first gets `joined` for each present member.
+  /// Reports changes while the result lives. It starts with `joined` for each present member.
   [[nodiscard]] listening on_member_change(
       std::function<void(const member_change&)> listener) const;
-  /// It first gets the present leader.
+  /// Reports changes while the result lives. It starts with the present leader.
   [[nodiscard]] listening on_leader_change(
       std::function<void(const cluster_leader&)> listener) const;
 

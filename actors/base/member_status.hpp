@@ -17,6 +17,7 @@ namespace atomix {
 
 /// Durations since the process started.
 struct latency_histogram {
+  /// The inclusive upper bound of each bucket.
   static constexpr std::array<std::uint64_t, 15> bounds_us{
       100,
       250,
@@ -35,8 +36,9 @@ struct latency_histogram {
       10'000'000};
   /// Above the bound before, up to this one. The last count has no bound.
   std::array<std::uint64_t, bounds_us.size() + 1> counts{};
-  std::uint64_t sum_us = 0;
+  std::uint64_t sum_us = 0;  ///< of all recorded durations
 
+  /// Records `count` operations that took `duration_us` each.
   void add(std::uint64_t duration_us, std::uint64_t count) {
     const auto bucket =
         std::lower_bound(bounds_us.begin(), bounds_us.end(), duration_us) - bounds_us.begin();
@@ -45,6 +47,7 @@ struct latency_histogram {
   }
 };
 
+/// Leader changes and latencies that one member has seen.
 struct member_activity {
   std::uint64_t leader_for_ms = 0;   ///< since this member learned of the present leader
   std::uint64_t leader_changes = 0;  ///< that this process has seen
@@ -58,7 +61,8 @@ struct member_activity {
 struct resource_holder {
   static constexpr std::size_t reported_max = 200;  ///< of each type, and members of a group
 
-  std::string type, name;
+  std::string type,                       ///< of the resource, such as "lock"
+      name;                               ///< of the resource
   std::string holder;                     ///< or leader
   std::uint64_t token = 0;                ///< fencing token, epoch or term
   std::uint64_t count = 0;                ///< waiting sessions, candidates, members
@@ -67,71 +71,84 @@ struct resource_holder {
 
 /// A feature that some members have, and that is not on.
 struct pending_feature {
-  std::string name;
+  std::string name;                  ///< as `atomix upgrade status` prints it
   std::vector<std::string> lacking;  ///< members that are not known to have it
 };
 
 /// The state of a resource differs from that of another member.
 struct state_difference {
-  std::string member, resource;
+  std::string member,       ///< the name of the other member
+      resource;             ///< the name of the resource
   std::uint64_t index = 0;  ///< of the entry after which they were compared
 };
 
 /// Resources that run an earlier version of their type, because their migration has thrown.
 struct failed_migrations {
-  std::uint64_t count = 0;
-  std::string first = {};  ///< its name
+  std::uint64_t count = 0;  ///< of such resources
+  std::string first = {};   ///< its name
 };
 
 /// What only `replica::status` reports.
 struct local_figures {
-  std::uint64_t connections = 0;  ///< of clients
-  std::uint64_t denied = 0;       ///< requests, by access rules
-  std::vector<queue_level> queues;
+  std::uint64_t connections = 0;           ///< of clients
+  std::uint64_t denied = 0;                ///< requests, by access rules
+  std::vector<queue_level> queues;         ///< how full the bounded queues are
   std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
-  std::int64_t ca_expires_s = 0;
-  bool tls_reload_failed = false;
+  std::int64_t ca_expires_s = 0;           ///< the same for the first authority to expire
+  bool tls_reload_failed = false;          ///< changed TLS files could not be loaded
   std::uint64_t member_reads = 0;  ///< answered for clients that chose this member, and for itself
 };
 
+/// Selects the optional parts of `replica::status`.
 struct status_scope {
-  bool with_holders = false;
+  bool with_holders = false;                         ///< fill `member_status::holders`
   std::optional<std::string> reader = std::nullopt;  ///< only those that this principal may read
 };
 
 /// What a member says of itself and, if it leads, of the others.
 struct member_status {
+  /// One entry of the list of members.
   struct peer {
-    std::string name;
-    std::string address;
+    std::string name;         ///< as in `replica_options::name`
+    std::string address;      ///< "host:port" where others reach it
     std::uint64_t match = 0;  ///< last log index durable there, as the leader knows
     bool active = false;      ///< heard from within an election timeout
     bool learns = false;      ///< has no vote: it catches up, or is a spare
     std::uint64_t id = 0;     ///< 0: not known yet. A member and its replacement may share a name
-    member_kind kind = member_kind::active;
+    member_kind kind = member_kind::active;  ///< whether it votes and holds data
   };
-  std::string cluster, name, role, leader, version;
-  std::uint64_t term = 0, commit = 0, applied = 0, last = 0;
-  std::uint64_t log_time_ms = 0, sessions = 0, resources = 0;
-  std::vector<peer> members;
+  std::string cluster,                ///< the name of its cluster
+      name,                           ///< its own name
+      role,                           ///< its Raft role, such as "follower"; for a spare, its kind
+      leader,                         ///< the leader's name; empty if it knows none
+      version;                        ///< of its program
+  std::uint64_t term = 0,             ///< its current Raft term
+      commit = 0,                     ///< the highest log index that it knows is committed
+      applied = 0,                    ///< the highest log index that it has applied
+      last = 0;                       ///< the index of the last entry in its log
+  std::uint64_t log_time_ms = 0,      ///< the replicated clock: see `log_time`
+      sessions = 0,                   ///< the number of open sessions
+      resources = 0;                  ///< the number of resources
+  std::vector<peer> members;          ///< of the cluster, as this member knows them
   std::uint64_t log_bytes = 0;        ///< that its files take
   std::uint64_t snapshot = 0;         ///< log index of the newest one; 0: none
   std::uint64_t snapshot_bytes = 0;   ///< about the size of the state
   bool snapshot_in_progress = false;  ///< one is being taken or fetched
-  member_activity activity = {};
+  member_activity activity = {};      ///< leader changes and latencies
   std::vector<resource_holder> holders = {};  ///< if asked for; as far as the member has applied
-  local_figures local = {};
-  std::uint64_t id = 0;
-  std::uint64_t leader_id = 0;     ///< 0: it knows no leader
+  local_figures local = {};                   ///< filled only by `replica::status`
+  std::uint64_t id = 0;                       ///< its Raft node id; a replacement gets a new one
+  std::uint64_t leader_id = 0;                ///< 0: it knows no leader
   std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older program
   std::string trouble = {};        ///< why it is no member or has no leader, if it knows
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
   bool directory_is_gone = false;  ///< it was deleted or moved while the member runs
+  /// The features that `client::finish_upgrade` has yet to turn on.
   std::vector<pending_feature> pending_features = {};
   std::vector<state_difference> differences = {};  ///< the first one for each other member
   std::uint64_t machine_exceptions = 0;            ///< since the process started
-  failed_migrations unmigrated = {};
-  std::uint64_t quota_bytes = 0;  ///< 0: none
+  failed_migrations unmigrated = {};               ///< resources whose migration has failed
+  std::uint64_t quota_bytes = 0;                   ///< 0: none
   std::string refuses_data = {};  ///< why, if it leads and refuses commands that add data
   bool log_lacks_room = false;    ///< its disk is full
 };

@@ -5,6 +5,7 @@
 
 namespace atomix {
 
+/// The release of these headers, as "major.minor.patch".
 inline constexpr const char* version = "0.7.0";
 
 }  // namespace atomix

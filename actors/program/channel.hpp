@@ -15,9 +15,11 @@ namespace atomix {
 /// what was sent then has a second to leave.
 class channel {
  public:
+  /// `send` refuses a larger message.
   static constexpr std::size_t message_bytes_max = 4U << 20U;
   /// If more than this has arrived and was not received, the channel breaks.
   static constexpr std::size_t unread_bytes_max = 64U << 20U;
+  /// `send` refuses messages while more than this waits to leave.
   static constexpr std::size_t unsent_bytes_max = 32U << 20U;
 
   channel() = default;
@@ -43,6 +45,7 @@ class channel_listener {
 
   /// "host:port", with the port that was picked for 0.
   [[nodiscard]] virtual std::string address() const = 0;
+  /// Ready with the next incoming channel.
   [[nodiscard]] virtual future<std::shared_ptr<channel>> accept() = 0;
 };
 

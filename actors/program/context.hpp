@@ -34,7 +34,7 @@ class context {
   context& operator=(const context&) = delete;
   virtual ~context() = default;
 
-  /// Of this process; the same after a restart.
+  /// The name of this process; the same after a restart.
   [[nodiscard]] virtual const std::string& name() const = 0;
 
   /// A handle, as `client::get`. After an outage it goes on in the next session.
@@ -42,9 +42,10 @@ class context {
   [[nodiscard]] Handle get(const std::string& resource) const {
     return Handle{session(), resource};
   }
+  /// The session, to pass to the constructor of a handle.
   [[nodiscard]] virtual std::shared_ptr<invoker> session() const = 0;
 
-  /// Since the start of this process, by its own monotonic clock.
+  /// The time since the start of this process, by its own monotonic clock.
   [[nodiscard]] virtual std::chrono::nanoseconds now() const = 0;
   /// Ready after `duration`; with cancelled if a stop is requested meanwhile.
   [[nodiscard]] future<void> after(std::chrono::nanoseconds duration);
@@ -72,7 +73,10 @@ class context {
 
   /// Ready when the program should return: after SIGINT, SIGTERM or `request_stop`.
   [[nodiscard]] virtual future<void> stop_requested() = 0;
+  /// Whether a stop was requested. Long loops should check it and return.
   [[nodiscard]] virtual bool stopping() const = 0;
+  /// Asks the program to return, as SIGTERM does. Pending waits of `after` and `within` are
+  /// cancelled.
   virtual void request_stop() = 0;
 
   /// Writes one line. Tests see it: `testing::experiment::log_invariant`.

@@ -25,31 +25,33 @@ namespace atomix {
 /// The message that `request` sends.
 template <class Handle>
 struct resource_call {
+  /// Makes the call in the resource's actor, and sends the result to `caller`.
   std::function<void(const Handle&, const caf::strong_actor_ptr& caller, caf::message_id)> run;
 };
 
-/// Ends with its last reference. It makes the calls of one sender in their order.
+/// An actor that wraps a handle. It makes the calls of one sender in their order, and ends with its
+/// last reference.
 template <class Handle>
 using resource_actor = caf::typed_actor<caf::reacts_to<resource_call<Handle>>>;
 
 /// What a listener was called with: see `as_events`. `Tag` tells events of one type apart.
 template <class T, class Tag = void>
 struct resource_event {
-  T value;
+  T value;  ///< a copy of the listener's argument
 };
 
 /// Work for an actor, such as an `assigned_task`: see `as_work`. It fails if `done` is dropped.
 template <class T>
 struct resource_work {
-  T value;
-  promise<void> done;
+  T value;             ///< what to work on
+  promise<void> done;  ///< set it to ok or to an error when the work ends
 };
 
 /// A message of a bus or a group: see `as_questions`. It fails if `answer` is dropped.
 template <class T, class Tag = void>
 struct resource_question {
-  T value;
-  promise<std::string> answer;
+  T value;                      ///< the received message
+  promise<std::string> answer;  ///< set it to reply to the sender
 };
 
 }  // namespace atomix
@@ -126,6 +128,7 @@ void send_if_alive(const caf::actor_addr& to, Message message) {
 
 }  // namespace resources
 
+/// Starts an actor that owns `handle`. Send it calls with `request`.
 template <class Handle>
 [[nodiscard]] resource_actor<Handle> spawn_resource(caf::actor_system& system, Handle handle) {
   using actor = resource_actor<Handle>;

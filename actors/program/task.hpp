@@ -100,7 +100,9 @@ struct promise_of<void> : promise_base {
 template <class T>
 class [[nodiscard]] task {
  public:
+  /// The coroutine promise. Only the compiler uses it.
   struct promise_type : coroutines::promise_of<T> {
+    /// Creates the task that owns this frame.
     task get_return_object() {
       const auto frame = std::coroutine_handle<promise_type>::from_promise(*this);
       this->life->frame = frame;
@@ -109,7 +111,9 @@ class [[nodiscard]] task {
   };
 
   task() = default;
+  /// Takes over the coroutine, and leaves `other` empty.
   task(task&& other) noexcept : frame_(std::exchange(other.frame_, nullptr)) {}
+  /// Destroys the coroutine that this task owns, then takes over that of `other`.
   task& operator=(task&& other) noexcept {
     if (this == &other) return *this;
     drop();
@@ -120,7 +124,9 @@ class [[nodiscard]] task {
   task& operator=(const task&) = delete;
   ~task() { drop(); }
 
+  /// For `co_await`. Always false, because a task starts only when it is awaited.
   [[nodiscard]] bool await_ready() const { return false; }
+  /// For `co_await`. Starts the task; false if it has ended without waiting.
   // Not by returning `frame_`: without optimisation that is no tail call, and a loop over tasks
   // that end at once would overflow the stack.
   [[nodiscard]] bool await_suspend(std::coroutine_handle<> waiting) const {
@@ -129,6 +135,7 @@ class [[nodiscard]] task {
     frame_.promise().awaiting = waiting;
     return true;
   }
+  /// For `co_await`. Returns the task's result, or rethrows its exception.
   T await_resume() const {
     if (frame_.promise().failure) std::rethrow_exception(frame_.promise().failure);
     return frame_.promise().take();

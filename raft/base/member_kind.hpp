@@ -14,6 +14,7 @@ enum class member_kind : std::uint8_t {
   reserve = 2,  ///< gets no entries, and only waits
 };
 
+/// The name of the enumerator, for messages.
 [[nodiscard]] constexpr std::string_view to_string(member_kind kind) {
   if (kind == member_kind::active) return "active";
   return kind == member_kind::passive ? "passive" : "reserve";

@@ -10,8 +10,10 @@ namespace atomix {
 /// between libraries, and then a seed would mean nothing: hence `below`.
 class prng {
  public:
+  /// Equal seeds give equal sequences. Every seed is valid, also 0.
   explicit constexpr prng(std::uint64_t seed) : state_(seed) {}
 
+  /// Draws 64 uniformly distributed bits.
   constexpr std::uint64_t next() {
     std::uint64_t z = (state_ += 0x9e3779b97f4a7c15ULL);
     z = (z ^ (z >> 30U)) * 0xbf58476d1ce4e5b9ULL;

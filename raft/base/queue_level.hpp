@@ -10,10 +10,11 @@ namespace atomix {
 
 /// Of a queue that exists for each session or connection: the fullest one.
 struct queue_level {
-  std::string name;
-  std::uint64_t limit = 0;
-  std::uint64_t used = 0;
+  std::string name;         ///< its label in the metrics
+  std::uint64_t limit = 0;  ///< its capacity, in the unit of `used`
+  std::uint64_t used = 0;   ///< the highest level noted
 
+  /// Raises `used` to `level`; never lowers it.
   void note(std::uint64_t level) { used = std::max(used, level); }
 };
 

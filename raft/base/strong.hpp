@@ -15,12 +15,16 @@ template <class Tag>
 class strong {
  public:
   constexpr strong() = default;
+  /// Wraps a plain number, such as a token that was stored elsewhere.
   explicit constexpr strong(std::uint64_t value) : value_(value) {}
 
+  /// The plain number, for storing or sending.
   [[nodiscard]] constexpr std::uint64_t value() const { return value_; }
+  /// True for 0, which is the default.
   [[nodiscard]] constexpr bool is_none() const { return value_ == 0; }
+  /// The number plus one. Overflow is not checked.
   [[nodiscard]] constexpr strong next() const { return strong{value_ + 1}; }
-  /// Requires: not none.
+  /// The number minus one. Requires: not none.
   [[nodiscard]] constexpr strong previous() const { return strong{value_ - 1}; }
 
   friend constexpr auto operator<=>(const strong&, const strong&) = default;

@@ -36,7 +36,9 @@ class file {
   /// Errors: nothing is promised and nothing may be retried: after a failed fsync the page cache
   /// lies (Rebello et al., ATC 2020).
   [[nodiscard]] virtual absl::Status sync() = 0;
+  /// Cuts the file to `size` bytes. The change is durable only after `sync`.
   [[nodiscard]] virtual absl::Status truncate(std::uint64_t size) = 0;
+  /// The length in bytes, including writes that are not synced yet.
   [[nodiscard]] virtual absl::StatusOr<std::uint64_t> size() = 0;
   /// Makes an empty file take `bytes` of the disk. What it then holds is not defined.
   [[nodiscard]] virtual absl::Status allocate(std::uint64_t bytes) {
@@ -52,6 +54,7 @@ class file {
   }
 };
 
+/// Whether `file_system::open` expects the file or creates it.
 enum class open_mode : std::uint8_t {
   existing,  ///< read and write; not_found if absent
   create,    ///< read and write; already_exists if present
@@ -66,9 +69,10 @@ class directory_lock {
   virtual ~directory_lock() = default;
 };
 
+/// The result of `file_system::space`.
 struct disk_space {
-  std::uint64_t free_bytes = 0;  ///< for this process
-  std::uint64_t total_bytes = 0;
+  std::uint64_t free_bytes = 0;   ///< for this process
+  std::uint64_t total_bytes = 0;  ///< the capacity of the disk
 };
 
 /// Paths are plain strings with '/'. A created, renamed or removed name survives a power cut only
@@ -80,20 +84,25 @@ class file_system {
   file_system& operator=(const file_system&) = delete;
   virtual ~file_system() = default;
 
+  /// Opens a file for reading and writing. It closes with the result. Errors: see `open_mode`.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<file>> open(
       const std::string& path, open_mode mode) = 0;
+  /// Renames a file atomically. A file at `to` is replaced.
   [[nodiscard]] virtual absl::Status rename(const std::string& from, const std::string& to) = 0;
+  /// Deletes a file. The change is durable only after `sync_directory`.
   [[nodiscard]] virtual absl::Status remove(const std::string& path) = 0;
   /// Names (not paths) in `directory`, sorted.
   [[nodiscard]] virtual absl::StatusOr<std::vector<std::string>> list(
       const std::string& directory) = 0;
   /// Makes `directory` and what leads to it; ok if it is there.
   [[nodiscard]] virtual absl::Status make_directory(const std::string& directory) = 0;
+  /// Makes all earlier changes of names in `directory` survive a power cut.
   [[nodiscard]] virtual absl::Status sync_directory(const std::string& directory) = 0;
   /// Of the disk that holds `directory`. None: it is not known.
   [[nodiscard]] virtual std::optional<disk_space> space(const std::string& /*directory*/) {
     return std::nullopt;
   }
+  /// Takes the directory's lock without waiting.
   /// Errors: failed_precondition, naming the holder's process if known.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<directory_lock>> lock(
       const std::string& directory) = 0;

@@ -12,24 +12,27 @@
 
 namespace atomix {
 
-/// Each includes those before it. The numbers are in the log.
+/// What a principal may do. Each level includes those before it. The numbers are in the log.
 enum class access_level : std::uint8_t {
-  none = 0,
+  none = 0,   ///< grants nothing
   read = 1,   ///< queries and listeners
   write = 2,  ///< commands
   own = 3,    ///< deleting; of the empty prefix: administration
 };
+/// The name of the enumerator, for messages.
 [[nodiscard]] std::string_view to_string(access_level level);
 
+/// Grants one principal access to all resources whose names begin with a prefix.
 struct access_rule {
-  std::string principal;  ///< the name in a certificate
-  access_level level = access_level::none;
-  std::string prefix;  ///< of names of resources
+  std::string principal;                    ///< the name in a certificate
+  access_level level = access_level::none;  ///< what the principal may do
+  std::string prefix;                       ///< of names of resources
 };
 
-/// `atomix::access_control rules{client.session()}`.
+/// Reads and changes the access rules: `atomix::access_control rules{client.session()}`.
 class access_control : private handle {
  public:
+  /// Calls are made with the rights of this session's certificate.
   explicit access_control(std::shared_ptr<invoker> session);
 
   /// Replaces the rule with this principal and prefix. False if nothing changed.
@@ -41,7 +44,7 @@ class access_control : private handle {
   /// Removes all rules: every valid certificate may do everything again. False if there were none.
   /// Errors: permission_denied – the caller is no administrator.
   [[nodiscard]] future<bool> clear() const;
-  /// By principal, then prefix.
+  /// All rules, sorted by principal, then by prefix.
   [[nodiscard]] future<std::vector<access_rule>> list() const;
 };
 

@@ -13,19 +13,22 @@ namespace resources {
 class waiting_calls;
 }  // namespace resources
 
+/// The result of `barrier::state`.
 struct barrier_state {
   std::uint64_t count = 0;    ///< of the latch
   std::uint64_t waiting = 0;  ///< at the latch
   std::uint64_t parties = 0;  ///< of the meeting; 0 if none has arrived
-  std::uint64_t arrived = 0;
+  std::uint64_t arrived = 0;  ///< calls that wait in the meeting
 };
 
 /// A latch and a meeting, which are independent. Dropping the future of a wait unread gives the
 /// call up. Thread-safe.
 class barrier : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "atomix.barrier";
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   barrier(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
@@ -51,6 +54,7 @@ class barrier : public handle {
   [[nodiscard]] future<std::optional<index_t>> try_meet(
       std::uint64_t parties, std::chrono::milliseconds patience) const;
 
+  /// Reads the counts of the latch and of the meeting, and waits for neither.
   [[nodiscard]] future<barrier_state> state(freshness level = {}) const;
 
  private:

@@ -17,8 +17,9 @@
 
 namespace atomix {
 
+/// One registered consumer: see `bus::routes`.
 struct bus_route {
-  std::string topic;
+  std::string topic;    ///< that it consumes
   std::string address;  ///< HOST:PORT of the consumer
 };
 
@@ -26,6 +27,7 @@ struct bus_route {
 class bus_consumer {
  public:
   bus_consumer() = default;
+  /// For the library. Programs call `bus::consume`.
   bus_consumer(subscription registration, listening service)
       : service_(std::move(service)), registration_(std::move(registration)) {}
 
@@ -47,15 +49,20 @@ class bus_consumer {
   subscription registration_;
 };
 
+/// Requests and replies between clients.
 /// Messages go over connections between the clients, not through the cluster: they are fast, and
 /// can be lost. The cluster knows the consumers of a topic; consumers of one topic get messages in
 /// turn. Thread-safe.
 class bus : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "bus";
+  /// Handles a message. The sender gets the returned answer or error.
   using consumer = std::function<absl::StatusOr<std::string>(const std::string& message)>;
+  /// Handles a message. The sender gets the result of the future.
   using async_consumer = std::function<future<std::string>(const std::string& message)>;
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   bus(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// Takes messages at HOST:PORT, where other clients can reach it, and returns that address. Port

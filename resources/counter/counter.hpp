@@ -13,10 +13,11 @@
 
 namespace atomix {
 
+/// The event of `counter::on_change`.
 struct counter_change {
-  index_t index;  ///< log index of the write
-  std::int64_t old_value = 0;
-  std::int64_t new_value = 0;
+  index_t index;               ///< log index of the write
+  std::int64_t old_value = 0;  ///< before the change
+  std::int64_t new_value = 0;  ///< after the change
 };
 
 /// A number that is 0 at first and wraps around at the ends of 64 bits. All arithmetic is done by
@@ -25,25 +26,36 @@ struct counter_change {
 /// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
 class counter : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "counter";
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   counter(std::shared_ptr<invoker> session, std::string name)
       : handle(std::move(session), std::move(name), type_name) {}
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] counter with(consistency level) const { return asking(*this, level); }
 
+  /// Reads the number; 0 if it was never written.
   [[nodiscard]] future<std::int64_t> get(freshness level = {}) const;
+  /// Overwrites the number, whatever it was.
   [[nodiscard]] future<void> set(std::int64_t to) const;
+  /// Overwrites the number, and returns the one before.
   [[nodiscard]] future<std::int64_t> get_and_set(std::int64_t to) const;
   /// True if the number was `expect` and now is `update`.
   [[nodiscard]] future<bool> compare_and_set(std::int64_t expect, std::int64_t update) const;
 
+  /// Adds `delta`, which may be negative, and returns the new number.
   [[nodiscard]] future<std::int64_t> add_and_get(std::int64_t delta) const;
+  /// Adds `delta`, which may be negative, and returns the number before.
   [[nodiscard]] future<std::int64_t> get_and_add(std::int64_t delta) const;
+  /// Adds 1, and returns the new number.
   [[nodiscard]] future<std::int64_t> increment_and_get() const { return add_and_get(1); }
+  /// Subtracts 1, and returns the new number.
   [[nodiscard]] future<std::int64_t> decrement_and_get() const { return add_and_get(-1); }
+  /// Adds 1, and returns the number before.
   [[nodiscard]] future<std::int64_t> get_and_increment() const { return get_and_add(1); }
+  /// Subtracts 1, and returns the number before.
   [[nodiscard]] future<std::int64_t> get_and_decrement() const { return get_and_add(-1); }
 
   /// Calls `listener` after each write.

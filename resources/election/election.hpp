@@ -14,22 +14,26 @@
 
 namespace atomix {
 
+/// One entry of `election::candidates`.
 struct election_candidate {
-  session_id session;
+  session_id session;     ///< that called `run`
   std::string candidate;  ///< as given to `run`
 };
 
+/// The candidate that leads.
 struct election_leader {
-  session_id session;
-  index_t epoch;
+  session_id session;     ///< that called `run`
+  index_t epoch;          ///< grows with each leader: a fencing token
   std::string candidate;  ///< as given to `run`
 };
 
+/// The event of `election::on_change`.
 struct election_change {
   index_t index;                          ///< log index of the change
   std::optional<election_leader> leader;  ///< absent: there is no leader
 };
 
+/// Elects one leader among sessions.
 /// Candidates lead in the order in which they came; leadership ends by `resign` or with the
 /// session. A session is one candidate, whatever the number of its handles.
 ///
@@ -39,8 +43,10 @@ struct election_change {
 /// Copies are the same handle. Thread-safe. A candidacy goes on when the handle is gone.
 class election : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "election";
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   election(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// Enters as `candidate`, whatever others should know: a name, an address. Ready once entered;
@@ -69,6 +75,7 @@ class election : public handle {
 
   /// Whether `epoch` is that of the present leader: true at some moment of the call.
   [[nodiscard]] future<bool> is_leader(index_t epoch) const;
+  /// The current leader; absent if there is no candidate.
   [[nodiscard]] future<std::optional<election_leader>> leader(freshness level = {}) const;
   /// The leader and the waiting candidates, in order.
   [[nodiscard]] future<std::vector<election_candidate>> candidates(freshness level = {}) const;

@@ -17,18 +17,21 @@
 
 namespace atomix {
 
+/// One member of a `group`, as all clients see it.
 struct group_member {
-  std::string id;
+  std::string id;        ///< unique within the group
   std::string data;      ///< what others should know of it: an address, say
   index_t joined;        ///< grows from one membership to the next, also of one id
   bool is_away = false;  ///< its session has ended, and it stays
 };
 
+/// The leadership of a `group`.
 struct group_term {
   index_t term;                       ///< grows with each leader: a fencing token
   std::optional<std::string> leader;  ///< absent: no member is present
 };
 
+/// What a `group_change` reports.
 enum class group_change_kind : std::uint8_t {
   joined,   ///< or came back
   left,     ///< the member has only `id` and `joined`
@@ -36,17 +39,19 @@ enum class group_change_kind : std::uint8_t {
   term,     ///< another member leads, or none
 };
 
+/// The event of `group::on_change`.
 struct group_change {
-  group_change_kind kind;
+  group_change_kind kind;              ///< what happened
   index_t index;                       ///< log index of what caused it
   std::optional<group_member> member;  ///< absent for `term`
   std::optional<group_term> term;      ///< only for `term`
 };
 
+/// What a member's message handler gets.
 struct group_message {
-  std::string topic;
-  std::string content;
-  index_t number;  ///< grows: one that was handled comes again if its answer was lost
+  std::string topic;    ///< chosen by the sender, to tell kinds of messages apart
+  std::string content;  ///< the sender's bytes
+  index_t number;       ///< grows: one that was handled comes again if its answer was lost
 };
 
 /// How a handle joins.
@@ -57,33 +62,39 @@ struct group_membership {
   /// How long it stays a member after its session has ended, in log time; `always`: until it is
   /// removed. It comes back by joining under its id, in any session.
   std::chrono::milliseconds stays{0};
+  /// The value of `stays` for a member that never expires.
   static constexpr std::chrono::milliseconds always = std::chrono::milliseconds::max();
   /// Handles a message, in the order of sending, and returns the answer. Without it messages fail.
   /// So does a message for which it throws.
   std::function<absl::StatusOr<std::string>(const group_message&)> on_message = nullptr;
 };
 
+/// One member's answer to a message.
 struct group_reply {
-  std::string member;
+  std::string member;  ///< its id
   /// Not ok: it failed, its answer was too large, or it left before it had answered.
   absl::StatusOr<std::string> content = std::string{};
 };
 
+/// A group of processes, with a leader and messages.
 /// Members join with a session and leave with it. If the client opens the next session after an
 /// outage, they join again by themselves. The member that is there longest leads.
 ///
 /// A handle is one member at most; its copies are the same. Thread-safe.
 class group : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "group";
+  /// Handles a message. The result of its future is the answer.
   using async_handler = std::function<future<std::string>(const group_message&)>;
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   group(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] group with(consistency level) const { return asking(*this, level); }
 
-  /// The member as the others see it.
+  /// Joins the group, and returns the member as the others see it.
   /// Errors: failed_precondition – a member of that id is there, or this handle has joined already;
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
@@ -92,7 +103,7 @@ class group : public handle {
   /// in order, also while earlier ones are unanswered.
   [[nodiscard]] future<group_member> join_with_handler(
       group_membership as, async_handler handler) const;
-  /// False if this handle is no member.
+  /// Leaves the group. False if this handle is no member.
   [[nodiscard]] future<bool> leave() const;
   /// Replaces the data of this member. False if this handle is none.
   [[nodiscard]] future<bool> update(std::string data) const;
@@ -101,10 +112,12 @@ class group : public handle {
   /// Removes any member; false if there is none of that id.
   [[nodiscard]] future<bool> remove_member(const std::string& id) const;
 
-  /// In the order in which they joined.
+  /// All members, in the order in which they joined.
   [[nodiscard]] future<std::vector<group_member>> members(freshness level = {}) const;
+  /// The member with this id, even if it is away; absent if there is none.
   [[nodiscard]] future<std::optional<group_member>> member(
       const std::string& id, freshness level = {}) const;
+  /// The current term, and the id of the member that leads in it.
   [[nodiscard]] future<group_term> leader(freshness level = {}) const;
 
   /// Calls `listener` after each change, in order. To track the members, read them first, and again

@@ -11,7 +11,7 @@ namespace atomix {
 
 /// Some of the partition's copies have another owner now.
 struct partition_move {
-  std::size_t partition = 0;
+  std::size_t partition = 0;      ///< its number, from 0
   std::vector<std::string> from;  ///< members that gave it up, or are gone
   std::vector<std::string> to;    ///< members that take it over
 };
@@ -27,12 +27,15 @@ class group_partitions {
   /// Spreads the partitions over these members, in whatever order. Cost: partitions times members.
   std::vector<partition_move> assign(const std::vector<std::string>& members);
 
+  /// The number of partitions, which never changes.
   [[nodiscard]] std::size_t size() const { return owners_.size(); }
+  /// Hashes `key` to a partition below `size()`. The members do not affect it.
   [[nodiscard]] std::size_t partition_of(std::string_view key) const;
   /// The first one is preferred. Empty: there are no members.
   [[nodiscard]] const std::vector<std::string>& owners(std::size_t partition) const {
     return owners_.at(partition);
   }
+  /// The `owners` of the key's partition. The next `assign` may change them.
   [[nodiscard]] const std::vector<std::string>& owners_of(std::string_view key) const {
     return owners(partition_of(key));
   }

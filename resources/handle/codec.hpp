@@ -16,6 +16,7 @@
 
 namespace atomix {
 
+/// Converts values of type `T` to bytes and back.
 /// Requires: `static std::string encode(const T&)` and
 /// `static absl::StatusOr<T> decode(std::string_view)`, each undoing the other.
 /// What `encode` throws reaches the caller, and nothing is sent. What `decode` throws is logged,
@@ -23,15 +24,21 @@ namespace atomix {
 template <class T>
 struct codec;
 
+/// Strings are stored as they are, and may hold any bytes.
 template <>
 struct codec<std::string> {
+  /// Copies the string, without a length or a terminator.
   static std::string encode(const std::string& value) { return value; }
+  /// Copies the bytes. Never fails.
   static absl::StatusOr<std::string> decode(std::string_view bytes) { return std::string(bytes); }
 };
 
+/// Booleans are stored as text.
 template <>
 struct codec<bool> {
+  /// Returns "true" or "false".
   static std::string encode(bool value) { return value ? "true" : "false"; }
+  /// Errors: invalid_argument – the bytes are neither "true" nor "false".
   static absl::StatusOr<bool> decode(std::string_view bytes) {
     if (bytes == "true") return true;
     if (bytes == "false") return false;
@@ -44,11 +51,13 @@ struct codec<bool> {
 template <class T>
 requires std::is_arithmetic_v<T>
 struct codec<T> {
+  /// The text does not depend on the locale.
   static std::string encode(T value) {
     char text[64];
     const auto end = std::to_chars(text, text + sizeof text, value).ptr;
     return {text, end};
   }
+  /// Errors: invalid_argument – the bytes are not exactly one number in the range of `T`.
   static absl::StatusOr<T> decode(std::string_view bytes) {
     T value{};
     const char* const end = bytes.data() + bytes.size();
@@ -66,7 +75,9 @@ requires requires(T message, const T& other, const std::string& bytes) {
   { message.ParseFromString(bytes) } -> std::same_as<bool>;
 }
 struct codec<T> {
+  /// Uses Protobuf's binary format, in which equal messages may have different bytes.
   static std::string encode(const T& value) { return value.SerializeAsString(); }
+  /// Errors: invalid_argument – Protobuf cannot parse the bytes as a `T`.
   static absl::StatusOr<T> decode(std::string_view bytes) {
     T value;
     if (value.ParseFromString(std::string(bytes))) return value;

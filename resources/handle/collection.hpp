@@ -16,12 +16,13 @@
 
 namespace atomix::resources {
 
+/// Encodes a value with its `codec`. An absent value stays absent.
 template <class T>
 [[nodiscard]] std::optional<std::string> encode_optional(const std::optional<T>& from) {
   return from ? std::optional<std::string>{codec<T>::encode(*from)} : std::nullopt;
 }
 
-/// Errors: those of the codec; internal – it threw.
+/// Decodes bytes with the `codec` of `T`. Errors: those of the codec; internal – it threw.
 template <class T>
 [[nodiscard]] absl::StatusOr<T> decode_one(const std::string& stored) {
   if constexpr (std::is_same_v<T, std::string>) {
@@ -34,6 +35,7 @@ template <class T>
   }
 }
 
+/// As `decode_one`, but absent bytes give an absent value.
 template <class T>
 [[nodiscard]] absl::StatusOr<std::optional<T>> decode_optional(
     const std::optional<std::string>& stored) {
@@ -43,6 +45,7 @@ template <class T>
   return std::optional<T>{*std::move(decoded)};
 }
 
+/// Decodes a key and its value. Errors: the first one of `decode_one`.
 template <class K, class V>
 [[nodiscard]] absl::StatusOr<std::pair<K, V>> decode_pair(
     const std::pair<std::string, std::string>& stored) {
@@ -95,6 +98,7 @@ template <class T, class Stored, class Decode>
   return result.controlled_by(stored.control());
 }
 
+/// Applies `decode_all` to the result of `stored`.
 template <class T, class Stored, class Decode>
 [[nodiscard]] future<std::vector<T>> all_decoded(
     const future<std::vector<Stored>>& stored, Decode decode) {

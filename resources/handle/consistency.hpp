@@ -39,6 +39,7 @@ inline constexpr const char* unknown_outcome_payload = "atomix/unknown-outcome";
 
 /// Marks `status` (not ok) as a refusal because too many calls of this client are under way.
 [[nodiscard]] absl::Status too_many_at_once(absl::Status status);
+/// Whether `status` has the mark of `too_many_at_once`. Such a call may be repeated later.
 [[nodiscard]] bool is_too_many_at_once(const absl::Status& status);
 
 }  // namespace atomix

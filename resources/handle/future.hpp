@@ -25,32 +25,35 @@ namespace atomix {
 /// `absl::StatusOr<T>`, or `absl::Status` for void.
 template <class T>
 struct result_of {
-  using type = absl::StatusOr<T>;
+  using type = absl::StatusOr<T>;  ///< a value or an error
 };
+/// A call without a value has only a status.
 template <>
 struct result_of<void> {
-  using type = absl::Status;
+  using type = absl::Status;  ///< ok or an error
 };
+/// What a `future<T>` delivers: `absl::StatusOr<T>`, or `absl::Status` for void.
 template <class T>
 using result_t = typename result_of<T>::type;
 /// The reverse of `result_of`.
 template <class Result>
 struct value_of_result {
-  using type = typename Result::value_type;
+  using type = typename Result::value_type;  ///< the `T` of a `StatusOr<T>`
 };
+/// A plain status belongs to a `future<void>`.
 template <>
 struct value_of_result<absl::Status> {
-  using type = void;
+  using type = void;  ///< there is no value
 };
 
 template <class T>
 class promise;
 
-/// Shared by copies. Thread-safe.
+/// The result of an asynchronous call: a value or an error. Shared by copies. Thread-safe.
 template <class T>
 class future {
  public:
-  using result = result_t<T>;
+  using result = result_t<T>;  ///< the value or an error
 
   /// Waits for the result; in callbacks, too. In a program of `atomix::run` and in the simulator,
   /// waiting would never end: it throws std::logic_error instead.
@@ -70,6 +73,7 @@ class future {
     claim();
     return shared_->value;
   }
+  /// Whether the result is there, so that `get` does not wait. It may be an error.
   [[nodiscard]] bool is_ready() const {
     const std::lock_guard lock{shared_->mutex};
     return shared_->value.has_value();
@@ -97,9 +101,12 @@ class future {
     copy.control_ = std::move(control);
     return copy;
   }
+  /// For handles: what can withdraw the call; null if nothing can.
   [[nodiscard]] const std::shared_ptr<resources::call_control>& control() const { return control_; }
 
+  /// For `co_await`, which does not suspend if the result is there.
   [[nodiscard]] bool await_ready() const { return is_ready(); }
+  /// For `co_await`.
   /// False, which resumes at once, if the result came meanwhile. Once attached, another thread may
   /// already be running the coroutine, and destroy this future: nothing here is touched any more.
   [[nodiscard]] bool await_suspend(std::coroutine_handle<> handle) const {
@@ -110,6 +117,7 @@ class future {
     };
     return s->attach(resume);
   }
+  /// For `co_await`, which gives the same result as `get`.
   [[nodiscard]] result await_resume() const { return get(); }
 
  private:
@@ -201,13 +209,15 @@ class future {
 template <class T>
 class promise {
  public:
-  using result = result_t<T>;
+  using result = result_t<T>;  ///< the value or an error
   promise() : promise(nullptr) {}
   /// Continuations run on `callbacks`.
   explicit promise(std::shared_ptr<callback_queue> callbacks)
       : held_(std::make_shared<holder>(std::move(callbacks))) {}
 
+  /// A future for the result. May be called any number of times.
   [[nodiscard]] future<T> get_future() const { return future<T>{held_->shared}; }
+  /// Stores the result, wakes waiting threads and starts continuations. Later calls do nothing.
   void set(result value) const {
     // What runs next may destroy the last promise.
     const auto shared = held_->shared;

@@ -30,9 +30,13 @@ template <class List, class Message>
 /// The consistency of a query; absent: the level set by `with`, or else `atomic`.
 using freshness = std::optional<consistency>;
 
+/// The base of all handles: the name of a resource, and the session through which it is called.
+/// Derive from it for a resource type of your own. Cheap to copy. Thread-safe.
 class handle {
  public:
+  /// The name that identifies the resource in its cluster.
   [[nodiscard]] const std::string& name() const { return resource_.name; }
+  /// The `type_name` of the resource's machine, such as "lock".
   [[nodiscard]] const std::string& type() const { return resource_.type; }
 
   /// Deletes the replicated state, with its listeners: they get events for what is removed, then
@@ -51,6 +55,7 @@ class handle {
   [[nodiscard]] listening on_denied(std::function<void(const absl::Status&)> listener) const;
 
  protected:
+  /// Sends nothing. Requires: `session` is not null, and `type` is the machine's `type_name`.
   handle(std::shared_ptr<invoker> session, std::string name, std::string_view type)
       : session_(std::move(session)), resource_{std::move(name), std::string(type)} {}
 
@@ -64,6 +69,7 @@ class handle {
     session_->command(resource_, std::move(operation), completing(p, std::move(decode)));
     return p.get_future();
   }
+  /// Sends a query, which changes nothing. `decode` is as for `command`.
   template <class T, class Decode>
   [[nodiscard]] future<T> query(std::string operation, freshness level, Decode decode) const {
     const promise<T> p{callbacks()};
@@ -76,6 +82,7 @@ class handle {
   [[nodiscard]] auto command(const Message& op, Decode decode) const {
     return command<decoded_by<Decode>>(resources::encode_op<List>(op), std::move(decode));
   }
+  /// Encodes and sends a query of `Machine`: `query<machine>(op, level, decode)`.
   template <class Machine, class Message, class Decode, class List = typename Machine::queries>
   [[nodiscard]] auto query(const Message& op, freshness level, Decode decode) const {
     return query<decoded_by<Decode>>(resources::encode_op<List>(op), level, std::move(decode));
@@ -93,6 +100,7 @@ class handle {
         });
   }
 
+  /// The session that carries this handle's calls.
   [[nodiscard]] const std::shared_ptr<invoker>& session() const { return session_; }
   /// Where continuations and listeners of users run.
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const { return session_->callbacks(); }
@@ -109,7 +117,10 @@ class handle {
     copy.is_temporary_ = true;
     return copy;
   }
+  /// Whether this handle came from `made_temporary`.
   [[nodiscard]] bool is_temporary() const { return is_temporary_; }
+  /// Registers with the machine by `operations`, and passes its encoded events to `listener` while
+  /// the result lives.
   [[nodiscard]] subscription subscribe(
       listen_operations operations, event_listener listener) const {
     return {session_, resource_, std::move(operations), std::move(listener)};

@@ -26,13 +26,15 @@ class direct_port;
 /// A client's view of its session.
 enum class session_state : std::uint8_t {
   connecting,  ///< a session is being opened: the first, or the next after one expired
-  connected,
-  suspended,  ///< out of touch; the session may still live, calls wait
-  expired,    ///< the cluster gave the session up; everything bound to it is lost
-  closed,     ///< closed by its owner
+  connected,   ///< the session is open, and in touch with the cluster
+  suspended,   ///< out of touch; the session may still live, calls wait
+  expired,     ///< the cluster gave the session up; everything bound to it is lost
+  closed,      ///< closed by its owner
 };
+/// The name of the enumerator, for messages.
 [[nodiscard]] std::string_view to_string(session_state state);
 
+/// Identifies a resource, and says which machine runs it.
 struct resource_name {
   std::string name;  ///< chosen by the user; not empty
   std::string type;  ///< `machine::type_name`
@@ -44,16 +46,20 @@ inline constexpr std::string_view until_events_are_handled = "events handled";
 
 /// A reply to a command or query: encoded result, and the log index it belongs to.
 struct outcome {
-  index_t index;
-  std::string result;
+  index_t index;       ///< of the command's entry, or of the state that the query read
+  std::string result;  ///< the serialized Protobuf reply
 };
+/// Gets the reply to one call, or its error. Runs on the session's thread, and must not block.
 using completion = std::function<void(absl::StatusOr<outcome>)>;
 
+/// Identifies a listener of one `invoker`, for `invoker::forget`.
 using listener_id = strong<struct listener_tag>;
 /// Encoded event (tag and message) of one resource and the log index of its cause.
 using event_listener = std::function<void(index_t, std::string_view event)>;
+/// Gets each new state of a session: see `client::on_state_change`.
 using state_listener = std::function<void(session_state)>;
 
+/// A session, as handles use it.
 /// Calls may come from any thread; completions and listeners run on the session's thread, replies
 /// and events in the order of the log. They must not block: users' callbacks go to `callbacks` or
 /// `notices`.
@@ -64,13 +70,17 @@ class invoker {
   invoker& operator=(const invoker&) = delete;
   virtual ~invoker() = default;
 
-  /// Exactly once while the session lives, in the order of the calls.
+  /// Sends a command. It is applied exactly once while the session lives, in the order of the
+  /// calls.
   virtual void command(const resource_name& resource, std::string operation, completion done) = 0;
+  /// Sends an encoded query. `level` says how stale the answer may be.
   virtual void query(
       const resource_name& resource, std::string operation, consistency level, completion done) = 0;
+  /// Passes this session's events of `resource` to `listener`, until `forget`. Sends no command.
   virtual listener_id listen(const std::string& resource, event_listener listener) = 0;
-  /// Also reports the current state at once.
+  /// Reports the current state at once, and then each change, until `forget`.
   virtual listener_id watch_state(state_listener listener) = 0;
+  /// Removes a listener of `listen` or `watch_state`.
   virtual void forget(listener_id listener) = 0;
 
   /// After a refusal that `is_too_many_at_once`: calls `then` once there is room for some more, or

@@ -11,16 +11,20 @@
 
 namespace atomix {
 
-/// Does not keep its session alive.
+/// Keeps a listener registered until it is destroyed. Does not keep its session alive.
 class listening {
  public:
   listening() = default;
+  /// Calls `forget` once, at `cancel` or at destruction.
   explicit listening(std::function<void()> forget) : forget_(std::move(forget)) {}
+  /// Owns the listener `id` of `session`.
   listening(const std::shared_ptr<invoker>& session, listener_id id)
       : listening([weak = std::weak_ptr(session), id] {
           if (const auto by = weak.lock()) by->forget(id);
         }) {}
+  /// Takes over the listener, and leaves `other` empty.
   listening(listening&& other) noexcept : forget_(std::exchange(other.forget_, nullptr)) {}
+  /// Cancels the current listener, then takes over that of `other`.
   listening& operator=(listening&& other) noexcept {
     if (this == &other) return *this;
     cancel();
@@ -31,6 +35,7 @@ class listening {
   listening& operator=(const listening&) = delete;
   ~listening() { cancel(); }
 
+  /// Removes the listener now. Further calls do nothing.
   void cancel() {
     if (const auto forget = std::exchange(forget_, nullptr)) forget();
   }

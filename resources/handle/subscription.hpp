@@ -15,14 +15,15 @@ namespace atomix {
 /// The commands by which a machine starts and stops sending events to a listener of a session,
 /// encoded.
 struct listen_operations {
-  std::function<std::string(listener_id)> listen;
-  std::function<std::string(listener_id)> unlisten;
+  std::function<std::string(listener_id)> listen;    ///< makes the command that starts the events
+  std::function<std::string(listener_id)> unlisten;  ///< makes the command that stops them
   /// Whether an event says that the machine has dropped this listener; then it is registered again.
   /// Null: no event does.
   std::function<bool(listener_id, std::string_view event)> is_dismissal = nullptr;
   bool needs_write = false;  ///< else read access is enough
 };
 
+/// Keeps a listener registered with a resource.
 /// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
 /// it listens again there: events in between are lost, and `on_missed` is called. Deleting the
 /// resource ends it too, and `on_deleted` is called. So does the loss of access, with `on_denied`.
@@ -37,12 +38,15 @@ class subscription {
       resource_name resource,
       listen_operations operations,
       event_listener listener);
+  /// Takes over the listener, and leaves `other` empty.
   subscription(subscription&& other) noexcept = default;
+  /// Cancels the current listener, then takes over that of `other`.
   subscription& operator=(subscription&& other) noexcept;
   subscription(const subscription&) = delete;
   subscription& operator=(const subscription&) = delete;
   ~subscription() { cancel(); }
 
+  /// Ends the subscription, and does not wait for the cluster. Further calls do nothing.
   void cancel();
   /// False once it is cancelled, its resource is deleted, or access is denied.
   [[nodiscard]] bool is_active() const;

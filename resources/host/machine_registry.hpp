@@ -16,10 +16,12 @@
 
 namespace atomix::resources {
 
+/// The resource types that a replica can run.
 /// A value: made at start, handed to the applier. All replicas of a cluster must know the same
 /// types.
 class machine_registry {
  public:
+  /// Creates a machine in its initial state, inside its host.
   using factory = std::function<std::unique_ptr<machine_host>()>;
 
   /// Adds a machine of the user's under its `type_name`; it replaces one of the same name.
@@ -27,6 +29,8 @@ class machine_registry {
   machine_registry& add() {
     return add_machine<M>();
   }
+  /// The same for a machine with a hash table in its state. The compiler warns, because the order
+  /// of iteration may differ between replicas.
   template <has_unordered_state M>
   ATOMIX_WARN_OF_UNORDERED_STATE machine_registry& add() {
     return add_machine<M>();
@@ -48,9 +52,11 @@ class machine_registry {
     if (host != nullptr) host->begin_at(version);
     return host;
   }
+  /// Whether a type of this name was added.
   [[nodiscard]] bool knows(std::string_view type_name) const {
     return factories_.find(type_name) != factories_.end();
   }
+  /// The names of all added types, sorted.
   [[nodiscard]] std::vector<std::string> type_names() const {
     std::vector<std::string> names;
     names.reserve(factories_.size());

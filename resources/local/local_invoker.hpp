@@ -42,7 +42,9 @@ class local_invoker final : public invoker {
   void forget(listener_id listener) override;
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return port_; }
 
+  /// The session as machines see it. It changes with `local_replica::reopen`.
   [[nodiscard]] session_id id() const { return id_; }
+  /// The state that listeners of `watch_state` were last given.
   [[nodiscard]] session_state state() const { return state_; }
   /// How many listeners of events and of its state are registered.
   [[nodiscard]] std::size_t listeners() const { return listeners_.size() + watchers_.size(); }
@@ -70,6 +72,7 @@ class local_invoker final : public invoker {
 /// entry of its own. Must outlive its invokers. Owned by one thread.
 class local_replica {
  public:
+  /// Starts without resources or sessions. It runs only the types in `registry`.
   explicit local_replica(resources::machine_registry registry = resources::builtin_machines());
 
   /// A new session.
@@ -78,12 +81,16 @@ class local_replica {
   void advance(std::uint64_t ms);
   /// The session sends nothing until it expires: log time moves on by its timeout.
   void expire(const std::shared_ptr<local_invoker>& session);
+  /// Ends the session at once, as `client::close` does. What it held is released.
   void close(const std::shared_ptr<local_invoker>& session);
   /// Gives an expired client a new session.
   void reopen(const std::shared_ptr<local_invoker>& session);
 
+  /// The current log time. Only `advance` and `expire` move it.
   [[nodiscard]] log_time now() const { return now_; }
+  /// The index of the last applied entry.
   [[nodiscard]] index_t index() const { return index_; }
+  /// A hash of all sessions and resources. Use it to check that two runs end in the same state.
   [[nodiscard]] std::uint64_t state_hash() const;
   /// What machines have thrown in commands, timers and hooks: a server would log it.
   [[nodiscard]] const std::vector<std::string>& failures() const { return failures_; }

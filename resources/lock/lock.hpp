@@ -25,14 +25,16 @@ struct lock_grant {
   friend bool operator==(const lock_grant&, const lock_grant&) = default;
 };
 
+/// The result of `lock::state`.
 struct lock_state {
-  session_id holder;  ///< none if the lock is free
-  index_t token;      ///< of the holder
-  std::uint64_t waiting = 0;
+  session_id holder;          ///< none if the lock is free
+  index_t token;              ///< of the holder
+  std::uint64_t waiting = 0;  ///< sessions in the queue, without the holder
 };
 
 class lock_hold;
 
+/// A fair lock with fencing tokens.
 /// Granted in the order of asking; held by a session, and free again when that ends. Not reentrant:
 /// a session that holds the lock or waits for it, with this handle or another of the same client,
 /// is refused with failed_precondition when it asks again. Two that contend in one process need a
@@ -41,17 +43,19 @@ class lock_hold;
 /// Copies are the same handle. Thread-safe. Waits go on when the handle is gone.
 class lock : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "lock";
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   lock(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Waits its turn.
+  /// Asks for the lock. The future is ready when it is granted.
   /// Errors: failed_precondition – the session holds the lock or waits already;
   ///         cancelled – `cancel`, of the lock or of the future, ended the wait;
   ///         aborted – the lock was deleted meanwhile.
   /// Certainty: unknown if the session ended meanwhile; but then it does not hold the lock.
   [[nodiscard]] future<lock_grant> acquire() const;
-  /// Absent if another session holds it.
+  /// Takes the lock if it is free. Absent if another session holds it.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire() const;
   /// Waits for at most `patience` of log time, never less; then absent.
   /// Errors: as `acquire`; invalid_argument – `patience` is negative.
@@ -82,6 +86,7 @@ class lock : public handle {
   /// Removes the lock if it is free. False if it stays.
   [[nodiscard]] future<bool> prune() const;
 
+  /// The holder, and the length of the queue. To validate a token, use `check`.
   [[nodiscard]] future<lock_state> state(freshness level = {}) const;
   /// Whether `token` is that of the present holder: true at some moment of the call.
   [[nodiscard]] future<bool> check(index_t token) const;
@@ -115,7 +120,9 @@ class lock_hold {
  public:
   /// Takes over what `acquire` has granted.
   lock_hold(const lock& held, lock_grant grant);
+  /// Takes over the grant. `other` then holds nothing.
   lock_hold(lock_hold&& other) noexcept;
+  /// Releases the current grant without waiting, then takes over that of `other`.
   lock_hold& operator=(lock_hold&& other) noexcept;
   lock_hold(const lock_hold&) = delete;
   lock_hold& operator=(const lock_hold&) = delete;

@@ -12,17 +12,19 @@
 
 namespace atomix::resources {
 
+/// What a machine's `holder()` returns for status displays.
 /// The texts point into the machine, and are valid until it changes.
 struct holder_view {
+  /// One member of a group.
   struct member {
-    std::string_view name;
-    bool is_away = false;
+    std::string_view name;  ///< its id in the group
+    bool is_away = false;   ///< its session has ended, and it stays
   };
-  session_id session;       ///< shown if there is no name
-  std::string_view name;    ///< of the holder or leader
-  std::uint64_t token = 0;  ///< fencing token, epoch or term
-  std::uint64_t count = 0;  ///< waiting sessions, candidates or members
-  std::vector<member> members = {};
+  session_id session;                ///< shown if there is no name
+  std::string_view name;             ///< of the holder or leader
+  std::uint64_t token = 0;           ///< fencing token, epoch or term
+  std::uint64_t count = 0;           ///< waiting sessions, candidates or members
+  std::vector<member> members = {};  ///< empty for types without members
 };
 
 /// Optional: `std::optional<holder_view> holder() const`. None: the resource is not listed.

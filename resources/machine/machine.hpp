@@ -28,10 +28,11 @@
 
 namespace atomix::resources {
 
+/// The Protobuf messages that are a machine's commands, queries or events.
 /// Positions in these lists are on disk and on the wire: only add at the end.
 template <class... Messages>
 struct op_list {
-  static constexpr std::size_t size = sizeof...(Messages);
+  static constexpr std::size_t size = sizeof...(Messages);  ///< at most 255
   static_assert(size < 256, "an operation's position is one byte");
 };
 
@@ -63,6 +64,7 @@ class commit_context {
   /// Log index of what is applied: strictly increasing from one command to the next, so a fencing
   /// token. For a timer: the entry whose time fired it.
   [[nodiscard]] virtual index_t index() const = 0;
+  /// The log time of what is applied. It is equal on all replicas: use it in place of a clock.
   [[nodiscard]] virtual log_time now() const = 0;
   /// Whose command it is; none for timers, closings and deletion.
   [[nodiscard]] virtual session_id session() const = 0;
@@ -85,6 +87,7 @@ class commit_context {
   /// Calls `on_timer(key)` once log time has reached `at`, never before, and never at the present
   /// entry. Replaces the timer `key`.
   virtual void schedule(timer_key key, log_time at) = 0;
+  /// Removes the timer `key`. Does nothing if there is none.
   virtual void cancel(timer_key key) = 0;
 };
 
@@ -96,13 +99,16 @@ class query_context {
   query_context& operator=(const query_context&) = delete;
   virtual ~query_context() = default;
 
+  /// The log time of the state that is read.
   [[nodiscard]] virtual log_time now() const = 0;
+  /// The session that sent the query.
   [[nodiscard]] virtual session_id session() const = 0;
   /// As in `commit_context`.
   [[nodiscard]] virtual type_version version() const { return newest_version; }
   /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; fail early if the size is
   /// known, because other calls wait meanwhile.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
+  /// Answers with an error, in place of `reply`.
   virtual void fail(const absl::Status& status) = 0;
 };
 
@@ -167,6 +173,7 @@ template <has_queries M>
 struct query_list<M> {
   using type = typename M::queries;
 };
+/// `M::queries`, or an empty list if the machine has none.
 template <class M>
 using queries_of = typename query_list<M>::type;
 
@@ -183,12 +190,14 @@ template <class Call>
   }
 }
 
-/// As templates, these let code compile for a machine without commands or queries.
+/// Calls the machine's `apply`, and returns its error, if any. As a template, it lets code compile
+/// for a machine without commands.
 template <class M, class Command>
 [[nodiscard]] absl::Status apply_to_machine(
     M& machine, commit_context& context, const Command& command) {
   return status_returned_by([&] { return machine.apply(context, command); });
 }
+/// As `apply_to_machine`, for a query.
 template <class M, class Query>
 [[nodiscard]] absl::Status query_machine(
     const M& machine, query_context& context, const Query& question) {
@@ -256,6 +265,7 @@ template <class Commands, class... Some>
   const auto tag = static_cast<unsigned char>(operation.front());
   return ((op_position<Commands, Some>::value == tag) || ...);
 }
+/// Whether the encoded command is in the machine's `undo` list: see `has_undo`.
 template <class Commands, class... Undo>
 [[nodiscard]] bool undoes(op_list<Undo...> undo, std::string_view operation) {
   return is_one_of<Commands>(undo, operation);
@@ -269,11 +279,15 @@ concept walks_state = requires(const M& m, state_walk& walk) {
 };
 
 /// The requirements on a machine, apart from one `apply` per command and one `query` per query:
+///
 ///   void apply(commit_context&, const Command&);
 ///   void query(query_context&, const Query&) const;
+///
 /// (both may return an `absl::Status` instead: an error fails the call, unless it has an answer)
 /// and its state, see `resources/state/state.hpp`:
+///
 ///   auto state() { return std::tie(...); }
+///
 /// The concepts above are optional, as are `events`, `holder` (see `has_holder`) and versions (see
 /// resources/machine/versions.hpp).
 template <class M>

@@ -26,26 +26,32 @@ namespace atomix::resources {
 /// Commands and queries that exist from this version on. Earlier ones refuse them.
 template <type_version Version, class... Operations>
 struct added_in {
-  static constexpr type_version version = Version;
+  static constexpr type_version version = Version;  ///< the first one with these operations
+  /// `Version` if `Operation` is one of these, otherwise 0.
   template <class Operation>
   static constexpr type_version version_of = (std::is_same_v<Operation, Operations> || ...)
                                                  ? Version
                                                  : 0;
 };
 
+/// Optional: `static constexpr unsigned version`, the newest version that the machine implements.
 template <class M>
 concept has_version = std::convertible_to<decltype(M::version), type_version> && requires {
   typename std::integral_constant<type_version, static_cast<type_version>(M::version)>;
 };
+/// The machine's `version`, or 0 if it declares none.
 template <class M>
 inline constexpr type_version version_of = 0;
+/// The case of a machine that declares its version.
 template <has_version M>
 inline constexpr type_version version_of<M> = static_cast<type_version>(M::version);
 
+/// Optional: `using added = op_list<added_in<...>, ...>`, the operations of later versions.
 template <class M>
 concept has_added = requires {
   typename M::added;
 };
+/// Optional: `using earlier = old_machine`, the class that runs the versions before a migration.
 template <class M>
 concept has_earlier = requires {
   typename M::earlier;

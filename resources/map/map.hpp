@@ -26,27 +26,31 @@ namespace atomix {
 template <class K = std::string, class V = std::string>
 class map : public map_base {
  public:
-  using event = map_event<K, V>;
-  using listener = std::function<void(const event&)>;
-  using handle::remove;  // of the whole resource
+  using event = map_event<K, V>;                       ///< what listeners get
+  using listener = std::function<void(const event&)>;  ///< called in the order of the log
+  using handle::remove;                                // of the whole resource
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   map(std::shared_ptr<invoker> session, std::string name)
       : map_base(std::move(session), std::move(name)) {}
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] map with(consistency level) const { return asking(*this, level); }
 
+  /// Whether the key has an entry. Does not transfer the value.
   [[nodiscard]] future<bool> contains_key(const K& key, freshness level = {}) const {
     return contains_key_bytes(codec<K>::encode(key), level);
   }
-  /// Cost: looks at every entry.
+  /// Whether any entry has this value (as encoded). Cost: looks at every entry.
   [[nodiscard]] future<bool> contains_value(const V& value, freshness level = {}) const {
     return contains_value_bytes(codec<V>::encode(value), level);
   }
+  /// The key's value; absent if it has none. Errors: those of the codec, if the bytes are no `V`.
   [[nodiscard]] future<std::optional<V>> get(const K& key, freshness level = {}) const {
     return resources::decoded<std::optional<V>>(
         get_bytes(codec<K>::encode(key), level), resources::decode_optional<V>);
   }
+  /// As `get`, but gives `otherwise` for an absent key. Writes nothing, and hides no error.
   [[nodiscard]] future<V> get_or_default(const K& key, V otherwise, freshness level = {}) const {
     return transform<V>(
         get(key, level),
@@ -57,7 +61,7 @@ class map : public map_base {
         });
   }
 
-  /// The value before.
+  /// Writes the entry, and returns the value before; absent if the key is new.
   [[nodiscard]] future<std::optional<V>> put(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(put_bytes(encoded(key, value), ttl));
@@ -66,12 +70,12 @@ class map : public map_base {
   [[nodiscard]] future<void> set(const K& key, const V& value, time_to_live ttl = {}) const {
     return set_bytes(encoded(key, value), ttl);
   }
-  /// Absent if it was written, else the value that is there.
+  /// Writes only a new key. Absent if it was written, else the value that is there.
   [[nodiscard]] future<std::optional<V>> put_if_absent(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(put_if_absent_bytes(encoded(key, value), ttl));
   }
-  /// The value removed.
+  /// Removes the entry, and returns its value; absent if there was none.
   [[nodiscard]] future<std::optional<V>> remove(const K& key) const {
     return previous(remove_bytes(codec<K>::encode(key)));
   }
@@ -79,7 +83,7 @@ class map : public map_base {
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
     return remove_if_bytes(encoded(key, value));
   }
-  /// The value before; without one, nothing is written.
+  /// Overwrites an entry, and returns the value before; without one, nothing is written.
   [[nodiscard]] future<std::optional<V>> replace(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(replace_bytes(encoded(key, value), ttl));
@@ -90,14 +94,16 @@ class map : public map_base {
     return replace_if_bytes(encoded(key, update), codec<V>::encode(expect), ttl);
   }
 
-  /// Copies of the whole map, in the order of the keys, of one moment.
+  /// All keys at one moment, in order.
   [[nodiscard]] future<std::vector<K>> keys(freshness level = {}) const {
     return resources::decoded<std::vector<K>>(scan({true, false, {}, 0}, level), decode_keys);
   }
+  /// All values at one moment, in the order of their keys.
   [[nodiscard]] future<std::vector<V>> values(freshness level = {}) const {
     return resources::decoded<std::vector<V>>(scan({false, true, {}, 0}, level), decode_values);
   }
-  using entry_list = std::vector<std::pair<K, V>>;
+  using entry_list = std::vector<std::pair<K, V>>;  ///< in the order of the keys
+  /// All entries at one moment. Errors: resource_exhausted – over 32 MiB: use `entries_after`.
   [[nodiscard]] future<entry_list> entries(freshness level = {}) const {
     return entries_after(std::nullopt, 0, level);
   }
@@ -120,18 +126,23 @@ class map : public map_base {
   [[nodiscard]] subscription on_change(listener callback) const {
     return on({}, {}, std::move(callback));
   }
+  /// Reports each change of this key, and `clear`.
   [[nodiscard]] subscription on_change(const K& key, listener callback) const {
     return on(key, {}, std::move(callback));
   }
+  /// Reports each write of a key that was absent.
   [[nodiscard]] subscription on_add(listener callback) const {
     return on({}, map_change::added, std::move(callback));
   }
+  /// Reports each write of this key while it was absent.
   [[nodiscard]] subscription on_add(const K& key, listener callback) const {
     return on(key, map_change::added, std::move(callback));
   }
+  /// Reports each write of a key that was present, even with the same value.
   [[nodiscard]] subscription on_update(listener callback) const {
     return on({}, map_change::updated, std::move(callback));
   }
+  /// Reports each write of this key while it was present.
   [[nodiscard]] subscription on_update(const K& key, listener callback) const {
     return on(key, map_change::updated, std::move(callback));
   }
@@ -139,6 +150,7 @@ class map : public map_base {
   [[nodiscard]] subscription on_remove(listener callback) const {
     return on({}, map_change::removed, std::move(callback));
   }
+  /// Reports each removal or expiry of this key, and `clear`.
   [[nodiscard]] subscription on_remove(const K& key, listener callback) const {
     return on(key, map_change::removed, std::move(callback));
   }

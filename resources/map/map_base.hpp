@@ -22,8 +22,9 @@ namespace resources {
 class map_copy;
 }  // namespace resources
 
+/// What a `map_event` reports.
 enum class map_change : std::uint8_t {
-  added,
+  added,    ///< a key that was absent was written
   updated,  ///< written again, if to the same value, too
   removed,  ///< on demand or by the end of its time to live
   cleared,  ///< all entries at once: there is no key
@@ -32,21 +33,24 @@ enum class map_change : std::uint8_t {
 /// A change of a map.
 template <class K, class V>
 struct map_event {
-  map_change kind;
-  index_t index;  ///< log index of what caused it
-  std::optional<K> key;
-  std::optional<V> old_value;
-  std::optional<V> new_value;
-  bool expired = false;  ///< removed because its time to live ended
-  absl::Status status;   ///< not ok: the stored bytes are no `K` or `V`; then all are absent
+  map_change kind;             ///< what happened
+  index_t index;               ///< log index of what caused it
+  std::optional<K> key;        ///< absent for `cleared`
+  std::optional<V> old_value;  ///< for `updated` and `removed`
+  std::optional<V> new_value;  ///< for `added` and `updated`
+  bool expired = false;        ///< removed because its time to live ended
+  absl::Status status;         ///< not ok: the stored bytes are no `K` or `V`; then all are absent
 };
 
-/// Users take `map<K, V>`.
+/// The calls of `map` that do not depend on its types. Programs use `map<K, V>`.
 class map_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "map";
 
+  /// The number of entries. Does not transfer them.
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
+  /// Whether `size` is 0, as it is for a resource that was never written.
   [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
     return resources::is_zero(size(level));
   }

@@ -22,12 +22,14 @@ namespace atomix {
 template <class K, class V>
 class map_cache {
  public:
+  /// For the library. Programs call `map::cache`.
   map_cache(std::shared_ptr<resources::map_copy> copy, subscription changes)
       : copy_(std::move(copy)), changes_(std::move(changes)) {}
 
   /// Once it has all entries; callbacks may wait for that. Errors: the map is of another type; or
   /// the session has ended, or the cluster is out of reach: the next session fills it, ask again.
   [[nodiscard]] future<void> ready() const { return copy_->filled(); }
+  /// The key's value in the local copy; absent if it has none.
   /// Errors: unavailable – it does not have all entries yet, or its session has expired;
   ///         failed_precondition – the client is closed; and the stored bytes are no `V`.
   [[nodiscard]] absl::StatusOr<std::optional<V>> get(const K& key) const {

@@ -24,17 +24,19 @@ namespace atomix {
 template <class K = std::string, class V = std::string>
 class multimap : public multimap_base {
  public:
-  using entry = std::pair<K, V>;
-  using event = multimap_event<K, V>;
-  using listener = std::function<void(const event&)>;
-  using handle::remove;  // of the whole resource
+  using entry = std::pair<K, V>;                       ///< a key with one of its values
+  using event = multimap_event<K, V>;                  ///< what listeners get
+  using listener = std::function<void(const event&)>;  ///< called in the order of the log
+  using handle::remove;                                // of the whole resource
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   multimap(const std::shared_ptr<invoker>& session, const std::string& name)
       : multimap_base(session, name) {}
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] multimap with(consistency level) const { return asking(*this, level); }
 
+  /// Adds a value to a key.
   /// True if the key did not have this value. If it did, only the time to live is replaced.
   [[nodiscard]] future<bool> put(const K& key, const V& value, time_to_live ttl = {}) const {
     return put_bytes(encoded(key, value), ttl);
@@ -51,7 +53,7 @@ class multimap : public multimap_base {
           return resources::after_command(resources::decode_one<V>(each));
         });
   }
-  /// True if the key had this value.
+  /// Removes one value of a key. True if the key had it.
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
     return remove_entry_bytes(encoded(key, value));
   }
@@ -59,14 +61,16 @@ class multimap : public multimap_base {
   [[nodiscard]] future<std::uint64_t> remove_value(const V& value) const {
     return remove_value_bytes(codec<V>::encode(value));
   }
+  /// Whether the key has at least one value.
   [[nodiscard]] future<bool> contains_key(const K& key, freshness level = {}) const {
     return contains_key_bytes(codec<K>::encode(key), level);
   }
+  /// Whether this value (as encoded) is among those of the key.
   [[nodiscard]] future<bool> contains_entry(
       const K& key, const V& value, freshness level = {}) const {
     return contains_entry_bytes(encoded(key, value), level);
   }
-  /// Cost: looks at every key.
+  /// Whether any key has this value. Cost: looks at every key.
   [[nodiscard]] future<bool> contains_value(const V& value, freshness level = {}) const {
     return contains_value_bytes(codec<V>::encode(value), level);
   }

@@ -20,17 +20,18 @@ namespace atomix {
 
 /// In which order the values of a key are listed.
 enum class value_order : std::uint8_t {
-  insertion,
-  natural,  ///< of their bytes
+  insertion,  ///< the oldest first
+  natural,    ///< of their bytes
 };
 
-/// Of one multimap, for all clients.
+/// The settings of one multimap, for all clients.
 struct multimap_config {
-  value_order order = value_order::insertion;
+  value_order order = value_order::insertion;  ///< of the values that `get` returns
 };
 
+/// What a `multimap_event` reports.
 enum class multimap_change : std::uint8_t {
-  added,
+  added,    ///< a key got a value that it did not have
   removed,  ///< on demand or by the end of its time to live
   cleared,  ///< all entries at once: none is named
 };
@@ -38,22 +39,24 @@ enum class multimap_change : std::uint8_t {
 /// A change of a multimap.
 template <class K, class V>
 struct multimap_event {
-  multimap_change kind;
-  index_t index;  ///< log index of what caused it
-  std::optional<std::pair<K, V>> entry;
-  bool expired = false;  ///< removed because its time to live ended
-  absl::Status status;   ///< not ok: the stored bytes are no `K` or `V`; then the entry is absent
+  multimap_change kind;                  ///< what happened
+  index_t index;                         ///< log index of what caused it
+  std::optional<std::pair<K, V>> entry;  ///< absent for `cleared`
+  bool expired = false;                  ///< removed because its time to live ended
+  absl::Status status;  ///< not ok: the stored bytes are no `K` or `V`; then the entry is absent
 };
 
-/// Users take `multimap<K, V>`.
+/// The calls of `multimap` that do not depend on its types. Programs use `multimap<K, V>`.
 class multimap_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "multimap";
 
-  /// Of all keys.
+  /// The number of values of all keys together.
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const {
     return size_of({}, level);
   }
+  /// Whether `size` is 0, as it is for a resource that was never written.
   [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
     return resources::is_zero(size(level));
   }

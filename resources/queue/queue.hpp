@@ -25,9 +25,10 @@ namespace atomix {
 template <class T = std::string>
 class queue : public queue_base {
  public:
-  using event = queue_event<T>;
-  using listener = std::function<void(const event&)>;
-  using maybe = std::optional<T>;
+  using event = queue_event<T>;                        ///< what listeners get
+  using listener = std::function<void(const event&)>;  ///< called in the order of the log
+  using maybe = std::optional<T>;  ///< an element, or none if the queue was empty
+  /// Deprecated: it deletes the whole queue. Use `destroy`, or `poll` for the first element.
   // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): only to add the warning
   [[deprecated(
       "this deletes the whole queue: use destroy(), or poll() for the head")]] [[nodiscard]] future<void>
@@ -35,6 +36,7 @@ class queue : public queue_base {
     return destroy();
   }
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   queue(const std::shared_ptr<invoker>& session, const std::string& name)
       : queue_base(session, name) {}
 
@@ -69,6 +71,7 @@ class queue : public queue_base {
   [[nodiscard]] future<bool> remove(const T& element) const {
     return remove_bytes(codec<T>::encode(element));
   }
+  /// Whether an element with the same encoded bytes is there.
   [[nodiscard]] future<bool> contains(const T& element, freshness level = {}) const {
     return contains_bytes(codec<T>::encode(element), level);
   }
@@ -88,6 +91,7 @@ class queue : public queue_base {
   [[nodiscard]] subscription on_change(listener callback) const {
     return listen(resources::element_listener<queue_event, T>(std::nullopt, std::move(callback)));
   }
+  /// Reports each element that enters the queue. The listener does not consume it.
   [[nodiscard]] subscription on_add(listener callback) const {
     return listen(
         resources::element_listener<queue_event, T>(queue_change::added, std::move(callback)));

@@ -21,39 +21,43 @@ class takes;
 
 namespace atomix {
 
-/// Of one queue, for all clients.
+/// The settings of one queue, for all clients.
 struct queue_config {
   std::uint64_t elements_max = 1'000'000;  ///< [1, 1'000'000]; `offer` fails beyond it
 };
 
+/// What a `queue_event` reports.
 enum class queue_change : std::uint8_t {
-  added,
-  removed,
+  added,    ///< an element entered the queue
+  removed,  ///< an element was taken or removed
   cleared,  ///< all elements at once: none is named
 };
 
 /// A change of a queue.
 template <class T>
 struct queue_event {
-  queue_change kind;
-  index_t index;  ///< log index of what caused it
-  std::optional<T> element;
-  absl::Status status;  ///< not ok: the stored bytes are no `T`; then the element is absent
+  queue_change kind;         ///< what happened
+  index_t index;             ///< log index of what caused it
+  std::optional<T> element;  ///< absent for `cleared`
+  absl::Status status;       ///< not ok: the stored bytes are no `T`; then the element is absent
 };
 
 /// An element that is in the queue.
 template <class T>
 struct queued {
   index_t place;  ///< grows from one element to the next
-  T element;
+  T element;      ///< as it was offered
 };
 
-/// Users take `queue<T>`.
+/// The calls of `queue` that do not depend on its type. Programs use `queue<T>`.
 class queue_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "queue";
 
+  /// The number of elements. Does not transfer them.
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
+  /// Whether `size` is 0, as it is for a resource that was never written.
   [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
     return resources::is_zero(size(level));
   }

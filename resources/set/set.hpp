@@ -24,24 +24,27 @@ namespace atomix {
 template <class T = std::string>
 class set : public set_base {
  public:
-  using event = set_event<T>;
-  using listener = std::function<void(const event&)>;
-  using handle::remove;  // of the whole resource
+  using event = set_event<T>;                          ///< what listeners get
+  using listener = std::function<void(const event&)>;  ///< called in the order of the log
+  using handle::remove;                                // of the whole resource
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   set(const std::shared_ptr<invoker>& session, const std::string& name) : set_base(session, name) {}
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] set with(consistency level) const { return asking(*this, level); }
 
+  /// Adds an element.
   /// True if it was not there. If it was, only its time to live is replaced (none: for ever), so
   /// adding an element again in time keeps it.
   [[nodiscard]] future<bool> add(const T& element, time_to_live ttl = {}) const {
     return add_bytes(codec<T>::encode(element), ttl);
   }
-  /// True if it was there.
+  /// Removes an element. True if it was there.
   [[nodiscard]] future<bool> remove(const T& element) const {
     return remove_bytes(codec<T>::encode(element));
   }
+  /// Whether an element with the same encoded bytes is there.
   [[nodiscard]] future<bool> contains(const T& element, freshness level = {}) const {
     return contains_bytes(codec<T>::encode(element), level);
   }
@@ -62,6 +65,7 @@ class set : public set_base {
   [[nodiscard]] subscription on_change(listener callback) const {
     return listen(resources::element_listener<set_event, T>(std::nullopt, std::move(callback)));
   }
+  /// Reports each new element. A renewed time to live is not reported.
   [[nodiscard]] subscription on_add(listener callback) const {
     return listen(
         resources::element_listener<set_event, T>(set_change::added, std::move(callback)));

@@ -18,8 +18,9 @@
 
 namespace atomix {
 
+/// What a `set_event` reports.
 enum class set_change : std::uint8_t {
-  added,
+  added,    ///< the element was absent before
   removed,  ///< on demand or by the end of its time to live
   cleared,  ///< all elements at once: none is named
 };
@@ -27,19 +28,22 @@ enum class set_change : std::uint8_t {
 /// A change of a set.
 template <class T>
 struct set_event {
-  set_change kind;
-  index_t index;  ///< log index of what caused it
-  std::optional<T> element;
-  bool expired = false;  ///< removed because its time to live ended
-  absl::Status status;   ///< not ok: the stored bytes are no `T`; then the element is absent
+  set_change kind;           ///< what happened
+  index_t index;             ///< log index of what caused it
+  std::optional<T> element;  ///< absent for `cleared`
+  bool expired = false;      ///< removed because its time to live ended
+  absl::Status status;       ///< not ok: the stored bytes are no `T`; then the element is absent
 };
 
-/// Users take `set<T>`.
+/// The calls of `set` that do not depend on its type. Programs use `set<T>`.
 class set_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "set";
 
+  /// The number of elements. Does not transfer them.
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
+  /// Whether `size` is 0, as it is for a resource that was never written.
   [[nodiscard]] future<bool> is_empty(freshness level = {}) const {
     return resources::is_zero(size(level));
   }

@@ -11,33 +11,38 @@
 
 namespace atomix {
 
+/// The result of `shared_lock::state`.
 struct shared_lock_state {
-  std::uint64_t readers = 0;
-  bool has_writer = false;
-  std::uint64_t waiting = 0;
+  std::uint64_t readers = 0;  ///< shared grants that are held
+  bool has_writer = false;    ///< if true, there are no readers
+  std::uint64_t waiting = 0;  ///< calls, of readers and writers
 };
 
+/// A fair lock for many readers or one writer.
 /// Granted in the order of asking, so a writer that waits holds back later readers. Each call is a
 /// reader or writer of its own, also within one session: a holder that asks again may wait for
 /// itself. A grant ends with its session. Thread-safe.
 class shared_lock : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "atomix.shared_lock";
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   shared_lock(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] shared_lock with(consistency level) const { return asking(*this, level); }
 
-  /// As the writer. Dropping the future unread gives the call up.
+  /// Waits for the lock as the writer. Dropping the future unread gives the call up.
   /// Errors: cancelled – by the future; aborted – the lock was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<fenced_grant> acquire() const;
   /// The same as a reader.
   [[nodiscard]] future<fenced_grant> acquire_shared() const;
-  /// These two wait for at most `patience` of log time; then absent.
+  /// As `acquire`, but waits for at most `patience` of log time; then absent.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
       std::chrono::milliseconds patience = {}) const;
+  /// As `acquire_shared`, but waits for at most `patience` of log time; then absent.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire_shared(
       std::chrono::milliseconds patience = {}) const;
 
@@ -46,6 +51,7 @@ class shared_lock : public handle {
   /// Removes the lock if it is free. False if it stays.
   [[nodiscard]] future<bool> prune() const;
 
+  /// How the lock is held, and how many calls wait. To validate a token, use `check`.
   [[nodiscard]] future<shared_lock_state> state(freshness level = {}) const;
   /// Whether the grant with this token is held: true at some moment of the call.
   [[nodiscard]] future<bool> check(index_t token) const;

@@ -51,7 +51,9 @@ class state_walk : public state_version {
   state_walk(const state_walk&) = delete;
   state_walk& operator=(const state_walk&) = delete;
   virtual ~state_walk() = default;
+  /// Takes the next integer, enumerator or container size.
   virtual void number(std::uint64_t value) = 0;
+  /// Takes the next string. The view is valid during the call only.
   virtual void bytes(std::string_view value) = 0;
   /// Whether it also takes what is `not_compared`.
   [[nodiscard]] virtual bool takes_all() const { return false; }
@@ -127,8 +129,13 @@ void walk_state(const T& value, state_walk& walk) {
 /// Writes a state down.
 class state_writer final : public state_walk {
  public:
-  enum class scope : std::uint8_t { saved, compared };
+  /// Which members are written.
+  enum class scope : std::uint8_t {
+    saved,    ///< all members
+    compared  ///< without those that are `not_compared`
+  };
   state_writer() = default;
+  /// Writes only the members that exist in this version of the type.
   explicit state_writer(type_version version, scope what = scope::saved) : scope_(what) {
     use_version(version);
   }
@@ -145,7 +152,9 @@ class state_writer final : public state_walk {
   [[nodiscard]] bool takes_all() const override { return scope_ == scope::saved; }
   /// Adds what another writer wrote.
   void append(std::string_view written) { written_ += written; }
+  /// The number of bytes written since the last `take`.
   [[nodiscard]] std::size_t size() const { return written_.size(); }
+  /// Returns the written bytes, and leaves the writer empty.
   [[nodiscard]] std::string take() { return std::exchange(written_, {}); }
 
  private:
@@ -247,6 +256,7 @@ void append_shape(std::string& out, type_version version = newest_version) {
     append_shape<typename detail::element<T>::type, Outer...>(out, version);
   }
 }
+/// The text of `append_shape` for a `T` at this version.
 template <class T>
 [[nodiscard]] std::string shape_of(type_version version = newest_version) {
   std::string shape;

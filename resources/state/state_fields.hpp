@@ -17,18 +17,23 @@ namespace atomix::resources {
 /// `state` returns, behind those that are compared.
 template <class... Members>
 struct not_compared {
+  /// Refers to the members, and copies nothing. Use it inside `fields`.
   explicit not_compared(Members&... members) : all(members...) {}
+  /// The members, in the order in which they are saved.
   std::tuple<Members&...> all;
 };
 
 /// What `since` returns.
 template <type_version Version, class... Members>
 struct added_fields {
+  /// The first version that has these members.
   static constexpr type_version version = Version;
+  /// The members, in the order in which they are saved.
   std::tuple<Members...> all;
 };
 
 /// Like `std::tie`, but it also takes `since` and `not_compared`:
+///
 ///   auto state() { return fields(permits_, holders_, since<1>(grants_)); }
 template <class... Members>
 [[nodiscard]] std::tuple<Members...> fields(Members&&... members) {

@@ -14,7 +14,9 @@ inline constexpr type_version newest_version = std::numeric_limits<type_version>
 /// The version that a reader or writer of states goes by.
 class state_version {
  public:
+  /// Skips the members that later versions have added with `since`.
   void use_version(type_version version) { version_ = version; }
+  /// `newest_version`, unless `use_version` has set another.
   [[nodiscard]] type_version version() const { return version_; }
 
  private:

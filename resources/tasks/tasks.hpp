@@ -14,13 +14,17 @@
 
 namespace atomix {
 
+/// What the handler `Work` returns for a task.
 template <class Work, class T>
 using result_of_work = std::invoke_result_t<Work, const assigned_task<T>&>;
+/// A task handler that has finished when it returns its status.
 template <class Work, class T>
 concept returns_status = std::is_convertible_v<result_of_work<Work, T>, absl::Status>;
+/// A task handler that has finished when its future is ready.
 template <class Work, class T>
 concept returns_future = std::is_same_v<result_of_work<Work, T>, future<void>>;
 
+/// A work queue in which each task is done at least once.
 /// Tasks wait in the order of their submission, at most 1,000,000 and 256 MiB, for a worker of any
 /// client. One whose worker fails is tried again after a pause, and at once if the worker's session
 /// ends: see `tasks_config`. `T` needs a `codec`. Thread-safe.
@@ -29,6 +33,7 @@ concept returns_future = std::is_same_v<result_of_work<Work, T>, future<void>>;
 template <class T = std::string>
 class tasks : public tasks_base {
  public:
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   tasks(const std::shared_ptr<invoker>& session, const std::string& name)
       : tasks_base(session, name) {}
 

@@ -18,7 +18,7 @@
 
 namespace atomix {
 
-/// Of one list of tasks, for all clients.
+/// The settings of one list of tasks, for all clients.
 struct tasks_config {
   std::uint64_t tries_max = 10;  ///< a task that fails this often is set aside; at least 1
   /// Between the first failure of a task and its next try. It doubles with each further try.
@@ -30,13 +30,13 @@ struct tasks_config {
   std::chrono::milliseconds key_lifetime{3'600'000};  ///< of the key of a task that is done
 };
 
-/// Of a `tasks_config`. What is absent stays as it is.
+/// Changes of a `tasks_config`. What is absent stays as it is.
 struct tasks_changes {
-  std::optional<std::uint64_t> tries_max = {};
-  std::optional<std::chrono::milliseconds> pause = {};
-  std::optional<std::chrono::milliseconds> pause_max = {};
-  std::optional<std::chrono::milliseconds> time_limit = {};
-  std::optional<std::chrono::milliseconds> key_lifetime = {};
+  std::optional<std::uint64_t> tries_max = {};                 ///< see `tasks_config::tries_max`
+  std::optional<std::chrono::milliseconds> pause = {};         ///< see `tasks_config::pause`
+  std::optional<std::chrono::milliseconds> pause_max = {};     ///< see `tasks_config::pause_max`
+  std::optional<std::chrono::milliseconds> time_limit = {};    ///< see `tasks_config::time_limit`
+  std::optional<std::chrono::milliseconds> key_lifetime = {};  ///< see `tasks_config::key_lifetime`
 };
 
 /// A text that is trivially copyable. With a `std::string`, GCC 12 miscompiles
@@ -44,12 +44,14 @@ struct tasks_changes {
 class task_key {
  public:
   task_key() = default;
+  /// Copies the text. A key of more than 256 bytes is refused at submission.
   template <std::convertible_to<std::string_view> Text>
   task_key(const Text& text) {  // NOLINT(*-explicit-constructor): it stands for a string
     const std::string_view all{text};
     size_ = all.copy(bytes_.data(), bytes_.size());
   }
 
+  /// A copy of the key; empty if there is none.
   [[nodiscard]] std::string text() const { return {bytes_.data(), size_}; }
 
  private:
@@ -57,7 +59,7 @@ class task_key {
   std::size_t size_ = 0;
 };
 
-/// Of one submission.
+/// The settings of one submission.
 struct task_options {
   /// No worker gets the task earlier. In log time, which stands still while there is no leader.
   std::chrono::milliseconds delay{0};
@@ -68,21 +70,24 @@ struct task_options {
   task_key key = {};
 };
 
+/// The result of `tasks_base::counts`.
 struct task_counts {
   std::uint64_t waiting = 0;   ///< with the delayed ones
   std::uint64_t assigned = 0;  ///< workers have them
   std::uint64_t failed = 0;    ///< in all their tries
-  std::uint64_t workers = 0;
+  std::uint64_t workers = 0;   ///< registered ones, busy or idle
 };
 
+/// A task that failed in all its tries. It is kept for `retry` or `discard`.
 template <class T>
 struct failed_task {
-  index_t number;
-  T content;
-  std::uint64_t tries = 0;
-  std::string reason;  ///< of the last failure
+  index_t number;           ///< as `submit` returned it
+  T content;                ///< as it was submitted
+  std::uint64_t tries = 0;  ///< how often it was tried
+  std::string reason;       ///< of the last failure
 };
 
+/// Where a task is on its way. A task that is done is no longer listed.
 enum class task_stage : std::uint8_t {
   waiting,   ///< for a worker
   delayed,   ///< until its time, or the end of a pause
@@ -90,21 +95,24 @@ enum class task_stage : std::uint8_t {
   failed,    ///< in all its tries
 };
 
+/// One entry of `tasks::list`.
 template <class T>
 struct listed_task {
-  index_t number;
-  T content;
-  task_stage stage = task_stage::waiting;
-  std::uint64_t tries = 0;  ///< with the one that is assigned
-  std::string reason;       ///< of the last failure
-  std::string key;
+  index_t number;                          ///< as `submit` returned it
+  T content;                               ///< as it was submitted
+  task_stage stage = task_stage::waiting;  ///< at the time of the query
+  std::uint64_t tries = 0;                 ///< with the one that is assigned
+  std::string reason;                      ///< of the last failure
+  std::string key;                         ///< `task_options::key`; empty if it has none
 };
 
-/// Users take `tasks<T>`.
+/// The calls of `tasks` that do not depend on its type. Programs use `tasks<T>`.
 class tasks_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "tasks";
 
+  /// How many tasks are in each stage, and how many workers there are.
   [[nodiscard]] future<task_counts> counts(freshness level = {}) const;
   /// Lets failed tasks start over: this one, or all. Returns how many there were.
   [[nodiscard]] future<std::uint64_t> retry(std::optional<index_t> number = {}) const;

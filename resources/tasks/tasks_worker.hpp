@@ -29,7 +29,7 @@ template <class T>
 struct assigned_task {
   index_t number;           ///< the same in each try
   std::uint64_t tries = 1;  ///< with this one
-  T content;
+  T content;                ///< as it was submitted
   /// Becomes ready when the handler should stop, because its result no longer counts. A long
   /// handler polls `is_ready`, or uses `then`. Otherwise it becomes ready, with ok, after the
   /// handler has returned: a continuation must not refer to the handler's local variables. Errors:
@@ -43,12 +43,14 @@ struct assigned_task {
   [[nodiscard]] auto& get() {
     return std::get<I>(std::tie(number, tries, content));
   }
+  /// For structured bindings of a constant task.
   template <std::size_t I>
   [[nodiscard]] const auto& get() const {
     return std::get<I>(std::tie(number, tries, content));
   }
 };
 
+/// The settings of `tasks::work`.
 struct worker_options {
   std::size_t concurrency = 1;  ///< tasks at once; 0 counts as 1
 };
@@ -60,16 +62,22 @@ class task_worker {
   /// Ready when the task has ended; its status says how.
   using body = std::function<future<void>(const assigned_task<std::string>&)>;
   /// Where `body` is called.
-  enum class runs_on : std::uint8_t { callback_thread, own_threads };
+  enum class runs_on : std::uint8_t {
+    callback_thread,  ///< with the client's other callbacks
+    own_threads       ///< on one thread for each task at once
+  };
 
   task_worker() = default;
+  /// Starts a worker that gets encoded tasks. Programs call `tasks::work`.
   task_worker(
       const std::shared_ptr<invoker>& session,
       const resource_name& tasks,
       body work,
       const worker_options& options = {},
       runs_on where = runs_on::callback_thread);
+  /// Takes over the worker, which goes on running.
   task_worker(task_worker&&) noexcept = default;
+  /// Stops the current worker, then takes over that of `other`.
   task_worker& operator=(task_worker&& other) noexcept;
   task_worker(const task_worker&) = delete;
   task_worker& operator=(const task_worker&) = delete;

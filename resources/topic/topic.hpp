@@ -12,6 +12,7 @@
 
 namespace atomix {
 
+/// What a listener of `topic::subscribe` gets.
 template <class T>
 struct topic_message {
   index_t number;  ///< grows from one message to the next
@@ -26,8 +27,9 @@ struct topic_message {
 template <class T = std::string>
 class topic : public topic_base {
  public:
-  using message = topic_message<T>;
+  using message = topic_message<T>;  ///< what listeners get
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   topic(const std::shared_ptr<invoker>& session, const std::string& name)
       : topic_base(session, name) {}
 

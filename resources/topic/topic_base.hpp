@@ -12,9 +12,10 @@
 
 namespace atomix {
 
-/// Users take `topic<T>`.
+/// The calls of `topic` that do not depend on its type. Programs use `topic<T>`.
 class topic_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "topic";
 
   /// How many clients are subscribed.

@@ -18,17 +18,17 @@ namespace atomix {
 /// A change of a value. Absent means unset.
 template <class T>
 struct value_change {
-  index_t index;  ///< log index of what caused it
-  std::optional<T> old_value;
-  std::optional<T> new_value;
-  absl::Status status;  ///< not ok: the stored bytes are no `T`; then both are absent
+  index_t index;               ///< log index of what caused it
+  std::optional<T> old_value;  ///< before the change
+  std::optional<T> new_value;  ///< after the change
+  absl::Status status;         ///< not ok: the stored bytes are no `T`; then both are absent
 };
 
 /// What was read, and when it was written.
 template <class T>
 struct versioned {
-  std::optional<T> value;
-  index_t version;  ///< log index of the last write, `unset` or expiry; none: never written
+  std::optional<T> value;  ///< absent if unset or expired
+  index_t version;         ///< log index of the last write, `unset` or expiry; none: never written
 
   friend bool operator==(const versioned&, const versioned&) = default;
 };
@@ -36,6 +36,7 @@ struct versioned {
 /// The part that does not depend on the type: bytes. Users take `value<T>`.
 class value_base : public handle {
  public:
+  /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "value";
 
  protected:
@@ -58,8 +59,9 @@ class value_base : public handle {
 template <class T = std::string>
 class value : public value_base {
  public:
-  using change = value_change<T>;
+  using change = value_change<T>;  ///< what listeners get
 
+  /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   value(std::shared_ptr<invoker> session, std::string name)
       : value_base(std::move(session), std::move(name)) {}
 
@@ -87,8 +89,9 @@ class value : public value_base {
   [[nodiscard]] future<void> set(const T& to, time_to_live ttl = {}) const {
     return set_bytes(codec<T>::encode(to), ttl);
   }
+  /// Removes the value and its time to live. Unlike `destroy`, it keeps the listeners.
   [[nodiscard]] future<void> unset() const { return set_bytes(std::nullopt, {}); }
-  /// The value before.
+  /// Writes `to`, and returns the value before. Absent means unset.
   [[nodiscard]] future<std::optional<T>> get_and_set(
       const std::optional<T>& to, time_to_live ttl = {}) const {
     return resources::decoded<std::optional<T>>(

@@ -25,9 +25,11 @@ namespace atomix::testing {
 /// go: then it may have happened, or may yet, or never will.
 class observed {
  public:
+  /// For the simulator. `tell` gets the outcome at most once. Programs use `client::call`.
   explicit observed(std::function<void(bool happened, checker::value)> tell)
       : tell_(std::move(tell)) {}
 
+  /// Records that the call took effect with this result. Only the first outcome counts.
   void returned(checker::value result = {}) { end(true, std::move(result)); }
   /// It did not happen.
   void failed() { end(false, {}); }
@@ -59,6 +61,7 @@ class client {
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
   }
+  /// The session, to pass to the constructor of a handle.
   [[nodiscard]] virtual std::shared_ptr<invoker> session() const = 0;
   /// Gives the session up, as after a long outage: pending calls fail, `on_lost` is called, and the
   /// next session is opened. The cluster releases what the old one held after its timeout.

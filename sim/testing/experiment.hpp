@@ -29,9 +29,10 @@ namespace atomix::testing {
 /// A call of `context::log`.
 struct log_line {
   std::string process;  ///< `context::name`
-  std::string text;
+  std::string text;     ///< as the program passed it
 };
 
+/// What a test runs and checks: resource types, client programs and invariants.
 /// A value. Serves one run: what its programs share (through what they capture) is made with it.
 class experiment {
  public:
@@ -44,6 +45,7 @@ class experiment {
   /// What a client looks at in the end. Repeated until it returns ok, if that takes no longer than
   /// everything else (30 s after the last fault).
   using last_look = std::function<task<absl::Status>(client&)>;
+  /// Creates a fresh model for `linearizable`.
   using model_maker = std::function<std::unique_ptr<checker::model>()>;
 
   /// Replicas know this type of resource; those of the catalog they know anyway.
@@ -52,6 +54,7 @@ class experiment {
     if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
     return *this;
   }
+  /// The same for a machine with a hash table in its state. The compiler warns about it.
   template <resources::has_unordered_state M>
   ATOMIX_WARN_OF_UNORDERED_STATE experiment& machine() {
     if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
@@ -84,6 +87,7 @@ class experiment {
 
   /// Every client has all programs. Each run leaves out some of them, if there are several.
   experiment& program(std::string name, body each_call);
+  /// As `program`, for code that uses callbacks in place of coroutines.
   experiment& callbacks(std::string name, callback_body each_call);
   /// Runs `main` as a process on the machine of each client, with a session and a disk of its own.
   /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
@@ -117,25 +121,35 @@ class experiment {
   experiment& linearizable(std::string object, model_maker make);
 
   // For the run.
+  /// What `program` or `callbacks` has added. Exactly one of its two functions is set.
   struct named_program {
-    std::string name;
-    callback_body call;
-    body coroutine;  // one of both
+    std::string name;    ///< as the test gave it
+    callback_body call;  ///< set by `callbacks`
+    body coroutine;      ///< set by `program`
   };
+  /// For the simulator: the client programs, in the order in which they were added.
   [[nodiscard]] const std::vector<named_program>& programs() const { return programs_; }
+  /// What `process` or `process_with_replica` has added.
   struct named_process {
-    std::string name;
-    program_function main;
-    bool embeds_replica = false;
+    std::string name;             ///< as the test gave it
+    program_function main;        ///< called at each start of the process
+    bool embeds_replica = false;  ///< it runs in the process of a replica
   };
+  /// For the simulator: the processes, in the order in which they were added.
   [[nodiscard]] const std::vector<named_process>& processes() const { return processes_; }
+  /// For the simulator: what `log_invariant` has added.
   [[nodiscard]] const std::vector<claim_on<log_line>>& log_claims() const { return log_claims_; }
+  /// For the simulator: the function of `in_the_end`; empty if there is none.
   [[nodiscard]] const last_look& look() const { return look_; }
+  /// For the simulator: the models of `linearizable`, by object.
   [[nodiscard]] const std::map<std::string, model_maker>& models() const { return models_; }
+  /// For the simulator: the types that replicas run. They report violated invariants to `broken`.
   [[nodiscard]] resources::machine_registry machines(const claim_listener& broken) const;
   /// The same before the upgrade.
   [[nodiscard]] resources::machine_registry older_machines(const claim_listener& broken) const;
+  /// Whether `upgrade` was called.
   [[nodiscard]] bool has_upgrade() const { return !older_types_.empty(); }
+  /// Whether one of the added types has a version above 0.
   [[nodiscard]] bool has_versions() const;
   /// Why it cannot be run; empty if it can.
   [[nodiscard]] std::string mistake() const;

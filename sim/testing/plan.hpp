@@ -18,12 +18,14 @@ struct scenario;
 
 namespace atomix::testing {
 
+/// The settings of `check`, `run` and `torture`.
 struct options {
-  std::uint64_t seed = 1;  ///< of the first run; the next one takes the next
-  std::size_t runs = 100;
+  std::uint64_t seed = 1;                  ///< of the first run; the next one takes the next
+  std::size_t runs = 100;                  ///< seeds to try; `check` stops at the first failure
   std::chrono::milliseconds time{20'000};  ///< with faults, virtual; a calm end follows
   std::size_t nodes = 0;                   ///< [1, 9]; 0: drawn, 1 to 7
   std::size_t clients = 0;                 ///< [1, 9]; 0: drawn, 1 to 6
+  /// The kinds of faults to inject:
   /// "all", "none", or names as in docs/use/simulator.md, separated by commas. Each run takes some.
   std::string faults = "all";
   /// A failure is made small, with at most so many further runs. 0: not at all.
@@ -34,21 +36,24 @@ struct options {
   std::string plan_file = {};
 };
 
-/// A value.
+/// The cluster, the faults and the calls of one run. Immutable, and cheap to copy.
 class plan {
  public:
+  /// For the simulator. Tests get plans from `draw_plan` or `result::smallest`.
   explicit plan(std::shared_ptr<const sim::scenario> what) : what_(std::move(what)) {}
 
   /// Plans with less in them, the most promising first, each with the rest of the world as it was.
   [[nodiscard]] std::vector<plan> smaller() const;
   /// The faults and calls, one a line, and what else is not as usual.
   [[nodiscard]] std::string to_string() const;
+  /// For the simulator: the scenario, valid while this plan lives.
   [[nodiscard]] const sim::scenario& what() const { return *what_; }
 
  private:
   std::shared_ptr<const sim::scenario> what_;
 };
 
+/// Prints `plan::to_string`, so that test frameworks can show a plan.
 std::ostream& operator<<(std::ostream& out, const plan& p);
 
 }  // namespace atomix::testing

@@ -16,37 +16,38 @@ namespace atomix::testing {
 /// The claim of a finding that says: no check has failed, but no run shows enough.
 inline constexpr const char* inconclusive_claim = "unknown verdict";
 
+/// A violation of a claim or of a check.
 struct finding {
   /// The claim, or one of the simulator's own checks: "linearizability". If that was renamed, this
   /// is its first name, so that programs can go on comparing it.
   std::string claim;
-  std::string sentence;  ///< what was seen
-  std::string where;     ///< replica or client
-  std::chrono::nanoseconds at{0};
-  std::string check = {};  ///< the present name of a check that was renamed, for people
+  std::string sentence;            ///< what was seen
+  std::string where;               ///< replica or client
+  std::chrono::nanoseconds at{0};  ///< since the start of the run
+  std::string check = {};          ///< the present name of a check that was renamed, for people
 };
 
 /// Sums over all runs.
 struct tally {
-  std::uint64_t calls = 0;  ///< commands and queries of handles
-  std::uint64_t acknowledged = 0;
-  std::uint64_t failed = 0;   ///< for sure
-  std::uint64_t unknown = 0;  ///< may have happened
-  std::uint64_t elections = 0;
-  std::uint64_t restarts = 0;
+  std::uint64_t calls = 0;                      ///< commands and queries of handles
+  std::uint64_t acknowledged = 0;               ///< calls that succeeded
+  std::uint64_t failed = 0;                     ///< for sure
+  std::uint64_t unknown = 0;                    ///< may have happened
+  std::uint64_t elections = 0;                  ///< terms in which a leader was elected
+  std::uint64_t restarts = 0;                   ///< of replicas
   std::map<std::string, std::uint64_t> faults;  ///< how often each kind happened
-  std::chrono::nanoseconds simulated{0};
+  std::chrono::nanoseconds simulated{0};        ///< the virtual time that has passed
 };
 
-/// `ASSERT_TRUE(result.ok()) << result;`
+/// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`
 struct result {
-  std::optional<finding> found;
-  std::uint64_t runs = 0;
+  std::optional<finding> found;  ///< the violation; absent if the test passed
+  std::uint64_t runs = 0;        ///< how many were played
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
   std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every machine
-  tally sums;
+  tally sums;                    ///< calls and faults of all runs
   // If one failed and was made small:
-  std::optional<plan> smallest;
+  std::optional<plan> smallest;  ///< the failing plan after shrinking
   std::optional<finding> shown;  ///< by `smallest`: the same claim
   std::string repro;             ///< for `replay`: needs no seed to be drawn from
   std::string repro_file;        ///< where it was written; empty: it was not
@@ -59,11 +60,13 @@ struct result {
       0;                 ///< runs with too few successful calls, or a step that hit nobody
   bool is_real = false;  ///< it ran on real processes
 
+  /// True if the test passed: nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }
   /// What was found, in how many calls and faults it shows, and how to see it again.
   [[nodiscard]] std::string text() const;
 };
 
+/// Prints `result::text`, so that a failed assertion shows how to repeat the run.
 std::ostream& operator<<(std::ostream& out, const result& r);
 
 }  // namespace atomix::testing

@@ -10,9 +10,9 @@
 ///       ASSERT_TRUE(r.ok()) << r;
 ///     }
 ///
-/// Every run is checked for what `docs/use/simulator.md` names: that replicas agree, that every answer
-/// is the one which the committed log gives at its place (so histories are linearizable, with the
-/// machine as its own model), that events come in order, that the cluster recovers.
+/// Every run is checked for what `docs/use/simulator.md` names: that replicas agree, that every
+/// answer is the one which the committed log gives at its place (so histories are linearizable,
+/// with the machine as its own model), that events come in order, that the cluster recovers.
 #pragma once
 
 #include "sim/testing/client.hpp"
@@ -48,6 +48,7 @@ namespace atomix::testing {
 /// One run of the plan that a seed draws, or of this one. Nothing is made small. The second form
 /// reads ATOMIX_REPORT for a failure; no other variable counts.
 [[nodiscard]] result run(const experiment_maker& what, const options& how);
+/// Runs exactly this plan once, without shrinking. Of the environment, only ATOMIX_REPORT counts.
 [[nodiscard]] result run(const experiment_maker& what, const plan& how);
 /// Plays what `result::repro` holds: a failure of old, kept as a test.
 [[nodiscard]] result replay(const experiment_maker& what, std::string_view repro);

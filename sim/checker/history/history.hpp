@@ -22,24 +22,27 @@ enum class certainty : std::uint8_t {
 
 /// One call. Times are only for people; what came before what is told by the positions.
 struct operation {
+  /// The value of `ret` for a call that did not return.
   static constexpr std::size_t never = std::numeric_limits<std::size_t>::max();
+  /// Stands for a time that was not recorded.
   static constexpr std::int64_t no_time = std::numeric_limits<std::int64_t>::min();
 
-  value process;             ///< one call at a time each; a number or a word
-  std::string f;             ///< what was asked: "read", "write", ...
-  std::optional<value> key;  ///< which of many independent objects, if there are many
-  value argument;
-  value result;
-  certainty known = certainty::unknown;
-  std::size_t call = 0;     ///< position of the call among all calls and returns
-  std::size_t ret = never;  ///< position of the return; `never` if `known` is unknown
-  std::int64_t call_time_ns = no_time;
-  std::int64_t return_time_ns = no_time;
-  std::size_t call_line = 0;  ///< of the text that it was read from; 0: none of its own
-  std::size_t return_line = 0;
+  value process;                          ///< one call at a time each; a number or a word
+  std::string f;                          ///< what was asked: "read", "write", ...
+  std::optional<value> key;               ///< which of many independent objects, if there are many
+  value argument;                         ///< of the call; nil if it has none
+  value result;                           ///< what the client was told, if `known` is ok
+  certainty known = certainty::unknown;   ///< whether the call took effect
+  std::size_t call = 0;                   ///< position of the call among all calls and returns
+  std::size_t ret = never;                ///< position of the return; `never` if `known` is unknown
+  std::int64_t call_time_ns = no_time;    ///< when the call began
+  std::int64_t return_time_ns = no_time;  ///< when it returned
+  std::size_t call_line = 0;              ///< of the text that it was read from; 0: none of its own
+  std::size_t return_line = 0;            ///< as `call_line`, for the return
   std::uint64_t index = 0;  ///< place in the replicated log, if the client was told; else 0
   std::string model;        ///< that it says it is to be checked by; empty: says nothing
 
+  /// Compares all fields, also times and lines.
   bool operator==(const operation&) const = default;
 };
 
@@ -49,10 +52,11 @@ enum class nil_result : std::uint8_t {
   unobserved,  ///< the client did not tell what it saw; the read fits anything
 };
 
+/// The calls of all clients in one run, and how to read their results.
 struct history {
-  std::string source;                 ///< where it is from, for messages
-  std::vector<operation> operations;  ///< by `call`
-  nil_result nil = nil_result::observed;
+  std::string source;                     ///< where it is from, for messages
+  std::vector<operation> operations;      ///< by `call`
+  nil_result nil = nil_result::observed;  ///< what a read of nil means here
   /// A failed compare-and-set saw a value other than the one it expected. Otherwise failed
   /// operations say nothing.
   bool failed_cas_observes = false;
@@ -70,8 +74,11 @@ class recorder {
   std::size_t begin(operation op);
   /// Requires: `known` is ok or failed. Calls that never return are left as they are.
   operation& end(std::size_t number, certainty known, value result);
+  /// The position that the next call or return gets.
   [[nodiscard]] std::size_t position() const { return position_; }
+  /// The history so far. Open calls have an unknown outcome.
   [[nodiscard]] history& present() { return history_; }
+  /// Moves the history out. Do not record afterwards.
   [[nodiscard]] history take() { return std::move(history_); }
 
  private:

@@ -88,12 +88,14 @@ class model_query final : public resources::query_context {
   session_id caller_;
 };
 
+/// A model that runs the machine `M` as the specification.
 /// States are numbers: places in a list of machines that differ in their walks, or in what is known
 /// of the places that they hold.
 template <resources::replicated_machine M>
 requires std::copy_constructible<M>
 class machine_model final : public model {
  public:
+  /// Starts with a default-constructed machine. `name` appears in messages.
   explicit machine_model(std::string name) : name_(std::move(name)) { number(M{}, {}); }
 
   [[nodiscard]] std::string_view name() const override { return name_; }

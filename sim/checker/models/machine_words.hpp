@@ -20,7 +20,9 @@
 
 namespace atomix::checker {
 
+/// The name of the operation in histories: "compare-and-set" for `CompareAndSet`.
 [[nodiscard]] std::string word_of(const google::protobuf::Message& operation);
+/// The value of the only field, a map of several fields, or nil if there is none.
 [[nodiscard]] value value_of(const google::protobuf::Message& reply);
 /// Of the first field alone; nil if there is none.
 [[nodiscard]] value first_of(const google::protobuf::Message& reply);

@@ -21,32 +21,34 @@ namespace atomix::checker {
 
 /// Operations of one history that concern one object, by call; what says nothing is left out.
 struct part {
-  const history* whole = nullptr;
+  const history* whole = nullptr;    ///< not owned; must outlive the part
   std::optional<value> key;          ///< which object, if there are many
   std::vector<std::size_t> numbers;  ///< into `whole->operations`
 
+  /// The number of operations in this part.
   [[nodiscard]] std::size_t size() const { return numbers.size(); }
+  /// Operation `i` of this part. Requires: `i < size()`.
   [[nodiscard]] const operation& at(std::size_t i) const { return whole->operations[numbers[i]]; }
 };
 
 /// Why a history cannot be explained: an operation of it, and a sentence. Numbers are those of
 /// operations in the history.
 struct finding {
-  std::size_t number = 0;
-  std::string sentence;
+  std::size_t number = 0;                ///< the operation that cannot be explained
+  std::string sentence;                  ///< the reason, for people
   std::vector<std::size_t> others = {};  ///< that it speaks of
   std::optional<value> unknown = {};     ///< what was seen although nobody put it there
 };
 
 /// Where a search is: everything that returned before `position` is in the order.
 struct outlook {
-  std::size_t position = 0;
+  std::size_t position = 0;                ///< among all calls and returns
   std::span<const std::uint32_t> waiting;  ///< in the part: called, will return, not in the order
 };
 
 /// What was found out about a part without a search.
 struct decision {
-  bool possible = false;
+  bool possible = false;                ///< whether the part is linearizable
   std::vector<std::size_t> order = {};  ///< numbers of the operations, if possible
   std::optional<finding> why_not = {};  ///< if not; without it the return to blame is looked for
 };
@@ -59,9 +61,11 @@ class model {
   model& operator=(const model&) = delete;
   virtual ~model() = default;
 
+  /// What messages call the object, such as "register".
   [[nodiscard]] virtual std::string_view name() const = 0;
   /// Errors: invalid_argument if `op` is none of this object's, with what it should be.
   [[nodiscard]] virtual absl::Status accepts(const operation& op) const = 0;
+  /// The state before the first operation.
   [[nodiscard]] virtual value initial() const = 0;
   /// The state after `op`, or nothing if it cannot happen with this result in this state. The
   /// result of an operation of unknown outcome is free.
@@ -78,6 +82,7 @@ class model {
   /// Independent objects inside of this one, by the name of each that `op` touches; none means all.
   /// Only asked if `divides()`.
   [[nodiscard]] virtual bool divides() const { return false; }
+  /// The names of the inner objects that the operation uses; empty: all. See `divides`.
   [[nodiscard]] virtual std::vector<value> touches(const operation&) const { return {}; }
 
   /// Called once per part before any `step`: may learn which differences nobody will see.
@@ -107,6 +112,7 @@ class model {
   [[nodiscard]] bool unobserved(const value& result) const {
     return result.is_nil() && nil_ == nil_result::unobserved;
   }
+  /// `history::failed_cas_observes` of the history given to `adopt`.
   [[nodiscard]] bool failed_cas_observes() const { return failed_cas_observes_; }
 
  private:
