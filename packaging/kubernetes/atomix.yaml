@@ -1,0 +1,128 @@
+# A cluster of three members. See docs/operate/kubernetes.md: the first start needs the ConfigMap atomix-bootstrap.
+apiVersion: v1
+kind: Service
+metadata:
+  name: atomix
+spec:
+  clusterIP: None
+  # Members become ready only after they have found each other.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: atomix
+  ports:
+    - {name: atomix, port: 7001}
+    - {name: admin, port: 7080}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: atomix
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: atomix
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: atomix
+spec:
+  serviceName: atomix
+  replicas: 3
+  # One member alone never becomes ready. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: atomix
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: atomix
+    spec:
+      automountServiceAccountToken: false
+      # The server reads ATOMIX_* variables as options. Services must not add any.
+      enableServiceLinks: false
+      # On SIGTERM a leader hands leadership over, and then exits.
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      # One member on each node. Remove this for a trial on a single node.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: atomix
+      containers:
+        - name: atomix
+          image: atomix:local  # replace it with the image that you have built
+          command:
+            - /bin/sh
+            - -c
+            - |
+              if [ "$NEW_CLUSTER" = yes ]; then
+                exec atomix server --cluster "$FOUNDERS"
+              fi
+              exec atomix server --join "$ATOMIX_CONNECT" --no-new-cluster
+          env:
+            - name: NEW_CLUSTER
+              valueFrom:
+                configMapKeyRef: {name: atomix-bootstrap, key: new-cluster, optional: true}
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: DOMAIN
+              value: atomix.$(NAMESPACE).svc.cluster.local
+            - name: FOUNDERS
+              value: atomix-0=atomix-0.$(DOMAIN):7001,atomix-1=atomix-1.$(DOMAIN):7001,atomix-2=atomix-2.$(DOMAIN):7001
+            - name: ATOMIX_CONNECT  # also for commands that kubectl exec runs
+              value: atomix-0.$(DOMAIN):7001,atomix-1.$(DOMAIN):7001,atomix-2.$(DOMAIN):7001
+            - name: ATOMIX_ID
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: ATOMIX_ADDRESS
+              value: $(ATOMIX_ID).$(DOMAIN):7001
+            - name: ATOMIX_LISTEN
+              value: 0.0.0.0:7001
+            - name: ATOMIX_ADMIN
+              value: 0.0.0.0:7080
+            - name: ATOMIX_DATA  # not the root of the volume, which may hold lost+found
+              value: /var/lib/atomix/data
+          ports:
+            - {name: atomix, containerPort: 7001}
+            - {name: admin, containerPort: 7080}
+          # It also passes during a long start, so there is no startup probe.
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            periodSeconds: 5
+            timeoutSeconds: 5  # a lagging member may take 4 s to answer
+            failureThreshold: 2
+          # No CPU limit: throttling delays heartbeats.
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/atomix}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}
