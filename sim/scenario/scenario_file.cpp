@@ -208,7 +208,7 @@ std::string to_json(const repro& r, const topic& about) {
   head["sentence"] = r.sentence;
   head["bug"] = r.bug;
   each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
-  std::string text = head.dump(2);
+  std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {
     return json_of(f);

@@ -116,6 +116,12 @@ TEST(scenario_file, that_cannot_be_played_is_refused_with_its_field) {
   EXPECT_FALSE(parse_repro("").ok());
 }
 
+TEST(scenario_file, is_written_although_its_violation_quotes_binary_data) {
+  repro failure = parse_repro(old_file).value();
+  failure.sentence = "key \xff";
+  EXPECT_EQ(parse_repro(to_json(failure)).value().sentence, "key \xef\xbf\xbd");
+}
+
 TEST(scenario_file, saved_by_windows_is_the_same) {
   std::string lines, utf16 = "\xff\xfe";
   for (const char* c = old_file; *c != '\0'; ++c) {
