@@ -55,5 +55,7 @@ endif()
 
 if(PROJECT_IS_TOP_LEVEL)
   include(AtomixDocs)
-  include(AtomixPackage OPTIONAL)
+  if(ATOMIX_PROGRAMS)
+    include(AtomixPackage OPTIONAL)
+  endif()
 endif()

@@ -86,8 +86,9 @@ struct replica_options {
 };
 
 /// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys
-/// `admin` and `log-format` are for that program, and ignored. The environment does not count.
-/// Errors: not_found – it cannot be read; invalid_argument – with the line and what is expected.
+/// `admin`, `etcd-*` and `log-format` are for that program, and ignored. The environment does not
+/// count. Errors: not_found – it cannot be read; invalid_argument – with the line and what is
+/// expected.
 [[nodiscard]] absl::StatusOr<replica_options> read_replica_options(
     const std::string& path, replica_options defaults = {});
 
@@ -152,6 +153,9 @@ class replica {
   /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
   [[nodiscard]] absl::StatusOr<member_status> status(
       std::chrono::milliseconds patience, const status_scope& scope = {}) const;
+  /// The addresses at which a client in this process finds the cluster, this member's first.
+  [[nodiscard]] std::vector<std::string> servers() const;
+
   /// Stops in order: closes its own session, hands leadership over if it leads, and closes its
   /// connections; then the log. Data stay. Tasks that its workers are doing get 10 s to finish.
   /// With balancing, a voter also waits for up to ten election timeouts until a spare has its vote.

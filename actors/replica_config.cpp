@@ -62,6 +62,8 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
       {"cluster-name", text_into(o.cluster)},
       {"data", text_into(o.directory)},
       {"election-timeout", parsed_into(o.election_timeout, parse_duration)},
+      {"etcd-advertise", ignored},
+      {"etcd-listen", ignored},
       {"heartbeat", parsed_into(o.heartbeat, parse_duration)},
       {"id", text_into(o.name)},
       {"join", parsed_into(o.join, split_list)},

@@ -45,6 +45,12 @@ std::shared_ptr<actors::session> replica::parts::get_session(sharing which) {
   return found ? found : actors::ended_session();
 }
 
+std::vector<std::string> replica::servers() const {
+  std::vector<std::string> all(parts_->servers.size());
+  std::ranges::transform(parts_->servers, all.begin(), &net::address::to_string);
+  return all;
+}
+
 std::shared_ptr<invoker> replica::session() const {
   return parts_->get_session();
 }

@@ -12,6 +12,7 @@ set(atomix_internal_headers
     resources/host/command_planner.hpp
     resources/host/directory.hpp
     resources/host/machine_contexts.hpp
+    resources/host/machine_facts.hpp
     resources/host/machine_host.hpp
     resources/host/migration_context.hpp
     resources/host/session_table.hpp

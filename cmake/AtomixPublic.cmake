@@ -46,6 +46,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/host/command_planner.hpp
     resources/host/directory.hpp
     resources/host/machine_contexts.hpp
+    resources/host/machine_facts.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
     resources/host/session_table.hpp
@@ -56,8 +57,10 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/local/local_invoker.hpp
     resources/local/local_port.hpp
     resources/machine/answer_limit.hpp
+    resources/machine/contexts.hpp
     resources/machine/failed_commands.hpp
     resources/machine/holder.hpp
+    resources/machine/key_range.hpp
     resources/machine/listeners.hpp
     resources/machine/machine.hpp
     resources/machine/machine_check.hpp

@@ -43,6 +43,8 @@ class byte_stream {
     const tls_credentials& own, const std::string& host);
 /// TLS as a server.
 [[nodiscard]] std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own);
+/// The same, and it agrees on HTTP/2 or HTTP/1.1 if the client asks (ALPN).
+[[nodiscard]] std::unique_ptr<byte_stream> tls_from_http_client(const tls_credentials& own);
 /// TLS or plain, as the first bytes say and `own` permits (null: no TLS).
 [[nodiscard]] std::unique_ptr<byte_stream> accepted_stream(
     std::shared_ptr<const tls_credentials> own);

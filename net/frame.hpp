@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Frames: how bytes of a connection are cut into messages. Grammar in docs/internals/wire_format.md:
+/// \file Frames: how bytes of a connection are cut into messages. Grammar in
+/// docs/internals/wire_format.md:
 ///
 ///   frame   := length:u32le type:u8 version:u8 check:u16le crc:u32le payload
 ///   length  := size of payload in bytes, at most `frame_bytes_max`

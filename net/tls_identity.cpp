@@ -13,7 +13,24 @@
 namespace atomix::net {
 namespace {
 
+// Only a port that serves HTTP/2 marks its connections. gRPC clients insist on this answer.
+void offer_http(SSL_CTX* context) {
+  const auto choose =
+      [](SSL* connection, auto** chosen, auto* size, auto* offered, unsigned offered_size, void*) {
+        static constexpr unsigned char own[] = "\x02h2\x08http/1.1";
+        unsigned char* found = nullptr;
+        if (SSL_get_ex_data(connection, 0) == nullptr
+            || SSL_select_next_proto(&found, size, own, sizeof own - 1, offered, offered_size)
+                   != OPENSSL_NPN_NEGOTIATED)
+          return SSL_TLSEXT_ERR_NOACK;
+        *chosen = found;
+        return SSL_TLSEXT_ERR_OK;
+      };
+  SSL_CTX_set_alpn_select_cb(context, choose, nullptr);
+}
+
 void set_policy(SSL_CTX* context) {
+  offer_http(context);
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   SSL_CTX_set_ciphersuites(
       context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");

@@ -40,6 +40,9 @@ class tls_stream final : public byte_stream {
     if (!has_failed_) SSL_connect(ssl_.get());
   }
 
+  /// See `offer_http` in tls_identity.cpp.
+  void mark_for_http() { SSL_set_ex_data(ssl_.get(), 0, this); }
+
   absl::Status decode(std::string_view& bytes, std::string& scratch) override {
     first_bytes_ += bytes.substr(0, tls_mark_bytes - first_bytes_.size());
     input_ = std::exchange(bytes, {});
@@ -140,6 +143,12 @@ std::unique_ptr<byte_stream> tls_to(const tls_credentials& own, const std::strin
 
 std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own) {
   return std::make_unique<tls_stream>(own, nullptr);
+}
+
+std::unique_ptr<byte_stream> tls_from_http_client(const tls_credentials& own) {
+  auto stream = std::make_unique<tls_stream>(own, nullptr);
+  stream->mark_for_http();
+  return stream;
 }
 
 }  // namespace atomix::net

@@ -27,7 +27,8 @@ using catalog = type_list<
     bus::machine,
     semaphore::machine,
     shared_lock::machine,
-    barrier::machine>;
+    barrier::machine,
+    store::machine>;
 // clang-format on
 
 }  // namespace atomix::resources

@@ -72,9 +72,9 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "": ("history", "formats", "models", "search"),
     },
     "tools/": {
-        "os": (), "cli": ("os",), "competitors": ("bench",),
+        "os": (), "etcd": (), "cli": ("os",), "competitors": ("bench",),
         **{folder: ("os", "cli") for folder in ("admin", "jobs", "bench", "sim", "")},
-        "server": ("os", "cli", "admin"), "cluster": ("os", "cli", "admin"),
+        "server": ("os", "cli", "admin", "etcd"), "cluster": ("os", "cli", "admin"),
         "resources": ("os", "cli", "jobs"),
     },
 }
@@ -130,6 +130,7 @@ EXCEPTIONS = {
     ("resources/handle/port_registry.hpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/handle/port_registry.cpp", "threads"): "shared by the thread of the user and that of callbacks",
     ("resources/bus/bus.cpp", "threads"): "shared by the thread of the user and that of the session",
+    ("resources/store/store_mirror.cpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of the session",
     ("resources/tasks/worker_slot.hpp", "threads"): "shared by the thread of the user and that of callbacks",

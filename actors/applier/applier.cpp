@@ -125,6 +125,17 @@ void finish_run(applier_self self) {
   proceed(self);
 }
 
+void on_results(applier_self self, resource_results& in) {
+  auto& s = self->state;
+  if (!s.parked.empty()) {
+    const std::string& name = s.log.name_of(in.resource);
+    s.parked.touch(name, in.results.touched);
+    if (!s.log.table().busy().at(in.resource).deleted_at.is_none()) s.parked.reset(name);
+  }
+  s.log.add_results(std::move(in));
+  if (s.log.has_all_results()) finish_run(self);
+}
+
 void dispatch(applier_self self) {
   auto& s = self->state;
   perform(self, s.capture.before_run(s.log));
@@ -170,6 +181,7 @@ void resume(applier_self self, const resume_session& r) {
 void replace_state(applier_self self, std::shared_ptr<raft::snapshot_reader> from) {
   auto& s = self->state;
   s.capture.restart();
+  s.parked.reset(std::nullopt);
   s.resource_actors.clear();
   const auto done = std::make_shared<load_done>();
   s.world.disk->run(
@@ -239,7 +251,7 @@ void on_loaded(applier_self self, const load_done& in) {
 }
 
 void on_query_done(applier_self self, query_done& done) {
-  finish_query(self, std::move(done.answer));
+  finish_query(self, std::move(done));
   proceed(self);
 }
 
@@ -268,10 +280,7 @@ applier_actor::behavior_type applier(
         self->state.log.add(std::move(in.entries));
         start_run(self);
       },
-      [=](resource_results& in) {
-        self->state.log.add_results(std::move(in));
-        if (self->state.log.has_all_results()) finish_run(self);
-      },
+      [=](resource_results& in) { on_results(self, in); },
       [=](query_orders& orders) { add_queries(self, std::move(orders)); },
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
@@ -290,16 +299,14 @@ applier_actor::behavior_type applier(
         start_run(self);
       },
       [=](query_done& done) { on_query_done(self, done); },
-      [=](const asker_gone& a) {
-        self->state.queries.forget(a.connection);
-        self->state.turns.forget(a.connection);
+      [=](const waits_due& ring) {
+        if (self->state.end_of_wait.rings(ring)) answer_queries(self);
       },
+      [=](const asker_gone& a) { forget_queries(self->state, a.connection); },
       [=](const resume_session& r) { resume(self, r); },
       [=](const leadership& now) {
         self->state.role.leads = now.leader == self->state.role.self;
-        self->state.queries.clear();  // all clients ask again
-        self->state.turns.clear();
-        self->state.wants_answer = false;
+        forget_queries(self->state);  // all clients ask again
       },
       [=](const number_renewed& now) { self->state.role.self = now.self; },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },

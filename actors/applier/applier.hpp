@@ -10,8 +10,10 @@
 
 #include "actors/applier/applier_phase.hpp"
 #include "actors/applier/log_applier.hpp"
+#include "actors/applier/parked_queries.hpp"
 #include "actors/applier/snapshot_capture.hpp"
 #include "actors/applier/waiting_queries.hpp"
+#include "actors/base/alarm.hpp"
 #include "actors/messages/interfaces.hpp"
 
 #include <map>
@@ -34,6 +36,8 @@ struct applier_state {
   snapshot_capture capture;
   waiting_queries queries;
   query_turns turns;
+  parked_queries parked;
+  alarm end_of_wait;
   caf::actor_clock::duration_type query_time{};               // of the present slice
   std::optional<caf::actor_clock::time_point> running_since;  // one run after the other
   bool is_pausing = false;                                    // until `runs_due`

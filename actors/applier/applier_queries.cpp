@@ -5,6 +5,7 @@
 #include "actors/base/alarm.hpp"
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/on_disk.hpp"
+#include "actors/rules/key_rules.hpp"
 #include "actors/rules/session_token.hpp"
 
 #include "raft/base/planted.hpp"
@@ -21,10 +22,24 @@ bool is_slice_used_up(caf::actor_clock::duration_type spent) {
   return spent >= work_slice && !planted(bug::queries_not_sliced);
 }
 
-void add_answer(applier_state& s, query_answer done, query_answers& out) {
+// A client soon gives up a member that is silent, so only the leader lets a query wait.
+void add_answer(applier_self self, query_order& q, query_answer done, query_answers& out) {
+  auto& s = self->state;
   if (s.world.observer != nullptr) s.world.observer->answered_query();
   if (done.result.has_thrown) report_failures(s, {{done.index, done.result.error}});
+  if (done.result.awaited != nullptr && q.wait == 0) {
+    if (!q.reader) return s.parked.add(std::move(q), *done.result.awaited, now_ms(self));
+    done.result = {absl::StatusCode::kFailedPrecondition, "only the leader lets a query wait", {}};
+    done.is_declined = true;
+  }
   out.answers.push_back(std::move(done));
+}
+
+void set_end_of_wait(applier_self self) {
+  const auto due_ms = self->state.parked.deadline_ms();
+  if (!due_ms) return;
+  const alarm::time_point due{std::chrono::milliseconds{*due_ms}};
+  self->state.end_of_wait.set<waits_due>(self, applier_actor{self}, due);
 }
 
 // Why this member must leave the query to the leader.
@@ -35,7 +50,9 @@ absl::Status check_at_member(applier_self self, const query_order& q) {
   if (q.lease_end_ms && now_ms(self) >= *q.lease_end_ms)
     return absl::UnavailableError("it has been without a leader for too long to trust its rules");
   const resources::access::rules& rules = s.log.rules().current();
-  if (!rules.may_read(*q.reader, q.name))
+  const std::string& caller = q.caller.empty() ? *q.reader : q.caller;
+  if (!rules.may_read(caller, q.name)
+      && !may_read_keys(rules, caller, q, s.log.planner().registry()))
     return absl::PermissionDeniedError("its access rules do not allow this query");
   const resources::session_table& sessions = s.log.sessions();
   const bool is_owner =
@@ -67,12 +84,13 @@ std::shared_ptr<resources::machine_host> prepare_answer(
 void answer_next(applier_self self, query_answers& out) {
   auto& s = self->state;
   query_order q = s.turns.take();
+  if (q.wait != 0) s.parked.end_wait(q);
   query_answer answer;
   const auto host = prepare_answer(self, q, answer);
   const log_time now = s.log.reached().time;
   if (host == nullptr || !s.has_machine_thread) {
     if (host != nullptr) answer.result = ask_machine(*host, q, now);
-    return add_answer(s, std::move(answer), out);
+    return add_answer(self, q, std::move(answer), out);
   }
   s.phase.begin_answering();
   s.wants_answer = true;
@@ -81,7 +99,7 @@ void answer_next(applier_self self, query_answers& out) {
       disk_lane::machines,
       applier_actor{self},
       [host, q = std::move(q), answer, now] {
-        query_done done{answer};
+        query_done done{q, answer};
         done.answer.result = ask_machine(*host, q, now);
         return done;
       });
@@ -93,7 +111,7 @@ bool answer_directly(applier_self self, const query_order& q, query_answer& answ
   if (!s.phase.is_idle() || s.has_machine_thread || s.log.applied() < q.seen) return false;
   if (const auto host = prepare_answer(self, q, answer))
     answer.result = ask_machine(*host, q, s.log.reached().time);
-  return !answer.is_declined && !answer.result.has_thrown;
+  return !answer.is_declined && !answer.result.has_thrown && answer.result.awaited == nullptr;
 }
 
 }  // namespace
@@ -109,6 +127,19 @@ void add_queries(applier_self self, query_orders orders) {
   answer_queries(self);
 }
 
+void forget_queries(applier_state& s) {
+  s.queries.clear();
+  s.turns.clear();
+  s.parked = {};
+  s.wants_answer = false;
+}
+
+void forget_queries(applier_state& s, net::connection_id connection) {
+  s.queries.forget(connection);
+  s.turns.forget(connection);
+  s.parked.forget(connection);
+}
+
 void offer_direct_reads(applier_self self) {
   auto& s = self->state;
   s.actors.direct->answer = s.direct =
@@ -121,24 +152,27 @@ void answer_queries(applier_self self) {
   if (!s.phase.is_idle()) return;
   if (applied_output reminder = s.queries.release(s.log, s.turns); !reminder.awaited.empty())
     self->send(s.actors.gateway, std::move(reminder));
-  if (s.turns.empty() || is_slice_used_up(s.query_time)) return;
+  if (!s.parked.empty()) s.parked.release(now_ms(self), s.turns);
+  if (s.turns.empty() || is_slice_used_up(s.query_time)) return set_end_of_wait(self);
   query_answers out;
   const auto began = self->clock().now() - s.query_time;
   while (!s.turns.empty() && !is_slice_used_up(s.query_time) && s.phase.is_idle()) {
     answer_next(self, out);
     s.query_time = self->clock().now() - began;
   }
+  set_end_of_wait(self);
   if (!out.answers.empty()) self->send(s.actors.gateway, std::move(out));
   if (!is_slice_used_up(s.query_time)) return;
   if (!s.turns.empty()) sometimes(probe::queries_give_way);
   self->scheduled_send(applier_actor{self}, began + s.query_time, queries_due{});
 }
 
-void finish_query(applier_self self, query_answer answer) {
+void finish_query(applier_self self, query_done done) {
   auto& s = self->state;
   s.phase.end_answering();
   query_answers out;
-  add_answer(s, std::move(answer), out);
+  if (!s.wants_answer) done.answer.result.awaited = nullptr;
+  add_answer(self, done.query, std::move(done.answer), out);
   if (s.wants_answer) self->send(s.actors.gateway, std::move(out));
   if (!s.log.has_backlog()) return;
   s.query_time = work_slice;  // commands go first

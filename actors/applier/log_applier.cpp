@@ -84,6 +84,9 @@ void log_applier::plan_run(std::optional<log_time> own_clock) {
     if (entry.kind == raft::entry_kind::term_start) tables_->sessions.grant_grace(at.time);
     for (const session_id expired : tables_->sessions.advance(by_last_time ? last_time : at.time))
       end_session({expired, false}, at.index);
+    if (entry.kind == raft::entry_kind::term_start
+        && at.index == reached_.members.restored_at.next())
+      table_.announce_restore(at.index);
     if (entry.kind == raft::entry_kind::command) plan_entry(entry.data, at);
     if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
   }
@@ -146,14 +149,16 @@ void log_applier::plan_command(command_view c, clock_mark at) {
   // Pending: the reply follows. Forgotten: the client has it. Gap: the client sends again.
   if (admitted.verdict != resources::admission::fresh) return;
   const access_level level = rules_.level(sessions, c);
-  if (deny_command(c, level, at.index)) return;
-  const bool is_writer = level >= access_level::write || planted(bug::reader_claims_name);
+  const auto tenant = level < access_level::write ? rules_.tenant(sessions, c, planner_) : nullptr;
+  if (!tenant && deny_command(c, level, at.index)) return;
+  const bool is_writer = level >= access_level::write || tenant || planted(bug::reader_claims_name);
   if (is_writer && directory.has_provisional()) claim_name(c, at.index);
   resources::command_plan plan = planner_.plan(
       directory,
       {c.resource, c.type},
       {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
       at.time);
+  plan.work.tenant = tenant;
   if (plan.created != nullptr && !is_writer) directory.set_provisional(plan.resource, true);
   if (plan.resource != 0 && c.type == resources::access::system_name && c.resource == c.type)
     follow_rules(plan.work.operation.view(), at.index);

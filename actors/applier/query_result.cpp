@@ -48,7 +48,8 @@ query_plan plan_query(const log_applier& state, const query_order& q) {
   if (q.type.empty() && q.operation == until_events_are_handled) return resources::query_result{};
   if (q.type.empty()) return list_resources(state.directory(), q);
   // The gateway has checked it against earlier rules.
-  if (const absl::Status denied = state.rules().check_query(state.sessions(), q.session, q.name);
+  if (const absl::Status denied =
+          state.rules().check_query(state.sessions(), q, state.planner().registry());
       !denied.ok())
     return resources::query_result{denied.code(), std::string(denied.message()), {}};
   return state.planner().plan_query(
@@ -57,7 +58,7 @@ query_plan plan_query(const log_applier& state, const query_order& q) {
 
 resources::query_result ask_machine(
     const resources::machine_host& host, const query_order& q, log_time now) {
-  resources::query_result result = host.query(q.session, now, q.operation);
+  resources::query_result result = host.query_again(q.session, now, q.operation, q.first_touch);
   name_failures(result, q.name);
   return result;
 }

@@ -4,6 +4,7 @@
 #include "resources/machine/state_hash.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/planted.hpp"
 
 namespace atomix::actors {
 
@@ -23,6 +24,14 @@ void resource_table::add_task(resource_number number, resources::task task) {
   if (host->may_become_obsolete(task.operation.view()))
     may_remove_any_ = to.may_become_obsolete = true;
   to.tasks.push_back(std::move(task));
+}
+
+void resource_table::announce_restore(index_t index) {
+  if (planted(bug::restore_repeats_revisions)) return;
+  for (const auto& [number, each] : slots_) {
+    if (each.host->follows_restores() && busy_[number].deleted_at.is_none())
+      add_task(number, {resources::task_kind::restored, index, {}, 0, {}});
+  }
 }
 
 bool resource_table::may_remove(resource_number number) const {

@@ -40,6 +40,8 @@ class resource_table {
   void add(resource_number number, std::shared_ptr<resources::machine_host> host);
   /// Makes the resource busy. Requires: it was not deleted.
   void add_task(resource_number number, resources::task task);
+  /// Gives a task to the resources that follow restores.
+  void announce_restore(index_t index);
   /// Makes the resources busy whose deadline is `now` or earlier.
   void wake(log_time now);
   /// Gives each busy resource its batch, in order of number. `clock` has all entries of the run.

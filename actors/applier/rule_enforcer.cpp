@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/rule_enforcer.hpp"
 
+#include "actors/rules/key_rules.hpp"
 #include "actors/rules/session_token.hpp"
 
 #include "resources/access/machine.hpp"
@@ -18,6 +19,12 @@ using rule_machine = resources::access::machine;
 
 std::string principal_of(const resources::session_table& sessions, session_id session) {
   return std::string{session_token::principal_in(sessions.token_of(session))};
+}
+
+// Programs that lack this type ignore the caller, and so must this one for other types.
+std::string principal_of(const resources::session_table& sessions, const command_view& c) {
+  const bool has_caller = !c.caller.empty() && c.type == resources::access::type_with_callers;
+  return has_caller ? std::string{c.caller} : principal_of(sessions, c.session);
 }
 
 std::string denial_text(const std::string& principal, const char* what, std::string_view resource) {
@@ -41,22 +48,37 @@ void rule_enforcer::use_version(resources::type_version version, index_t index) 
 access_level rule_enforcer::level(const session_table& sessions, const command_view& c) const {
   // The machine of the rules checks its own commands.
   if (!is_enforcing() || c.resource == resources::access::system_name) return access_level::own;
-  return rules_.level(principal_of(sessions, c.session), c.resource);
+  return rules_.level(principal_of(sessions, c), c.resource);
 }
 
 absl::Status rule_enforcer::denial(const session_table& sessions, const command_view& c) {
   const char* const what = c.operation.view().empty() ? "delete" : "change or follow";
-  return absl::PermissionDeniedError(
-      denial_text(principal_of(sessions, c.session), what, c.resource));
+  return absl::PermissionDeniedError(denial_text(principal_of(sessions, c), what, c.resource));
+}
+
+std::shared_ptr<const std::string> rule_enforcer::tenant(
+    const session_table& sessions,
+    const command_view& c,
+    const resources::command_planner& types) const {
+  std::string principal = principal_of(sessions, c);
+  if (!may_write_keys(rules_, principal, c.resource, types.make(c.type).get(), c.operation.view()))
+    return nullptr;
+  return std::make_shared<const std::string>(std::move(principal));
 }
 
 absl::Status rule_enforcer::check_query(
-    const session_table& sessions, session_id session, const std::string& resource) const {
+    const session_table& sessions,
+    const query_order& q,
+    const resources::machine_registry& machines) const {
   if (!is_enforcing() || planted(bug::rules_not_in_log_order)) return absl::OkStatus();
-  const std::string principal = principal_of(sessions, session);
-  // A session that has ended has no principal any more.
-  if (principal.empty() || rules_.may_read(principal, resource)) return absl::OkStatus();
-  return absl::PermissionDeniedError(denial_text(principal, "read", resource));
+  const std::string principal = q.caller.empty() ? principal_of(sessions, q.session) : q.caller;
+  // A session that has ended has no principal any more. A query that has waited would see what
+  // was written since, by rules that nobody has checked.
+  if (principal.empty())
+    return q.wait == 0 ? absl::OkStatus() : absl::AbortedError("the session has ended");
+  if (rules_.may_read(principal, q.name) || may_read_keys(rules_, principal, q, machines))
+    return absl::OkStatus();
+  return absl::PermissionDeniedError(denial_text(principal, "read", q.name));
 }
 
 bool rule_enforcer::follow(std::string_view operation, index_t index) {

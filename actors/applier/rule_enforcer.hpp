@@ -6,6 +6,7 @@
 /// machine applies a change only after the run is planned.
 #pragma once
 
+#include "actors/messages/query_messages.hpp"
 #include "actors/rules/command_view.hpp"
 
 #include "resources/access/rules.hpp"
@@ -41,11 +42,18 @@ class rule_enforcer {
   [[nodiscard]] const resources::access::rules& current() const { return rules_; }
   /// Of the session, now. `own` if nothing is enforced.
   [[nodiscard]] access_level level(const session_table& sessions, const command_view& c) const;
+  /// The principal, if rules by key admit the command. Otherwise null.
+  [[nodiscard]] std::shared_ptr<const std::string> tenant(
+      const session_table& sessions,
+      const command_view& c,
+      const resources::command_planner& types) const;
   /// The error for a command that `level` does not permit.
   [[nodiscard]] static absl::Status denial(const session_table& sessions, const command_view& c);
   /// Errors: permission_denied.
   [[nodiscard]] absl::Status check_query(
-      const session_table& sessions, session_id session, const std::string& resource) const;
+      const session_table& sessions,
+      const query_order& q,
+      const resources::machine_registry& machines) const;
 
   /// Follows a command to the machine of the rules. True if it has taken access from a principal.
   [[nodiscard]] bool follow(std::string_view operation, index_t index);

@@ -117,7 +117,11 @@ void set_kind(gateway_self self, net::connection_id to, const wire::SetKind& r) 
 absl::Status administer(
     gateway_self self, const client_connection& client, const wire::Request& r) {
   auto& s = self->state;
-  auto verdict = s.access.authorize_administration(client.principal, s.roster, s.elected.term);
+  const std::string& caller = r.transfer_leadership().caller();
+  if (!caller.empty() && !may_name_callers(s, client))
+    return absl::PermissionDeniedError("only members may call on behalf of others");
+  auto verdict = s.access.authorize_administration(
+      caller.empty() ? client.principal : caller, s.roster, s.elected.term);
   if (!verdict.ok()) return verdict;
   if (r.has_transfer_leadership()) {
     transfer_leadership(self, client.id, r.transfer_leadership().to());

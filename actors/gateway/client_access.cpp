@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/client_access.hpp"
 
+#include "actors/rules/key_rules.hpp"
 #include "actors/rules/session_token.hpp"
 
 #include "raft/base/check.hpp"
@@ -43,11 +44,12 @@ absl::Status client_access::deny_forgery() {
   return absl::PermissionDeniedError("the entry is of another session or kind than its request");
 }
 
-absl::Status client_access::authorize_opening(const std::string& principal, wire::OpenSession& r) {
+absl::Status client_access::authorize_opening(
+    const std::string& principal, wire::OpenSession& r, bool needs_rule) {
   if (!is_enforced()) return absl::OkStatus();
   r.set_token(session_token{principal, r.token()}.encode());
   r.set_entry(opening_with(r.token(), r.entry()));
-  return count(guard_.check_opening(principal));
+  return needs_rule ? count(guard_.check_opening(principal)) : absl::OkStatus();
 }
 
 absl::Status client_access::authorize_command(const request_origin& from, std::string& entry) {
@@ -65,7 +67,14 @@ absl::Status client_access::authorize_maintenance(session_id session, const std:
 absl::Status client_access::authorize_query(const std::string& principal, query_order& query) {
   if (!guard_.rules.are_on()) return absl::OkStatus();
   const request_origin from{principal, query.session};
-  if (!query.type.empty()) return count(guard_.check_query(from, &query.name));
+  if (!query.type.empty()) {
+    const std::string& caller = query.caller.empty() ? principal : query.caller;
+    const bool may_read = guard_.rules.may_read(caller, query.name)
+                          || may_read_keys(guard_.rules, caller, query, setup_.registry);
+    if (!may_read && caller != principal)
+      return count(absl::PermissionDeniedError("permission denied to the caller"));
+    return count(guard_.check_query(from, may_read ? nullptr : &query.name));
+  }
   query.is_visible = [own = guard_.rules.of(principal), principal](const std::string& name) {
     return own.may_read(principal, name);
   };

@@ -29,7 +29,8 @@ class client_access {
   [[nodiscard]] bool knows_rules(const roster& roster, term_t term) const;
 
   /// Writes the principal into the token and the entry.
-  [[nodiscard]] absl::Status authorize_opening(const std::string& principal, wire::OpenSession& r);
+  [[nodiscard]] absl::Status authorize_opening(
+      const std::string& principal, wire::OpenSession& r, bool needs_rule);
   /// Replaces a denied command by a refusal. Errors: permission_denied – the entry is forged.
   [[nodiscard]] absl::Status authorize_command(const request_origin& from, std::string& entry);
   /// For the entry of a keep-alive, or one that closes the session.

@@ -22,6 +22,7 @@ absl::Status read_query(const wire::Query& r, query_order& out) {
   out.name = std::move(*what->mutable_resource());
   out.type = std::move(*what->mutable_type());
   out.operation = std::move(*what->mutable_operation());
+  if (out.type == resources::access::type_with_callers) out.caller = what->caller();
   out.own_after = index_t{what->own_after()};
   if (r.consistency() == wire::SEQUENTIAL) out.seen = index_t{r.seen_index()};
   if (r.consistency() == wire::SEQUENTIAL || r.consistency() == wire::ATOMIC)
@@ -116,6 +117,8 @@ absl::Status handle_query(
   order.id = r.id();
   absl::Status verdict = read_query(r, order);
   if (r.at_member()) order.reader = client.principal;
+  if (!order.caller.empty() && !may_name_callers(s, client))
+    verdict = absl::PermissionDeniedError("only members may call on behalf of others");
   if (verdict.ok()) {
     verdict = r.at_member() ? admit_at_member(s, order)
                             : s.access.authorize_query(client.principal, order);

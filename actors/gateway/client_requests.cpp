@@ -48,6 +48,7 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   }
   client.has_hello = true;
   client.hears_denials = hello->hears_denials();
+  client.calls_for_others = hello->calls_for_others();
   send_hello(self, client.id);
   return absl::OkStatus();
 }
@@ -57,7 +58,8 @@ absl::Status open_session(
   auto& s = self->state;
   if (auto ok = check_size(r.token().size(), token_bytes_max); !ok.ok()) return ok;
   if (auto ok = check_size(r.entry().size(), small_entry_bytes_max); !ok.ok()) return ok;
-  if (auto ok = s.access.authorize_opening(client.principal, r); !ok.ok()) return ok;
+  const bool needs_rule = !client.calls_for_others || !may_name_callers(s, client);
+  if (auto ok = s.access.authorize_opening(client.principal, r, needs_rule); !ok.ok()) return ok;
   if (auto ok = s.openings.add(r.token(), client.id); !ok.ok()) return ok;
   propose(self, std::move(*r.mutable_entry()));
   return absl::OkStatus();
@@ -120,7 +122,9 @@ absl::Status command(gateway_self self, const client_connection& client, wire::C
   std::string& entry = *r.mutable_entry();
   const std::size_t size = entry.size();
   if (auto ok = a->check_command(size, s.setup.connection); !ok.ok()) return ok;
-  if (auto ok = s.access.authorize_command({client.principal, session}, entry); !ok.ok()) return ok;
+  const request_origin from{
+      client.principal, session, client.calls_for_others && may_name_callers(s, client)};
+  if (auto ok = s.access.authorize_command(from, entry); !ok.ok()) return ok;
   if (!s.features.is_open() && !pass_gate(self, session, entry)) {
     a->drop_command();
     return absl::OkStatus();

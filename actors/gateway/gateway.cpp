@@ -110,6 +110,8 @@ void on_roster(gateway_self self, roster& now) {
   const bool has_changed = now.members != s.roster.members || now.cluster != s.roster.cluster;
   s.roster = std::move(now);
   if (has_changed) greet_all(self);
+  for (auto& [id, client] : s.clients)
+    if (has_changed) client.is_member.reset();
   std::set<node_id> voters;
   for (const known_member& m : s.roster.members)
     if (m.votes) voters.insert(m.id);

@@ -54,4 +54,18 @@ void flush(gateway_self self) {
   s.responses.send(*s.world.network, s.setup.frame_bytes_max);
 }
 
+// It must have a certificate with which it could also greet as that member, and read all data.
+bool may_name_callers(const gateway_state& s, const client_connection& client) {
+  if (!s.access.guard().rules.are_on() && s.setup.tls != tls_mode::require) return true;
+  const auto is_its = [&](const known_member& m) {
+    if (client.principal.empty()
+        || (client.principal != m.name && client.principal != s.setup.shared_name))
+      return false;
+    const auto address = net::parse_address(m.address);
+    return address.ok() && s.world.network->member_defects(client.id, address->host).empty();
+  };
+  if (!client.is_member) client.is_member = std::ranges::any_of(s.roster.members, is_its);
+  return *client.is_member;
+}
+
 }  // namespace atomix::actors

@@ -22,7 +22,9 @@ struct client_connection {
   std::string principal;  ///< empty without TLS
   bool has_hello = false;
   bool hears_denials = false;
-  unsigned status_requests = 0;  ///< without an answer
+  bool calls_for_others = false;
+  mutable std::optional<bool> is_member = {};  ///< remembered until the members change
+  unsigned status_requests = 0;                ///< without an answer
 };
 
 struct gateway_state {
@@ -76,5 +78,8 @@ void await_features(gateway_self self, std::set<std::string> wanted, feature_gat
 /// Call after each message that may have added output. Flushes if the turn ends with it.
 void end_message(gateway_self self);
 void flush(gateway_self self);
+
+/// Whether the client may make calls on behalf of other principals.
+[[nodiscard]] bool may_name_callers(const gateway_state& s, const client_connection& client);
 
 }  // namespace atomix::actors

@@ -91,6 +91,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<load_done>,
     caf::reacts_to<queries_due>,
     caf::reacts_to<runs_due>,
+    caf::reacts_to<waits_due>,
     caf::reacts_to<query_done>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
@@ -148,7 +149,7 @@ struct replica_refs {
   X(snapshot_said) X(snapshot_view) X(snapshot_wanted) X(snapshot_written) X(state_encoded) \
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
-  X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) \
+  X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

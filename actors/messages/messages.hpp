@@ -6,6 +6,7 @@
 #include "actors/base/connection.hpp"
 #include "actors/messages/log_messages.hpp"
 #include "actors/messages/member_messages.hpp"
+#include "actors/messages/query_messages.hpp"
 #include "actors/messages/snapshot_messages.hpp"
 #include "actors/messages/status_messages.hpp"
 #include "actors/rules/access_guard.hpp"
@@ -205,14 +206,6 @@ struct applied_output {
   std::vector<session_id> awaited;
   measured_costs costs = {};  ///< of all kinds of commands in the run
 };
-struct query_answer {
-  net::connection_id connection;
-  std::uint64_t id = 0;
-  index_t index;
-  resources::query_result result;
-  std::uint64_t last_event = 0;  ///< these two as in `wire::QueryReply`
-  bool is_declined = false;
-};
 /// The outcome of a request to hand leadership over.
 struct handed_over {
   net::connection_id asked_by;
@@ -223,10 +216,6 @@ struct member_removed {
   net::connection_id asked_by;
   absl::Status outcome;
 };
-struct query_answers {
-  std::vector<query_answer> answers;
-};
-
 // ---- to the applier
 
 struct committed_entries {
@@ -238,36 +227,8 @@ struct resource_results {
   std::uint64_t state_hash = 0;  ///< only with an observer
   measured_costs costs = {};
 };
-struct query_order {
-  net::connection_id connection;
-  std::uint64_t id = 0;
-  session_id session;
-  std::uint64_t after_sequence = 0;
-  index_t seen;
-  std::string name;
-  std::string type;
-  std::string operation;
-  /// For `until_events_are_handled`: see `log::Query`; and the last event of each session that is
-  /// waited for.
-  index_t own_after;
-  std::optional<std::map<session_id, std::uint64_t>> awaited;
-  /// For the list of resources: which of them the client may see. Null: all.
-  std::function<bool(const std::string& name)> is_visible = nullptr;
-  std::optional<std::string> reader = {};          ///< the principal of a query `at_member`
-  std::optional<std::uint64_t> lease_end_ms = {};  ///< from then on it must not be answered
-};
-struct query_orders {
-  index_t at_least;
-  std::vector<query_order> queries;
-};
-/// From its own timer: the next slice of queries may begin.
-struct queries_due {};
-/// The same for commands.
+/// From its own timer: the next slice of commands may begin.
 struct runs_due {};
-/// From the thread of the machines.
-struct query_done {
-  query_answer answer;
-};
 /// A client's connection is gone: nobody waits for answers to its queries.
 struct asker_gone {
   net::connection_id connection;

@@ -2,6 +2,7 @@
 #include "actors/rules/access_guard.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/rules/key_rules.hpp"
 
 #include "resources/access/machine.hpp"
 #include "resources/session.pb.h"
@@ -40,6 +41,10 @@ absl::Status check_command(
   const auto host = machines.make(c.type());
   const bool reads = host != nullptr && host->only_reads(c.operation());
   if (resources::access::permits(level, host.get(), c.operation())) return absl::OkStatus();
+  // Only the applier tells a machine who the tenant is.
+  if (!guard.checks_events
+      && may_write_keys(guard.rules, principal, c.resource(), host.get(), c.operation()))
+    return absl::OkStatus();
   const char* const verb = reads ? "read" : "write";
   return denial(
       principal,
@@ -82,7 +87,11 @@ access_guard::verdict access_guard::authorize(
       || e.command().session() != from.session.value())
     return verdict::forged;
   log::Command& c = *e.mutable_command();
-  const absl::Status allowed = check_command(*this, from.principal, c, machines);
+  if (!c.caller().empty()
+      && (!from.may_name_callers || c.type() != resources::access::type_with_callers))
+    return verdict::forged;
+  const absl::Status allowed =
+      check_command(*this, c.caller().empty() ? from.principal : c.caller(), c, machines);
   if (!allowed.ok()) {
     resources::access::proto::Deny refusal;
     refusal.set_reason(std::string(allowed.message()));

@@ -22,6 +22,7 @@ namespace atomix::actors {
 struct request_origin {
   const std::string& principal;  ///< empty without TLS
   session_id session;
+  bool may_name_callers = false;
 };
 
 /// The applier sends a new one when the rules or the term change.
@@ -36,7 +37,7 @@ struct access_guard {
   [[nodiscard]] bool owns(const request_origin& from) const;
   /// Errors of all three: permission_denied.
   [[nodiscard]] absl::Status check_opening(const std::string& principal) const;
-  /// `resource` is null for the list of resources.
+  /// `resource` is null if only the session is to be checked.
   [[nodiscard]] absl::Status check_query(
       const request_origin& from, const std::string* resource) const;
   [[nodiscard]] absl::Status check_administrator(const std::string& principal) const;

@@ -57,6 +57,7 @@ std::optional<command_view> command_view::in(const shared_bytes& entry) {
   c.operation = entry.slice(static_cast<std::size_t>(op.data() - entry.view().data()), op.size());
   c.replies_seen = inner.number(log::Command::kRepliesSeenFieldNumber);
   c.events_seen = inner.number(log::Command::kEventsSeenFieldNumber);
+  c.caller = inner.bytes(log::Command::kCallerFieldNumber);
   if (!inner.took_all()) return std::nullopt;
   return c;
 }
@@ -69,7 +70,8 @@ command_view command_view::of(const log::Command& parsed) {
       parsed.type(),
       shared_bytes{parsed.operation()},
       parsed.replies_seen(),
-      parsed.events_seen()};
+      parsed.events_seen(),
+      parsed.caller()};
 }
 
 }  // namespace atomix::actors

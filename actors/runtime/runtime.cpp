@@ -159,6 +159,10 @@ std::shared_ptr<actor_lock> runtime::turn_lock() const {
   return parts_->scheduler->turn_lock();
 }
 
+asio::io_context& runtime::loop() const {
+  return parts_->loop;
+}
+
 user_queues runtime::queues() const {
   return {
       std::make_shared<callback_strand>(parts_->callbacks, parts_->log),

@@ -15,6 +15,10 @@
 #include <future>
 #include <memory>
 
+namespace asio {
+class io_context;
+}  // namespace asio
+
 namespace atomix::actors {
 
 /// Where callbacks of one client or replica run: on two threads of the runtime, which start when
@@ -53,6 +57,8 @@ class runtime {
   /// Whether the caller runs on any of its threads: callbacks do.
   [[nodiscard]] bool is_within() const;
   [[nodiscard]] std::shared_ptr<actor_lock> turn_lock() const;
+  /// For further sockets and timers on the actors' thread.
+  [[nodiscard]] asio::io_context& loop() const;
   /// Makes the queues of one user of this runtime.
   [[nodiscard]] user_queues queues() const;
   /// `listener` hears of exceptions of sockets, timers and disk work, on the actors' thread, which

@@ -106,6 +106,7 @@ void leader_link::on_opened(std::uint64_t now) {
   wire::ClientHello hello;
   hello.set_cluster(options_.cluster);
   hello.set_hears_denials(true);
+  hello.set_calls_for_others(options_.calls_for_others);
   at_.names_cluster = search_.has_session();
   if (at_.names_cluster) hello.set_cluster_uuid(search_.cluster());
   std::string bytes;

@@ -35,6 +35,7 @@ wire::Query query_request(const session_call& call, index_t own_after) {
   what.set_resource(call.resource.name);
   what.set_type(call.resource.type);
   what.set_operation(call.operation);
+  if (call.caller) what.set_caller(*call.caller);
   wire::Query request;
   request.set_consistency(consistency_to_wire(call.level));
   request.set_query(what.SerializeAsString());
@@ -53,6 +54,7 @@ void pending_calls::add_command(
   c->set_resource(std::move(call.resource.name));
   c->set_type(std::move(call.resource.type));
   c->set_operation(std::move(call.operation));
+  if (call.caller) c->set_caller(*call.caller);
   commands_.push_back({last_sequence_, entry.SerializeAsString(), std::move(call.done)});
   bytes_ += commands_.back().entry.size();
   if (out != nullptr) send(commands_.back(), *out);

@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <mutex>
 #include <utility>
 #include <vector>
@@ -29,6 +30,10 @@ struct session_close {
   bool expires = false;
 };
 struct events_handled {};
+struct session_timer {
+  std::uint64_t delay_ms = 0;
+  std::function<void()> then;
+};
 
 }  // namespace atomix::actors
 
@@ -36,6 +41,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::calls_due)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_tick)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_close)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::events_handled)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_timer)
 
 namespace atomix::actors {
 namespace {
@@ -48,6 +54,7 @@ using session_actor = caf::typed_actor<
     caf::reacts_to<session_tick>,
     caf::reacts_to<session_close>,
     caf::reacts_to<events_handled>,
+    caf::reacts_to<session_timer>,
     caf::reacts_to<send_request>,
     caf::reacts_to<serve_requests>,
     caf::reacts_to<open_port>>;
@@ -64,6 +71,7 @@ struct session_actor_state {
   std::optional<session_lifecycle> lifecycle;
   direct_actor port;  // null until it is needed
   alarm next_tick;
+  std::multimap<std::uint64_t, std::function<void()>> timers;  // by their time
   shared_reads reads;
 
   ~session_actor_state() {
@@ -87,11 +95,15 @@ template <class Input, class... Arguments>
 void run_turn(session_self self, Input input, const Arguments&... arguments) {
   auto& s = self->state;
   const std::uint64_t now = now_ms(self);
+  // First: after a pause, a deadline counts for more than an answer that has waited.
+  while (!s.timers.empty() && s.timers.begin()->first <= now)
+    resources::run_callback({"A timer"}, s.timers.extract(s.timers.begin()).mapped());
   ((*s.lifecycle).*input)(arguments..., now);
   s.lifecycle->reads().advance(now);
   const auto due_ms = s.lifecycle->finish_turn();
   if (!due_ms) return self->quit();
-  const std::chrono::milliseconds due{*due_ms};
+  const std::chrono::milliseconds due{
+      s.timers.empty() ? *due_ms : std::min(*due_ms, s.timers.begin()->first)};
   s.next_tick.set<session_tick>(self, session_actor{self}, alarm::time_point{due});
 }
 
@@ -134,6 +146,10 @@ session_actor::behavior_type session_behavior(
         run_turn(self, how.expires ? &life::give_up : &life::begin_close);
       },
       [=](const events_handled&) { run_turn(self, &life::on_events_handled); },
+      [=](session_timer& timer) {
+        self->state.timers.emplace(now_ms(self) + timer.delay_ms, std::move(timer.then));
+        run_turn(self, &life::on_tick);
+      },
       [=](send_request& order) { pass_to_port(self, order); },
       [=](serve_requests& order) { pass_to_port(self, order); },
       [=](open_port& order) { pass_to_port(self, order); },
@@ -178,7 +194,16 @@ class session_proxy final : public session {
         mailbox_(std::move(mailbox)),
         port_(std::make_shared<direct_proxy>(actor_, seed)),
         reads_(std::move(reads)) {}
-  ~session_proxy() override { close({}); }
+  ~session_proxy() override {
+    if (!caller_) close({});
+  }
+
+  [[nodiscard]] std::shared_ptr<invoker> on_behalf_of(const std::string& principal) const override {
+    const auto made = std::make_shared<session_proxy>(
+        caf::actor_cast<session_actor>(actor_), mailbox_, 0, reads_);
+    made->caller_ = std::make_shared<const std::string>(principal);
+    return made;
+  }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
     add({false, resource, std::move(operation), consistency::atomic, std::move(done)});
@@ -198,6 +223,10 @@ class session_proxy final : public session {
   }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     mailbox_->wait_for_room(std::move(then), [this] { send_to_session(actor_, calls_due{}); });
+  }
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
+    const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(delay.count(), 0));
+    if (!mailbox_->is_over()) send_to_session(actor_, session_timer{ms, then});
   }
   void close(std::function<void()> done) override {
     mailbox_->close(std::move(done), [this] { send_to_session(actor_, session_close{}); });
@@ -245,6 +274,7 @@ class session_proxy final : public session {
 
  private:
   void add(session_call&& call) {
+    call.caller = caller_;
     mailbox_->add(std::move(call), [this] { send_to_session(actor_, calls_due{}); });
   }
 
@@ -252,6 +282,7 @@ class session_proxy final : public session {
   std::shared_ptr<session_mailbox> mailbox_;
   std::shared_ptr<direct_port> port_;
   shared_reads reads_;
+  std::shared_ptr<const std::string> caller_;
   std::mutex work_mutex_;
   std::vector<std::weak_ptr<background_work>> work_;
 };

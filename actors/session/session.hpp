@@ -30,6 +30,10 @@ class session : public invoker {
   virtual void finish_work(std::chrono::milliseconds grace) = 0;
   /// Gives the present session up, as after an outage. For tests.
   virtual void expire() = 0;
+  /// The same session, whose calls to stores have the rights of `principal`. It does not keep the
+  /// session open. Requires: `calls_for_others`, the certificate of a member, and no `own_replica`.
+  [[nodiscard]] virtual std::shared_ptr<invoker> on_behalf_of(
+      const std::string& principal) const = 0;
   [[nodiscard]] virtual cluster_view cluster() const = 0;
   /// None while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;

@@ -23,6 +23,7 @@ struct session_call {
   std::string operation;
   consistency level = consistency::atomic;
   completion done;
+  std::shared_ptr<const std::string> caller = {};  ///< see `log::Command`; null: none
 
   [[nodiscard]] std::size_t bytes() const {
     return operation.size() + resource.name.size() + resource.type.size();

@@ -44,6 +44,7 @@ struct session_options {
   /// Not null: that member is in this process. Atomic queries then go to the leader.
   direct_reader own_replica = {};
   std::shared_ptr<actor_lock> turn_lock = {};  ///< for `own_replica`
+  bool calls_for_others = false;               ///< see `session::on_behalf_of`
 };
 
 /// With `read_from`, a new client waits so long for a session before it reads without one.

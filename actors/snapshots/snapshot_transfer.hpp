@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What both ends of a snapshot's transfer share. The protocol is in docs/internals/wire_format.md.
+/// \file What both ends of a snapshot's transfer share. The protocol is in
+/// docs/internals/wire_format.md.
 #pragma once
 
 #include "actors/base/world.hpp"

@@ -145,6 +145,13 @@ enum class bug : std::uint8_t {
   voter_demoted_without_spare,
   member_in_memory_votes,
   removed_reserve_returns,
+  deletion_lost_at_compaction,
+  progress_overtakes_events,
+  watch_splits_revision,
+  lease_keeps_rewritten_key,
+  lease_ends_despite_renewal,
+  range_mixes_revisions,
+  restore_repeats_revisions,
 };
 
 #ifdef ATOMIX_SIMULATION

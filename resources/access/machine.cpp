@@ -42,6 +42,14 @@ absl::Status check_change(const rules& all, const proto::Set& op) {
       absl::StrCat("'", name, "' is the last administrator: add another one first."));
 }
 
+/// Whether each needed range lies within one of the given ones.
+bool cover(const std::vector<key_range>& given, const std::vector<key_range>& needed) {
+  return std::ranges::all_of(needed, [&given](const key_range& range) {
+    return std::ranges::any_of(
+        given, [&range](const key_range& rule) { return rule.covers(range); });
+  });
+}
+
 }  // namespace
 
 absl::StatusOr<bool> change(rules& all, const proto::Set& op) {
@@ -64,6 +72,25 @@ bool permits(access_level level, const machine_host* sample, std::string_view op
   if (level >= (operation.empty() ? access_level::own : access_level::write)) return true;
   const bool reads = sample != nullptr && sample->only_reads(operation);
   return reads && (level == access_level::read || sample->undoes(operation));
+}
+
+bool permits_keys(
+    const rules& all,
+    const std::string& principal,
+    std::string_view resource,
+    const std::optional<used_keys>& used,
+    access_level least) {
+  const auto own = all.by_principal.find(principal);
+  if (!used || own == all.by_principal.end() || resource == system_name) return false;
+  const std::string start = std::string{resource} + ':';
+  used_keys granted;
+  for (const auto& [prefix, level] : own->second) {
+    if (!prefix.starts_with(start) && !start.starts_with(prefix)) continue;
+    granted.read.push_back(key_range::prefix(prefix.substr(std::min(start.size(), prefix.size()))));
+    if (level >= access_level::write) granted.written.push_back(granted.read.back());
+  }
+  if ((least == access_level::read ? granted.read : granted.written).empty()) return false;
+  return cover(granted.read, used->read) && cover(granted.written, used->written);
 }
 
 void machine::apply(commit_context& c, const proto::Set& op) {

@@ -49,6 +49,15 @@ class machine {
 [[nodiscard]] bool permits(
     access_level level, const machine_host* sample, std::string_view operation);
 
+/// Whether the rules for the names `resource:KEY` admit an operation. One rule must cover each of
+/// its ranges. Besides, the principal needs the level `least` for some key.
+[[nodiscard]] bool permits_keys(
+    const rules& all,
+    const std::string& principal,
+    std::string_view resource,
+    const std::optional<used_keys>& used,
+    access_level least);
+
 /// `machines` and this one, which is no part of the catalog.
 [[nodiscard]] machine_registry with_rules(machine_registry machines);
 /// Null if `host` has another type.

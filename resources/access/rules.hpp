@@ -15,6 +15,11 @@ namespace atomix::resources::access {
 /// Name and type of the resource that holds the rules.
 inline constexpr const char* system_name = "$access";
 
+/// Members may call resources of this type on behalf of other principals.
+inline constexpr std::string_view type_with_callers = "atomix.store";
+/// As such a caller, the member itself, which may write. No certificate has this name.
+inline constexpr std::string_view member_principal{"\0member", 7};
+
 struct rules {
   std::map<std::string, std::map<std::string, access_level>> by_principal;  ///< then by prefix
 
@@ -22,6 +27,7 @@ struct rules {
   /// The highest level of all rules that match. Without any rule everybody owns everything.
   [[nodiscard]] access_level level(const std::string& principal, std::string_view resource) const {
     if (!are_on()) return access_level::own;
+    if (principal == member_principal) return access_level::write;
     access_level highest = access_level::none;
     const auto found = by_principal.find(principal);
     if (found == by_principal.end()) return highest;

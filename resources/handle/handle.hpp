@@ -105,6 +105,8 @@ class handle {
   /// Where continuations and listeners of users run.
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const { return session_->callbacks(); }
 
+  /// The consistency of queries that name none.
+  [[nodiscard]] consistency default_level() const { return level_; }
   /// `copy`, whose queries ask for `level` by default.
   template <class Handle>
   [[nodiscard]] static Handle asking(Handle copy, consistency level) {

@@ -90,6 +90,10 @@ class invoker {
     then(absl::OkStatus());
   }
 
+  /// Calls the function on the session's thread after the delay, by the client's own clock. It is
+  /// dropped if the session is over before, or has no clock.
+  virtual void call_after(
+      std::chrono::milliseconds /*delay*/, const std::function<void()>& /*then*/) {}
   /// To other clients; null if there is no such way.
   [[nodiscard]] virtual std::shared_ptr<direct_port> direct() { return nullptr; }
 

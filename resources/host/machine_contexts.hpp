@@ -64,6 +64,13 @@ class run_context final : public commit_context {
   }
   void schedule(timer_key key, log_time at) override { timers_->schedule(key, at); }
   void cancel(timer_key key) override { timers_->cancel(key); }
+  void touched(std::string_view key, std::uint64_t position) override {
+    results_->touched.push_back({std::string{key}, position});
+  }
+  [[nodiscard]] std::string_view tenant() const override {
+    return command_ == nullptr || command_->tenant == nullptr ? std::string_view{}
+                                                              : *command_->tenant;
+  }
 
  private:
   // A machine's mistake is the same on every replica, so it must not end the process.
@@ -87,8 +94,12 @@ class run_context final : public commit_context {
 /// What a machine sees of a query.
 class ask_context final : public query_context {
  public:
-  ask_context(session_id session, log_time now, type_version version = newest_version)
-      : session_(session), now_(now), version_(version) {}
+  ask_context(
+      session_id session,
+      log_time now,
+      type_version version = newest_version,
+      std::optional<std::uint64_t> first_touch = {})
+      : session_(session), now_(now), version_(version), first_touch_(first_touch) {}
 
   /// As in `run_context`, but lack of memory only fails the query.
   void record_exception(std::string_view type, std::string_view call);
@@ -109,12 +120,17 @@ class ask_context final : public query_context {
     result_.code = status.code();
     result_.error = std::string(status.message().data(), status.message().size());
   }
+  void wait(const key_range& range) override {
+    result_.awaited = std::make_shared<key_range>(range);
+  }
+  [[nodiscard]] std::optional<std::uint64_t> first_touch() const override { return first_touch_; }
   [[nodiscard]] query_result take() { return std::move(result_); }
 
  private:
   session_id session_;
   log_time now_;
   type_version version_;
+  std::optional<std::uint64_t> first_touch_;
   query_result result_;
   bool answered_ = false;
 };

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "resources/machine/holder.hpp"
+#include "resources/machine/key_range.hpp"
 #include "resources/state/state_reader.hpp"
 
 #include "raft/base/ids.hpp"
@@ -35,6 +36,7 @@ enum class task_kind : std::uint8_t {
   deleted,         ///< the resource was deleted: nothing comes after this
   upgraded,        ///< `version` of its type is in force from here on
   revoked,         ///< `session` may no longer write
+  restored,        ///< the cluster was restored; only if the host `follows_restores`
 };
 
 struct task {
@@ -44,6 +46,7 @@ struct task {
   std::uint64_t sequence = 0;
   shared_bytes operation;
   type_version version = 0;
+  std::shared_ptr<const std::string> tenant = {};  ///< see `commit_context`; null: none
 };
 
 /// A run of the log as one resource sees it.
@@ -78,11 +81,18 @@ struct machine_failure {
   std::string text;
 };
 
+/// See `commit_context::touched`.
+struct touched_key {
+  std::string key;
+  std::uint64_t position = 0;
+};
+
 struct batch_results {
   std::vector<task_reply> replies;        ///< by index
   std::vector<task_event> events;         ///< by index, then in the order published
   std::optional<log_time> next_deadline;  ///< earliest timer still set
   std::vector<machine_failure> failures = {};
+  std::vector<touched_key> touched = {};
 };
 
 struct query_result {
@@ -90,6 +100,7 @@ struct query_result {
   std::string error;
   std::string result;
   bool has_thrown = false;
+  std::shared_ptr<const key_range> awaited = {};  ///< see `query_context::wait`
 };
 
 /// Adds the resource's name, which a host does not know, to what it says of exceptions.
@@ -120,6 +131,21 @@ class machine_host {
   [[nodiscard]] virtual batch_results run(const batch& work) = 0;
   [[nodiscard]] virtual query_result query(
       session_id session, log_time now, std::string_view operation) const = 0;
+  /// The same after a wait: see `query_context::first_touch`.
+  [[nodiscard]] virtual query_result query_again(
+      session_id session,
+      log_time now,
+      std::string_view operation,
+      std::optional<std::uint64_t> /*first_touch*/) const {
+    return query(session, now, operation);
+  }
+  /// None: the operation needs a rule for the whole resource.
+  [[nodiscard]] virtual std::optional<used_keys> keys_of(
+      operation_kind /*kind*/, std::string_view /*operation*/) const {
+    return std::nullopt;
+  }
+  /// See `hears_restores`.
+  [[nodiscard]] virtual bool follows_restores() const { return false; }
   /// Whether the command only undoes an earlier one: see `has_undo`.
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
   /// Whether read access is enough for the command: see `has_read_commands`.

@@ -38,6 +38,9 @@ class migration_context final : public commit_context {
   void cancel(timer_key key) override {
     held_.emplace_back([this, key] { entry_->cancel(key); });
   }
+  void touched(std::string_view key, std::uint64_t position) override {
+    entry_->touched(key, position);
+  }
 
  private:
   commit_context* entry_;

@@ -5,6 +5,7 @@
 
 #include "resources/host/batch_order.hpp"
 #include "resources/host/machine_contexts.hpp"
+#include "resources/host/machine_facts.hpp"
 #include "resources/host/machine_host.hpp"
 #include "resources/host/timers.hpp"
 #include "resources/host/versioned_machine.hpp"
@@ -28,18 +29,23 @@
 namespace atomix::resources {
 
 template <replicated_machine M>
-class typed_machine_host final : public machine_host, private batch_target {
+class typed_machine_host final : public machine_facts<M>, private batch_target {
  public:
-  [[nodiscard]] std::string_view type_name() const override { return M::type_name; }
-
   [[nodiscard]] batch_results run(const batch& work) override {
     return run_batch(work, timers_, version_, *this);
   }
 
   [[nodiscard]] query_result query(
       session_id session, log_time now, std::string_view operation) const override {
+    return query_again(session, now, operation, std::nullopt);
+  }
+  [[nodiscard]] query_result query_again(
+      session_id session,
+      log_time now,
+      std::string_view operation,
+      std::optional<std::uint64_t> first_touch) const override {
     if (!exists<queries_of<M>>(operation)) return malformed();
-    ask_context context{session, now, version_};
+    ask_context context{session, now, version_, first_touch};
     const auto ask = [&]<class Running>(const Running& machine) {
       return decode_op(queries_of<Running>{}, operation, [&](const auto& question) {
         context.end_with(query_machine(machine, context, question));
@@ -61,29 +67,6 @@ class typed_machine_host final : public machine_host, private batch_target {
              && resources::undoes<commands>(typename M::undo{}, operation);
     }
     return false;
-  }
-
-  [[nodiscard]] bool only_reads(std::string_view operation) const override {
-    using commands = typename M::commands;
-    if constexpr (has_read_commands<M>)
-      return is_one_of<commands>(typename M::read_commands{}, operation);
-    return false;
-  }
-
-  [[nodiscard]] revocation_support on_revocation() const override {
-    if constexpr (hears_revocations<M>) return revocation_support::ends_waits;
-    return only_informs<M> ? revocation_support::withholds_events : revocation_support::none;
-  }
-  [[nodiscard]] bool only_frees(std::string_view operation) const override {
-    if constexpr (has_freeing_commands<M>) {
-      if (is_one_of<typename M::commands>(typename M::freeing_commands{}, operation)) return true;
-    }
-    return machine_host::only_frees(operation);
-  }
-  [[nodiscard]] std::optional<std::string> without_data(
-      [[maybe_unused]] std::string_view operation) const override {
-    if constexpr (requires { M::without_data(operation); }) return M::without_data(operation);
-    return std::nullopt;
   }
 
   [[nodiscard]] bool is_obsolete() const override {
@@ -114,13 +97,6 @@ class typed_machine_host final : public machine_host, private batch_target {
 
   [[nodiscard]] const M& machine() const { return machine_.newest(); }
 
-  [[nodiscard]] type_version own_version() const override { return version_of<M>; }
-  [[nodiscard]] type_version version_with(
-      operation_kind kind, std::string_view operation) const override {
-    return kind == operation_kind::query
-               ? resources::version_with<M, queries_of<M>>(operation)
-               : resources::version_with<M, typename M::commands>(operation);
-  }
   void begin_at(type_version version) override {
     version_ = std::min(version, version_of<M>);
     machine_.begin_at(version_);
@@ -226,6 +202,8 @@ class typed_machine_host final : public machine_host, private batch_target {
         return upgrade(context, next.version);
       case task_kind::revoked:
         return revoke(context, next.session);
+      case task_kind::restored:
+        return restore(context);
     }
   }
   void apply(run_context& context, const task& command) {
@@ -261,6 +239,12 @@ class typed_machine_host final : public machine_host, private batch_target {
       if constexpr (hears_revocations<Running>) machine.on_revoked(context, session);
     });
   }
+  void restore(run_context& context) {
+    call(context, "on_cluster_restored", [&]<class Running>(Running& machine) {
+      if constexpr (hears_restores<Running>) machine.on_cluster_restored(context);
+    });
+  }
+
   void settle(run_context& context) override {
     call(context, "settle", [&]<class Running>(Running& machine) {
       if constexpr (settles<Running>) machine.settle(context);

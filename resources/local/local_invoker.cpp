@@ -3,6 +3,7 @@
 
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/host/wait_table.hpp"
 #include "resources/machine/state_hash.hpp"
 
 #include <absl/cleanup/cleanup.h>
@@ -55,6 +56,11 @@ void local_invoker::forget(listener_id listener) {
   watchers_.erase(listener);
 }
 
+void local_invoker::call_after(std::chrono::milliseconds delay, const std::function<void()>& then) {
+  const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(delay.count(), 1));
+  replica_->timers_.emplace(later(replica_->now_, ms), then);
+}
+
 void local_invoker::enter(session_state state) {
   state_ = state;
   // A watcher may add and remove others.
@@ -77,7 +83,8 @@ void local_invoker::deliver(const resources::session_event& event) {
 }
 
 local_replica::local_replica(resources::machine_registry registry)
-    : planner_(resources::without_default_pauses(std::move(registry))) {}
+    : planner_(resources::without_default_pauses(std::move(registry))),
+      waits_(std::make_shared<resources::wait_table>()) {}
 
 std::shared_ptr<local_invoker> local_replica::connect(std::uint64_t timeout_ms) {
   std::shared_ptr<local_invoker> session{new local_invoker{*this, services_}};
@@ -100,18 +107,28 @@ void local_replica::open(local_invoker& session) {
 }
 
 void local_replica::advance(std::uint64_t ms) {
-  enqueue([this, ms] {
-    for (std::uint64_t left = ms; left > 0;) {
-      const std::uint64_t step = std::min(left, step_ms);
-      left -= step;
-      index_ = index_.next();
-      now_ = later(now_, step);
-      const std::vector<session_id> ended = sessions_.advance(now_);
-      keep_alive();
-      run_closings(ended);
-      notify_ended(ended, session_state::expired);
-    }
-  });
+  enqueue([this, ms] { pass_time(ms); });
+}
+
+// After timers of clients, their calls run before more time passes.
+void local_replica::pass_time(std::uint64_t ms) {
+  const auto is_due = [this] {
+    return !timers_.empty() && timers_.begin()->first <= now_;
+  };
+  while (ms > 0 && !is_due()) {
+    const std::uint64_t step = std::min(
+        {ms, step_ms, timers_.empty() ? ms : timers_.begin()->first.value() - now_.value()});
+    ms -= step;
+    index_ = index_.next();
+    now_ = later(now_, step);
+    const std::vector<session_id> ended = sessions_.advance(now_);
+    keep_alive();
+    run_closings(ended);
+    notify_ended(ended, session_state::expired);
+  }
+  while (is_due())
+    resources::run_callback({"A timer"}, timers_.extract(timers_.begin()).mapped());
+  if (ms > 0) advance(ms);
 }
 
 void local_replica::expire(const std::shared_ptr<local_invoker>& session) {
@@ -153,7 +170,13 @@ void local_replica::enqueue(std::function<void()> work) {
     waiting_.pop_front();
     // The events of a command follow its completion.
     if (!resources::try_callback({"A completion"}, next).ok()) deliver_events();
+    release_queries();
   }
+}
+
+void local_replica::release_queries() {
+  for (const std::uint64_t wait : waits_->take_woken(now_.value()))
+    waiting_.emplace_back([this, wait] { query(parked_.extract(wait).mapped(), wait); });
 }
 
 void local_replica::command(const call& c) {
@@ -163,17 +186,22 @@ void local_replica::command(const call& c) {
   deliver_events();
 }
 
-void local_replica::query(const call& c) {
+void local_replica::query(const call& c, std::uint64_t wait) {
+  const auto first_touch = waits_->remove(wait);
   // Events are delivered with the command that caused them.
   if (c.operation == until_events_are_handled) return c.done(outcome{index_, {}});
   if (const absl::Status refused = check(c); !refused.ok()) return c.done(refused);
   auto to = planner_.plan_query(
       directory_, {c.resource.name, c.resource.type}, c.from->id_, now_, c.operation);
   if (std::holds_alternative<resources::resource_number>(to)) {
-    to = hosts_.at(c.resource.name)->query(c.from->id_, now_, c.operation);
+    to = hosts_.at(c.resource.name)->query_again(c.from->id_, now_, c.operation, first_touch);
     name_failures(std::get<resources::query_result>(to), c.resource.name);
   }
   auto& found = std::get<resources::query_result>(to);
+  if (found.awaited != nullptr && wait == 0) {
+    parked_.emplace(waits_->add(c.resource.name, *found.awaited, now_.value()), c);
+    return;
+  }
   if (found.code != absl::StatusCode::kOk) return c.done(absl::Status(found.code, found.error));
   c.done(outcome{index_, std::move(found.result)});
 }
@@ -199,6 +227,7 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
   if (plan.work.kind == resources::task_kind::deleted) {
     run_host(name, *hosts_.at(name), {plan.work});
     hosts_.erase(name);
+    waits_->reset(name);
     for (const session_id user : plan.users)
       sessions_.publish(user, index_, resources::deletion_notices_of(name), std::string{});
   }
@@ -256,6 +285,7 @@ std::vector<resources::task_reply> local_replica::run_host(
   const auto clock = std::make_shared<const std::vector<clock_mark>>(1, clock_mark{index_, now_});
   resources::batch_results results = host.run({clock, std::move(tasks)});
   name_failures(results, name);
+  waits_->touch(name, results.touched);
   for (resources::machine_failure& failure : results.failures)
     failures_.push_back(std::move(failure.text));
   for (resources::task_event& event : results.events)

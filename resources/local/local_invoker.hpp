@@ -26,6 +26,9 @@
 namespace atomix {
 
 class local_replica;
+namespace resources {
+class wait_table;
+}  // namespace resources
 
 /// A session with a `local_replica`. Completions and listeners run before the call that caused them
 /// returns, or, inside a completion or listener, after that one. All on one thread.
@@ -40,6 +43,7 @@ class local_invoker final : public invoker {
   listener_id listen(const std::string& resource, event_listener listener) override;
   listener_id watch_state(state_listener listener) override;
   void forget(listener_id listener) override;
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override;
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return port_; }
 
   /// The session as machines see it. It changes with `local_replica::reopen`.
@@ -107,7 +111,10 @@ class local_replica {
   void enqueue(std::function<void()> work);
   void open(local_invoker& session);
   void command(const call& c);
-  void query(const call& c);
+  /// `wait` is its ticket, if it has waited.
+  void query(const call& c, std::uint64_t wait = 0);
+  void release_queries();
+  void pass_time(std::uint64_t ms);
   [[nodiscard]] absl::StatusOr<outcome> apply(const call& c);
   [[nodiscard]] absl::Status check(const call& c) const;
   void keep_alive();
@@ -129,6 +136,9 @@ class local_replica {
   index_t index_;
   log_time now_;
   std::deque<std::function<void()>> waiting_;
+  std::shared_ptr<resources::wait_table> waits_;
+  std::map<std::uint64_t, call> parked_;                   // queries, by their tickets
+  std::multimap<log_time, std::function<void()>> timers_;  // of the clients
   std::vector<std::string> failures_;
   bool working_ = false;
 };

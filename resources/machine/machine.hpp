@@ -10,6 +10,7 @@
 #pragma once
 
 #include "resources/machine/answer_limit.hpp"
+#include "resources/machine/contexts.hpp"
 #include "resources/machine/holder.hpp"
 #include "resources/state/state.hpp"
 
@@ -48,68 +49,6 @@ struct op_position<op_list<Messages...>, Message> {
   }
   static constexpr std::size_t value = find();
   static constexpr bool found = value < sizeof...(Messages);
-};
-
-/// Names a timer of a machine: unique within it, chosen by the machine.
-using timer_key = std::uint64_t;
-
-/// What a command sees and may do. Valid during one call only.
-class commit_context {
- public:
-  commit_context() = default;
-  commit_context(const commit_context&) = delete;
-  commit_context& operator=(const commit_context&) = delete;
-  virtual ~commit_context() = default;
-
-  /// Log index of what is applied: strictly increasing from one command to the next, so a fencing
-  /// token. For a timer: the entry whose time fired it.
-  [[nodiscard]] virtual index_t index() const = 0;
-  /// The log time of what is applied. It is equal on all replicas: use it in place of a clock.
-  [[nodiscard]] virtual log_time now() const = 0;
-  /// Whose command it is; none for timers, closings and deletion.
-  [[nodiscard]] virtual session_id session() const = 0;
-  /// The version of the type that is in force. It may be older than the machine's own.
-  [[nodiscard]] virtual type_version version() const { return newest_version; }
-
-  /// Answers the command. Requires: at most one of `reply` and `fail`, once, and a command to
-  /// answer (not a timer, closing or deletion). Without either the answer is empty. One of
-  /// more than `answer_bytes_max` is not sent: the caller learns that the command took effect.
-  virtual void reply(const google::protobuf::MessageLite& result) = 0;
-  /// Answers with an error; the machine has not changed.
-  virtual void fail(const absl::Status& status) = 0;
-
-  /// Sends `event` (encoded, see `encode_op`) to a session, after the answer to what caused it.
-  /// A session that is gone is ignored: a dead listener never breaks a write. One that is sent more
-  /// than `answer_bytes_max` in one event expires, because it could not receive later events
-  /// either.
-  virtual void publish(session_id to, std::string event) = 0;
-
-  /// Calls `on_timer(key)` once log time has reached `at`, never before, and never at the present
-  /// entry. Replaces the timer `key`.
-  virtual void schedule(timer_key key, log_time at) = 0;
-  /// Removes the timer `key`. Does nothing if there is none.
-  virtual void cancel(timer_key key) = 0;
-};
-
-/// What a query sees.
-class query_context {
- public:
-  query_context() = default;
-  query_context(const query_context&) = delete;
-  query_context& operator=(const query_context&) = delete;
-  virtual ~query_context() = default;
-
-  /// The log time of the state that is read.
-  [[nodiscard]] virtual log_time now() const = 0;
-  /// The session that sent the query.
-  [[nodiscard]] virtual session_id session() const = 0;
-  /// As in `commit_context`.
-  [[nodiscard]] virtual type_version version() const { return newest_version; }
-  /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; fail early if the size is
-  /// known, because other calls wait meanwhile.
-  virtual void reply(const google::protobuf::MessageLite& result) = 0;
-  /// Answers with an error, in place of `reply`.
-  virtual void fail(const absl::Status& status) = 0;
 };
 
 /// Encodes `message` as the operation (event) at its position in `List`.
@@ -230,6 +169,13 @@ concept settles = requires(M m, commit_context& context) {
 template <class M>
 concept hears_deletion = requires(M m, commit_context& context) {
   m.on_deleted(context);
+};
+
+/// Optional: `void on_cluster_restored(commit_context&)`, at the first entry after a restore or a
+/// recovery. Clients may have seen later states. Its index is above all of the old cluster.
+template <class M>
+concept hears_restores = requires(M m, commit_context& context) {
+  m.on_cluster_restored(context);
 };
 
 /// Optional: `using undo = op_list<...>`, those of its commands that only take back what an earlier

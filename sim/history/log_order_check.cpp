@@ -138,7 +138,9 @@ class log_order_check {
     const auto expected =
         replayed_.query(s.id, call.resource.name, call.resource.type, call.operation);
     const bool atomic = call.level == consistency::atomic;
-    if (expected.code != absl::StatusCode::kOk || expected.result != call.result) {
+    const bool is_right = expected.result == call.result
+                          || replayed_.also_allows(call.resource.name, call.operation, call.result);
+    if (expected.code != absl::StatusCode::kOk || !is_right) {
       object(
           atomic ? "linearizability" : "session",
           position,

@@ -72,6 +72,12 @@ class reference_replay {
       const std::string& name,
       const std::string& type,
       std::string_view operation);
+  /// Whether `result` is right too, although `query` gives another one.
+  [[nodiscard]] bool also_allows(
+      const std::string& name, std::string_view operation, const std::string& result) {
+    const resource* const r = find(name);
+    return r != nullptr && r->machine.also_allows(operation, result);
+  }
   /// When a session ends, or something in a resource has its time, if no other entry comes.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// How many sessions live.

@@ -52,6 +52,9 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
       completion done) override;
   listener_id listen(const std::string& resource, event_listener listener) override;
   listener_id watch_state(state_listener listener) override;
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
+    session_->call_after(delay, then);
+  }
   void forget(listener_id listener) override;
   void when_there_is_room(std::function<void(const absl::Status&)> then) override;
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return session_->direct(); }

@@ -69,6 +69,11 @@ class specification {
   /// Whether this command only takes back what an earlier one did: no resource is made for it.
   [[nodiscard]] virtual bool is_undo(std::string_view operation) const = 0;
   [[nodiscard]] virtual specified_answer query(std::string_view operation) const = 0;
+  /// For queries with several right answers, such as slices that may end anywhere.
+  [[nodiscard]] virtual bool also_allows(
+      std::string_view /*query*/, const std::string& /*result*/) const {
+    return false;
+  }
   /// It is temporary and holds nothing, so it is removed.
   [[nodiscard]] bool is_obsolete() const { return is_temporary_ && holds_nothing(); }
   /// The first moment at which something ends by itself.

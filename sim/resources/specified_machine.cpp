@@ -180,6 +180,7 @@ void specified_machine::compare_answer(
     const specified_answer& seen,
     const specified_answer& wanted) {
   if (seen == wanted) return;
+  if (is_query && seen.code == absl::StatusCode::kOk && also_allows(operation, seen.result)) return;
   const std::string said = describe_call(resource_, is_query, operation).text();
   const auto in_words = [&](const specified_answer& a) -> std::string {
     if (a.code != absl::StatusCode::kOk) return absl::StatusCodeToString(a.code);

@@ -36,6 +36,11 @@ class specified_machine {
   [[nodiscard]] bool is_undo(std::string_view operation);
   [[nodiscard]] resources::query_result query(
       session_id session, log_time now, std::string_view operation);
+  /// See `specification::also_allows`.
+  [[nodiscard]] bool also_allows(std::string_view query, const std::string& result) const {
+    return specification_ != nullptr && specification_->also_allows(query, result);
+  }
+
   /// When either of the two has something to do.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
   /// The version in force.

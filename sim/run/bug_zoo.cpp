@@ -139,6 +139,13 @@ constexpr zoo_entry zoo_entries[] = {
     {"M129", bug::voter_demoted_without_spare, 2, "voter-demoted-without-spare", "a silent voter loses its vote although no spare takes its place", ""},
     {"M130", bug::member_in_memory_votes, 2, "member-in-memory-votes", "balancing counts on a member in memory as on one with a disk", ""},
     {"M131", bug::removed_reserve_returns, 2, "removed-reserve-returns", "a reserve that was removed joins again at its next start", ""},
+    {"M132", bug::deletion_lost_at_compaction, 2, "deletion-lost-at-compaction", "a compaction drops a deletion at its own revision, so a watch from there misses it", "etcd"},
+    {"M133", bug::progress_overtakes_events, 2, "progress-overtakes-events", "a watch reports progress through a revision whose events it has not delivered", "etcd"},
+    {"M134", bug::watch_splits_revision, 2, "watch-splits-revision", "a watch delivers the changes of one transaction in two parts", ""},
+    {"M135", bug::lease_keeps_rewritten_key, 2, "lease-keeps-rewritten-key", "a lease deletes a key that was written again without it", ""},
+    {"M136", bug::lease_ends_despite_renewal, 2, "lease-ends-despite-renewal", "a lease ends at its old deadline, although its renewal was confirmed", ""},
+    {"M137", bug::range_mixes_revisions, 2, "range-mixes-revisions", "later slices of a range are read at a later revision", ""},
+    {"M138", bug::restore_repeats_revisions, 2, "restore-repeats-revisions", "a restored store continues at the revision of its backup", "etcd"},
 };
 // clang-format on
 

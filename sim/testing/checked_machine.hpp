@@ -74,6 +74,14 @@ class checked_machine_host final : public resources::machine_host {
       session_id session, log_time now, std::string_view operation) const override {
     return host_.query(session, now, operation);
   }
+  [[nodiscard]] resources::query_result query_again(
+      session_id session,
+      log_time now,
+      std::string_view operation,
+      std::optional<std::uint64_t> first_touch) const override {
+    return host_.query_again(session, now, operation, first_touch);
+  }
+  [[nodiscard]] bool follows_restores() const override { return host_.follows_restores(); }
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     return host_.undoes(operation);
   }

@@ -92,6 +92,9 @@ class watched_session final : public invoker {
   listener_id watch_state(state_listener listener) override {
     return session_->watch_state(std::move(listener));
   }
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
+    session_->call_after(delay, then);
+  }
   void forget(listener_id listener) override { session_->forget(listener); }
 
  private:

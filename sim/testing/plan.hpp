@@ -26,7 +26,7 @@ struct options {
   std::size_t nodes = 0;                   ///< [1, 9]; 0: drawn, 1 to 7
   std::size_t clients = 0;                 ///< [1, 9]; 0: drawn, 1 to 6
   /// The kinds of faults to inject:
-  /// "all", "none", or names as in docs/use/simulator.md, separated by commas. Each run takes some.
+  /// "all", "none", or names as in docs/use/faults.md, separated by commas. Each run takes some.
   std::string faults = "all";
   /// A failure is made small, with at most so many further runs. 0: not at all.
   std::size_t shrink_runs = 1'500;

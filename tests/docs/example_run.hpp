@@ -60,14 +60,14 @@ inline void fail(const absl::Status& why) {
 inline void lead(index_t epoch, const std::atomic<bool>& /*stop*/) {
   use(epoch);
 }
-struct storage {
+struct fenced_storage {
   static void write(index_t /*token*/, const std::string& /*payload*/) {
-    example_run::note("store.write", absl::OkStatus());
+    example_run::note("storage.write", absl::OkStatus());
   }
 };
 
 inline std::atomic<bool> stop{false};
-inline const storage store;
+inline const fenced_storage storage;
 inline const std::string payload = "payload";
 
 }  // namespace reader

@@ -26,8 +26,11 @@ inline std::uint64_t draw_number(const std::string& field) {
   if (field.ends_with("_ms")) return *rc::gen::element<std::uint64_t>(0, 1, 5, 20, 60);
   if (field == "handle" || field == "listener") return *rc::gen::inRange<std::uint64_t>(0, 3);
   if (field.ends_with("_max")) return *rc::gen::inRange<std::uint64_t>(0, 5);
+  if (field.ends_with("_bytes")) return *rc::gen::element<std::uint64_t>(0, 400, 1'000, 100'000);
   return draw_place();  // a token, an epoch, a message
 }
+
+inline void draw_fields(google::protobuf::Message& m);
 
 inline void draw_field(
     google::protobuf::Message& m, const google::protobuf::FieldDescriptor& field) {
@@ -48,8 +51,44 @@ inline void draw_field(
       const int which = *rc::gen::inRange(0, field.enum_type()->value_count());
       return access.SetEnum(&m, &field, field.enum_type()->value(which));
     }
+    case type::CPPTYPE_MESSAGE:
+      return draw_fields(*access.MutableMessage(&m, &field));
     default:
       FAIL() << field.full_name() << " has a type that nobody draws yet";
+  }
+}
+
+/// Lists are short, so that messages which contain themselves end.
+inline void draw_list(
+    google::protobuf::Message& m, const google::protobuf::FieldDescriptor& field) {
+  for (int left = *rc::gen::element(0, 0, 1, 2); left > 0; --left) {
+    if (field.message_type() == nullptr) {
+      m.GetReflection()->AddInt64(&m, &field, *rc::gen::element<std::int64_t>(1, 2, -1));
+    } else {
+      draw_fields(*m.GetReflection()->AddMessage(&m, &field));
+    }
+  }
+}
+
+inline void draw_fields(google::protobuf::Message& m) {
+  const auto& type = *m.GetDescriptor();
+  for (int i = 0; i < type.real_oneof_decl_count(); ++i) {
+    const auto& choice = *type.oneof_decl(i);
+    draw_field(
+        m,
+        *choice.field(
+            *rc::gen::resize(rc::kNominalSize, rc::gen::inRange(0, choice.field_count()))));
+  }
+  // Most combinations of a store's options are refused.
+  const bool is_sparse = type.full_name().find(".store.") != std::string::npos;
+  for (int i = 0; i < type.field_count(); ++i) {
+    const auto& field = *type.field(i);
+    if (field.real_containing_oneof() != nullptr
+        || (field.has_presence() && *rc::gen::arbitrary<bool>()))
+      continue;
+    if (is_sparse && i > 1 && !field.is_repeated() && *rc::gen::element(true, true, false))
+      continue;
+    field.is_repeated() ? draw_list(m, field) : draw_field(m, field);
   }
 }
 
@@ -60,11 +99,7 @@ std::string draw_one_of(op_list<Messages...>) {
   std::string encoded;
   const auto draw = [&]<class Message>(Message message) {
     if (position++ != which) return;
-    for (int i = 0; i < Message::descriptor()->field_count(); ++i) {
-      const auto& field = *Message::descriptor()->field(i);
-      if (field.has_presence() && *rc::gen::arbitrary<bool>()) continue;
-      draw_field(message, field);
-    }
+    draw_fields(message);
     encoded = encode_op<List>(message);
   };
   (draw(Messages{}), ...);

@@ -56,6 +56,9 @@ class audited_session final : public invoker {
   listener_id watch_state(state_listener listener) override {
     return session_->watch_state(std::move(listener));
   }
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
+    session_->call_after(delay, then);
+  }
   void forget(listener_id listener) override { session_->forget(listener); }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     session_->when_there_is_room(std::move(then));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Checks the disk use of replicas against docs/operate/operations.md: snapshots are taken as the log
-/// grows, two of them are kept, and the log since the older one.
+/// \file Checks the disk use of replicas against docs/operate/space.md: snapshots are taken as
+/// the log grows, two of them are kept, and the log since the older one.
 #pragma once
 
 #include "sim/operator/context/operator_context.hpp"

@@ -54,6 +54,8 @@ class refused_client {
   [[nodiscard]] const actors::session& session() const { return *session_; }
   /// For handles.
   [[nodiscard]] const std::shared_ptr<actors::session>& shared_session() const { return session_; }
+  /// In place of the certificate of a client. Call it before the world runs.
+  void show(const certificate& own) { port_->show(own); }
   [[nodiscard]] response_filter& filter() { return filter_; }
 
  private:

@@ -10,6 +10,7 @@
 
 #include "resources/counter/counter.hpp"
 #include "resources/session.pb.h"
+#include "resources/store/store.hpp"
 
 #include "raft/storage/snapshot_file.hpp"
 
@@ -76,6 +77,7 @@ class disaster {
     start(0);
     if (chance_.chance(1, 2)) bring_back_old_member();
     if (!wait_for_client()) return;
+    check_revisions();
     grow();
     check_end();
   }
@@ -164,8 +166,11 @@ class disaster {
     }
     watch_.expect_closed((*state)->sessions.below(session_id{first_index.value()}));
     std::uint64_t hash = 0;
-    for (const auto& [number, machine] : (*state)->machines)
+    for (const auto& [number, machine] : (*state)->machines) {
       hash += resources::share_of_hash(number, machine->state_hash());
+      if (machine->type_name() == store_base::type_name)
+        stores_.push_back((*state)->directory.at(number).name);
+    }
     // The end of a member's log may never have been committed.
     const raft_properties& old = cluster_.properties();
     const auto known = old.states().find(source.index);
@@ -202,6 +207,24 @@ class disaster {
         "clients come back",
         "a client of the old cluster gets no session: " + client_->server_errors());
     return false;
+  }
+
+  /// One more store stands for those that the old cluster created after the backup.
+  void check_revisions() {
+    if (stores_.empty()) return;
+    const auto await = [this](const auto& call) {
+      return context_.wait_until([&call] { return call.is_ready(); }, time_limit())
+             && call.get().ok();
+    };
+    if (await(atomix::store<>{client_, "lost store"}.put("key", "")))
+      stores_.emplace_back("lost store");
+    for (const std::string& name : stores_) {
+      if (await(atomix::store<>{client_, name}.history(key_range::all(), 1'000'000))) {
+        report(
+            "restores keep the state",
+            "a watch of the old cluster goes on in the store '" + name + "'");
+      }
+    }
   }
 
   /// Two servers join, while machines fail and the client writes.
@@ -279,6 +302,7 @@ class disaster {
   prng chance_;
   session_watch watch_;
   bool is_prepared_ = false;
+  std::vector<std::string> stores_;  // in the restored state
   std::shared_ptr<additions> added_ = std::make_shared<additions>();
   std::vector<std::unique_ptr<extra_server>> servers_;
   std::unique_ptr<extra_server> old_member_;

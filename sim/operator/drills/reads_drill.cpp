@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads at a member that does not lead: how fresh they are, and what they do without a leader.
+#include "sim/cluster/server_programs.hpp"
 #include "sim/operator/drills/drill_cluster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 
 #include "resources/access/access.hpp"
 #include "resources/access/machine.hpp"
 #include "resources/counter/counter.hpp"
+#include "resources/store/store.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -94,6 +96,54 @@ class reads_drill {
         cluster_.finish(of_reader_.get(consistency::local)).status(),
         absl::StatusCode::kPermissionDenied,
         "");
+    use_rules_by_key(rules);
+  }
+
+  void use_rules_by_key(const access_control& rules) const {
+    const auto expect_denied = [this](const char* what, const absl::Status& got) {
+      cluster_.expect_error(what, got, absl::StatusCode::kPermissionDenied, "");
+    };
+    const atomix::store<> of_owner{writer_.shared_session(), "keys"};
+    const atomix::store<> of_tenant{reader_.shared_session(), "keys"};
+    const lease_id foreign = cluster_.value_of("a lease", of_owner.grant(std::chrono::hours{1}));
+    cluster_.value_of("a rule", rules.allow({"t3", access_level::write, "keys:own/"}));
+    const auto heard = std::make_shared<int>(0);
+    const store_watch watch =
+        of_tenant.watch(key_range::prefix("own/"), [heard](const auto&) { ++*heard; });
+    cluster_.value_of("a tenant's watch", watch.ready());
+    cluster_.value_of("a tenant's put", of_tenant.put("own/1", ""));
+    cluster_.expect_soon("a watch gets the put", [heard] { return *heard == 1; });
+    expect_denied("a put of another key", cluster_.finish(of_tenant.put("other", "")).status());
+    expect_denied(
+        "a wider range", cluster_.finish(of_tenant.range(key_range::prefix("own"))).status());
+    expect_denied(
+        "a branch that is not taken",
+        cluster_.finish(of_tenant.txn().otherwise().remove("other").commit()).status());
+    expect_denied("another's lease", cluster_.finish(of_tenant.revoke(foreign)).status());
+    cluster_.value_of("a revocation", rules.revoke("t3", "keys:own/"));
+    cluster_.value_of("a put", of_owner.put("own/2", ""));
+    expect_denied("a watch without a rule", cluster_.finish(watch.ended()));
+    cluster_.expect("a watch gets nothing after its rule", *heard == 1);
+    call_for_others();
+  }
+
+  void call_for_others() const {
+    actors::session_options options;
+    options.servers = cluster_.addresses();
+    options.calls_for_others = true;
+    refused_client member{context(), options};
+    member.show(certificate_for(member_.setup()));
+    const auto as = [](const refused_client& by, const char* principal) {
+      return atomix::store<>{by.session().on_behalf_of(principal), "keys"};
+    };
+    cluster_.value_of("a member's put for an owner", as(member, "writer").put("a", ""));
+    cluster_.value_of("a member's read for an owner", as(member, "writer").usage());
+    cluster_.expect(
+        "a member's call has the rights of its caller",
+        absl::IsPermissionDenied(cluster_.finish(as(member, "t3").put("a", "")).status()));
+    cluster_.expect(
+        "only members name callers",
+        absl::IsPermissionDenied(cluster_.finish(as(writer_, "writer").usage()).status()));
   }
 
   // For all that the member knows, the others go on and revoke the rule.

@@ -90,6 +90,11 @@ TEST(regression, a_session_of_a_second_cluster_may_be_refused) {
   clean_run_of_seed(2987);
 }
 
+// A recovery was repeated, and stores took its entry for the first one of the new cluster.
+TEST(regression, a_repeated_recovery_keeps_the_state_of_a_store) {
+  clean_run_of_seed(71);
+}
+
 // In coarse time, opening the connection took as long as waiting for a heartbeat.
 TEST(regression, the_first_read_at_a_member_may_be_slow) {
   clean_run_of_seed(2793);

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The part of a machine's host that follows from its type, whatever its state.
+#pragma once
+
+#include "resources/host/machine_host.hpp"
+#include "resources/machine/machine.hpp"
+#include "resources/machine/revocation.hpp"
+#include "resources/machine/versions.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace atomix::resources {
+
+template <class M, class Operation>
+concept names_keys = requires(const Operation& operation) {
+  { M::keys_of(operation) } -> std::same_as<used_keys>;
+};
+
+template <replicated_machine M>
+class machine_facts : public machine_host {
+ public:
+  [[nodiscard]] std::string_view type_name() const override { return M::type_name; }
+  [[nodiscard]] bool follows_restores() const override { return hears_restores<M>; }
+
+  [[nodiscard]] bool only_reads(std::string_view operation) const override {
+    using commands = typename M::commands;
+    if constexpr (has_read_commands<M>)
+      return is_one_of<commands>(typename M::read_commands{}, operation);
+    return false;
+  }
+
+  [[nodiscard]] revocation_support on_revocation() const override {
+    if constexpr (hears_revocations<M>) return revocation_support::ends_waits;
+    return only_informs<M> ? revocation_support::withholds_events : revocation_support::none;
+  }
+  [[nodiscard]] bool only_frees(std::string_view operation) const override {
+    if constexpr (has_freeing_commands<M>) {
+      if (is_one_of<typename M::commands>(typename M::freeing_commands{}, operation)) return true;
+    }
+    return machine_host::only_frees(operation);
+  }
+  [[nodiscard]] std::optional<std::string> without_data(
+      [[maybe_unused]] std::string_view operation) const override {
+    if constexpr (requires { M::without_data(operation); }) return M::without_data(operation);
+    return std::nullopt;
+  }
+
+  [[nodiscard]] type_version own_version() const override { return version_of<M>; }
+  [[nodiscard]] type_version version_with(
+      operation_kind kind, std::string_view operation) const override {
+    return kind == operation_kind::query
+               ? resources::version_with<M, queries_of<M>>(operation)
+               : resources::version_with<M, typename M::commands>(operation);
+  }
+
+  [[nodiscard]] std::optional<used_keys> keys_of(
+      operation_kind kind, std::string_view operation) const override {
+    return kind == operation_kind::query ? keys_in(queries_of<M>{}, operation)
+                                         : keys_in(typename M::commands{}, operation);
+  }
+
+ private:
+  template <class... Operations>
+  static std::optional<used_keys> keys_in(
+      [[maybe_unused]] op_list<Operations...> list, [[maybe_unused]] std::string_view operation) {
+    std::optional<used_keys> found;
+    if constexpr ((names_keys<M, Operations> || ...)) {
+      const auto ask = [&found]<class Operation>(const Operation& decoded) {
+        if constexpr (names_keys<M, Operation>) found = M::keys_of(decoded);
+      };
+      try {
+        static_cast<void>(decode_op(list, operation, ask));
+      } catch (const std::bad_alloc&) {
+        throw;  // other replicas may have the memory
+      } catch (...) {
+        return std::nullopt;
+      }
+    }
+    return found;
+  }
+};
+
+}  // namespace atomix::resources

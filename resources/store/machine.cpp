@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/store/machine.hpp"
+
+#include "raft/base/planted.hpp"
+
+namespace atomix::resources::store {
+namespace {
+
+constexpr timer_key sweep_timer = 0;  // the others are the ids of leases
+constexpr std::uint64_t swept_by_timer = 1'000;
+constexpr std::uint64_t lease_ms_max = 9'000'000'000'000;
+
+bool fails(commit_context& c, const absl::Status& check) {
+  if (!check.ok()) c.fail(check);
+  return !check.ok();
+}
+
+std::int64_t index_of(const commit_context& c) {
+  return static_cast<std::int64_t>(c.index().value());
+}
+
+}  // namespace
+
+// In a restored cluster, the store may have existed after the backup was taken.
+void machine::begin(const commit_context& c) {
+  if (!began_.is_none()) return;
+  began_ = c.index();
+  if (index_of(c) > restored_index_min) keys_.begin_at(index_of(c));
+}
+
+// An idle leader writes no entry for the present moment, so the timer is set for the next one.
+void machine::commit(commit_context& c) {
+  keys_.commit(limits_.history_bytes);
+  if (keys_.needs_sweep()) c.schedule(sweep_timer, later(c.now(), 1));
+}
+
+void machine::apply(commit_context& c, const proto::Put& op) {
+  if (fails(c, plan_for(c.tenant()).check(op))) return;
+  proto::PutResult result;
+  begin(c);
+  run(c, op, result);
+  commit(c);
+  c.reply(result);
+}
+
+void machine::apply(commit_context& c, const proto::Remove& op) {
+  if (fails(c, plan_for(c.tenant()).check(op))) return;
+  proto::RemoveResult result;
+  begin(c);
+  run(c, op, result);
+  commit(c);
+  c.reply(result);
+}
+
+void machine::apply(commit_context& c, const proto::Txn& op) {
+  proto::TxnResult result;
+  if (fails(c, plan_for(c.tenant()).check(op, result))) return;
+  begin(c);
+  run(op, result, [&](const proto::Step& step, proto::StepResult& done) {
+    if (step.has_request_put()) return run(c, step.request_put(), *done.mutable_response_put());
+    run(c, step.request_delete_range(), *done.mutable_response_delete_range());
+  });
+  commit(c);
+  c.reply(result);
+}
+
+void machine::run(const proto::Txn& op, proto::TxnResult& result, step_writer write) const {
+  int position = 0;
+  for (const proto::Step& step : result.succeeded() ? op.success() : op.failure()) {
+    proto::StepResult& done = *result.mutable_responses(position++);
+    if (step.has_request_txn()) {
+      run(step.request_txn(), *done.mutable_response_txn(), write);
+    } else if (step.has_request_range()) {
+      *done.mutable_response_range() = read(step.request_range());
+    } else {
+      write(step, done);
+    }
+  }
+  result.mutable_header()->set_revision(keys_.revision());
+}
+
+void machine::run(commit_context& c, const proto::Put& op, proto::PutResult& result) {
+  const record* const before = keys_.put(op);
+  c.touched(op.key(), static_cast<std::uint64_t>(keys_.revision()));
+  result.mutable_header()->set_revision(keys_.revision());
+  if (before != nullptr && op.prev_kv()) copy_entry(*before, *result.mutable_prev_kv());
+  if (op.ignore_lease()) return;
+  if (before != nullptr && !planted(bug::lease_keeps_rewritten_key))
+    leases_.detach(before->second.lease, op.key());
+  leases_.attach(op.lease(), op.key());
+}
+
+void machine::run(commit_context& c, const proto::Remove& op, proto::RemoveResult& result) {
+  std::vector<const record*> found;
+  keys_.scan(range_of(op), 0, [&found](const std::string&, const record* entry) {
+    if (entry != nullptr) found.push_back(entry);
+    return true;
+  });
+  for (const record* entry : found) {
+    if (op.prev_kv()) copy_entry(*entry, *result.add_prev_kvs());
+    remove(c, *entry);
+  }
+  result.set_deleted(std::ssize(found));
+  result.mutable_header()->set_revision(keys_.revision());
+}
+
+void machine::remove(commit_context& c, const record& entry) {
+  leases_.detach(entry.second.lease, entry.second.key);
+  keys_.remove(entry);
+  c.touched(entry.second.key, static_cast<std::uint64_t>(keys_.revision()));
+}
+
+std::optional<std::string> machine::without_data(std::string_view operation) {
+  const auto txn = decode_as<commands, proto::Txn>(operation);
+  if (!txn) return std::nullopt;
+  bool puts = false;
+  for_each_step(*txn, [&puts](const proto::Step& step) { puts = puts || step.has_request_put(); });
+  return puts ? std::nullopt : std::optional<std::string>{operation};
+}
+
+void machine::apply(commit_context& c, const proto::Grant& op) {
+  if (op.ttl_ms() > lease_ms_max) return c.fail(error_for(refusal::lease_too_long));
+  if (leases_.all().contains(op.id())) return c.fail(error_for(refusal::lease_exists));
+  if (data_bytes(keys_, leases_) + overhead_bytes > limits_.quota_bytes)
+    return c.fail(error_for(refusal::over_quota));
+  // Where a client has chosen the same id, ours is one that no later index has.
+  constexpr std::uint64_t id_step = (1ULL << 53U) + 1;
+  std::int64_t id = op.id() != 0 ? op.id() : index_of(c);
+  while (id == 0 || leases_.all().contains(id))
+    id = static_cast<std::int64_t>(static_cast<std::uint64_t>(id) + id_step);
+  begin(c);
+  leases_.add(id, {op.ttl_ms(), {}, c.session(), std::string{c.tenant()}});
+  extend(c, id);
+  c.reply(describe({id}));
+}
+
+void machine::extend(commit_context& c, std::int64_t lease_id) {
+  if (leases_.all().at(lease_id).ttl_ms != 0)
+    c.schedule(static_cast<timer_key>(lease_id), leases_.renew(lease_id, c.now()));
+}
+
+void machine::apply(commit_context& c, const proto::Renew& op) {
+  std::vector<std::int64_t> known;
+  for (const std::int64_t id : op.ids()) {
+    if (!leases_.all().contains(id)) continue;
+    if (fails(c, leases_.check_use(id, c.tenant()))) return;
+    known.push_back(id);
+  }
+  for (const std::int64_t id : known)
+    if (!planted(bug::lease_ends_despite_renewal)) extend(c, id);
+  c.reply(describe(known));
+}
+
+void machine::apply(commit_context& c, const proto::Revoke& op) {
+  if (fails(c, leases_.check_use(op.id(), c.tenant()))) return;
+  end_lease(c, op.id());
+  c.reply(describe({}));
+}
+
+void machine::apply(commit_context& c, const proto::TimeToLive& op) const {
+  if (!leases_.all().contains(op.id())) return c.reply(describe({}));
+  if (fails(c, leases_.check_use(op.id(), c.tenant()))) return;
+  proto::Leases reply = describe({op.id()});
+  proto::Leases::Lease& found = *reply.mutable_leases(0);
+  if (found.ttl_ms() != 0)
+    found.set_remaining_ms(leases_.all().at(op.id()).deadline.value() - c.now().value());
+  const lease_table::key_set& keys = leases_.keys_of(op.id());
+  if (op.keys()) found.mutable_keys()->Add(keys.begin(), keys.end());
+  c.reply(reply);
+}
+
+void machine::end_lease(commit_context& c, std::int64_t id) {
+  c.cancel(static_cast<timer_key>(id));
+  for (const std::string& key : leases_.remove(id))
+    if (const record* const entry = keys_.find(key)) remove(c, *entry);
+  commit(c);
+}
+
+void machine::on_timer(commit_context& c, timer_key key) {
+  if (key != sweep_timer) return end_lease(c, static_cast<std::int64_t>(key));
+  keys_.sweep(std::min(swept_by_timer, limits_.slice_keys_max));
+  commit(c);
+}
+
+void machine::on_session_closed(commit_context& c, session_id session) {
+  while (const std::int64_t id = leases_.first_of(session))
+    end_lease(c, id);
+}
+
+void machine::apply(commit_context& c, const proto::Compact& op) {
+  if (op.revision() <= keys_.compacted()) return c.fail(compacted_at(keys_.compacted()));
+  if (fails(c, keys_.check_readable(op.revision()))) return;
+  keys_.compact(op.revision());
+  commit(c);
+  c.reply(usage());
+}
+
+void machine::apply(commit_context& c, const proto::Skip& op) {
+  if (op.revision() > std::max(restored_index_min, keys_.revision() + 1))
+    return c.fail(absl::OutOfRangeError("A store skips to revision 10^15 at most."));
+  begin(c);
+  if (op.revision() > keys_.revision()) skip_to(c, op.revision());
+  c.reply(usage());
+}
+
+// No revision of the old cluster is as high as this index.
+void machine::on_cluster_restored(commit_context& c) {
+  skip_to(c, index_of(c));
+}
+
+void machine::skip_to(commit_context& c, std::int64_t revision) {
+  keys_.skip_to(revision);
+  keys_.compact(keys_.revision());
+  commit(c);
+}
+
+void machine::apply(commit_context& c, const proto::Configure& op) {
+  constexpr limits usual;
+  if (op.history_bytes() != 0) limits_.history_bytes = op.history_bytes();
+  if (op.quota_bytes() != 0) limits_.quota_bytes = op.quota_bytes();
+  if (op.keys_max() != 0) limits_.keys_max = std::min(op.keys_max(), usual.keys_max);
+  if (op.slice_keys_max() != 0)
+    limits_.slice_keys_max = std::min(op.slice_keys_max(), usual.slice_keys_max);
+  commit(c);
+  c.reply(usage());
+}
+
+void machine::on_loaded() {
+  if (leases_.all().empty()) return;
+  keys_.scan(key_range::all(), 0, [this](const std::string& key, const record* entry) {
+    if (entry != nullptr) leases_.attach(entry->second.lease, key);
+    return true;
+  });
+}
+
+}  // namespace atomix::resources::store

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The machine behind `atomix::store`. A command that changes keys makes one revision.
+/// Watches are no part of its state: they are cursors in clients, which ask for `Changes`.
+#pragma once
+
+#include "resources/store/machine_plan.hpp"
+#include "resources/store/operations.hpp"
+#include "resources/store/requests.hpp"
+
+namespace atomix::resources::store {
+
+/// A restored log begins above this, at the time of day in microseconds. Revisions stay below it
+/// until then.
+inline constexpr std::int64_t restored_index_min = 1'000'000'000'000'000;
+
+class machine : public operations {
+ public:
+  using undo = op_list<proto::Renew, proto::Revoke, proto::TimeToLive>;
+  using freeing_commands = op_list<proto::Remove, proto::Compact, proto::Skip, proto::Configure>;
+  using events = op_list<>;
+
+  void apply(commit_context& c, const proto::Put& op);
+  void apply(commit_context& c, const proto::Txn& op);
+  void apply(commit_context& c, const proto::Remove& op);
+  void apply(commit_context& c, const proto::Grant& op);
+  void apply(commit_context& c, const proto::Renew& op);
+  void apply(commit_context& c, const proto::Revoke& op);
+  void apply(commit_context& c, const proto::TimeToLive& op) const;
+  void apply(commit_context& c, const proto::Compact& op);
+  void apply(commit_context& c, const proto::Skip& op);
+  void apply(commit_context& c, const proto::Configure& op);
+
+  // In machine_queries.cpp.
+  void query(query_context& c, const proto::Scan& op) const;
+  void query(query_context& c, const proto::Changes& op) const;
+  void query(query_context& c, const proto::Txn& op) const;
+  void query(query_context& c, const proto::ListLeases& op) const;
+  void query(query_context& c, const proto::GetUsage& /*op*/) const { c.reply(usage()); }
+
+  void on_timer(commit_context& c, timer_key key);
+  void on_session_closed(commit_context& c, session_id session);
+  void on_cluster_restored(commit_context& c);
+
+  static used_keys keys_of(const proto::Put& op) { return {.written = {op.key()}}; }
+  static used_keys keys_of(const proto::Remove& op) { return {.written = {range_of(op)}}; }
+  static used_keys keys_of(const proto::Txn& op) { return keys_used_by(op); }
+  static used_keys keys_of(const proto::Scan& op) { return {.read = {range_of(op)}}; }
+  static used_keys keys_of(const proto::Changes& op) { return {.read = {range_of(op)}}; }
+  static used_keys keys_of(const proto::Grant& /*op*/) { return {}; }
+  static used_keys keys_of(const proto::Renew& /*op*/) { return {}; }
+  static used_keys keys_of(const proto::Revoke& /*op*/) { return {}; }
+  static used_keys keys_of(const proto::TimeToLive& /*op*/) { return {}; }
+
+  /// A cluster that lacks space accepts a transaction without puts as it is.
+  static std::optional<std::string> without_data(std::string_view operation);
+
+  auto state() { return std::tie(began_, limits_, keys_, leases_); }
+  void on_loaded();
+
+ private:
+  [[nodiscard]] plan plan_for(std::string_view tenant) const {
+    return {keys_, leases_, limits_, tenant};
+  }
+  /// Around all changes of one revision.
+  void begin(const commit_context& c);
+  void commit(commit_context& c);
+
+  void run(commit_context& c, const proto::Put& op, proto::PutResult& result);
+  void run(commit_context& c, const proto::Remove& op, proto::RemoveResult& result);
+  /// Takes the path that a plan has put into `result`.
+  using step_writer = absl::FunctionRef<void(const proto::Step&, proto::StepResult&)>;
+  void run(const proto::Txn& op, proto::TxnResult& result, step_writer write) const;
+  void remove(commit_context& c, const record& entry);
+  void extend(commit_context& c, std::int64_t lease_id);
+  void end_lease(commit_context& c, std::int64_t id);
+  void skip_to(commit_context& c, std::int64_t revision);
+
+  [[nodiscard]] proto::RangeResult read(const proto::Range& op) const;
+  /// Returns where to go on.
+  change_id collect(const proto::Changes& op, change_id from, proto::Changed& reply) const;
+  [[nodiscard]] bool is_other_than(std::uint64_t store) const {
+    return store != 0 && store != began_.value();
+  }
+  [[nodiscard]] proto::Leases describe(const std::vector<std::int64_t>& lease_ids) const;
+  [[nodiscard]] proto::Usage usage() const;
+
+  index_t began_;
+  limits limits_;
+  history keys_;
+  lease_table leases_;
+};
+
+}  // namespace atomix::resources::store

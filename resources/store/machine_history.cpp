@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/store/machine_history.hpp"
+
+#include "resources/store/requests.hpp"
+
+#include "raft/base/planted.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+namespace atomix::resources::store {
+
+void copy_entry(const record& from, proto::Entry& to, bool with_value) {
+  to.set_key(from.second.key);
+  to.set_create_revision(from.second.created);
+  to.set_mod_revision(from.first.first);
+  to.set_version(from.second.version);
+  to.set_lease(from.second.lease);
+  if (with_value) to.set_value(from.second.value);
+}
+
+const record* history::versions::at(std::int64_t revision) const {
+  if (all.empty()) return nullptr;
+  const auto is_visible = [revision](change_log::iterator each) {
+    return revision <= 0 || each->first.first <= revision;
+  };
+  const auto* const oldest = all.begin() + first;
+  const auto* const later =
+      is_visible(all.back()) ? all.end() : std::partition_point(oldest, all.end(), is_visible);
+  if (later == oldest) return nullptr;
+  const record& found = **std::prev(later);
+  return found.second.version == 0 ? nullptr : &found;
+}
+
+history::history(const history& other) : at_(other.at_), changes_(other.changes_) {
+  on_loaded();
+}
+
+void history::on_loaded() {
+  index_.clear();
+  for (auto each = changes_.begin(); each != changes_.end(); ++each)
+    index_[each->second.key].all.push_back(each);
+}
+
+absl::Status history::check_readable(std::int64_t revision) const {
+  if ((revision > 0 && revision < at_.compacted) || is_of_earlier_store(revision))
+    return compacted_at(oldest());
+  if (revision <= at_.revision) return absl::OkStatus();
+  return error_for(refusal::future_revision, absl::StrCat("The newest one is ", at_.revision, "."));
+}
+
+const record* history::find(const std::string& key, std::int64_t revision) const {
+  const auto found = index_.find(key);
+  return found == index_.end() ? nullptr : found->second.at(revision);
+}
+
+void history::scan(const key_range& range, std::int64_t revision, visitor visit) const {
+  for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
+    if (range.end() && each->first >= *range.end()) return;
+    if (!visit(each->first, each->second.at(revision))) return;
+  }
+}
+
+bool history::is_unchanged_since(const key_range& range, std::int64_t revision) const {
+  int left = 32;
+  for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
+    if (!range.contains(each->first)) break;
+    if (left-- == 0 || each->second.all.back()->first.first >= revision) return false;
+  }
+  return true;
+}
+
+const record* history::put(const proto::Put& request) {
+  versions& of_key = index_[request.key()];
+  const record* const before = of_key.at(0);
+  change next{request.key(), request.value(), request.lease(), 0, 1};
+  if (before != nullptr) {
+    if (request.ignore_value()) next.value = before->second.value;
+    if (request.ignore_lease()) next.lease = before->second.lease;
+    next.created = before->second.created;
+    next.version += before->second.version;
+  }
+  append(of_key, std::move(next));
+  return before;
+}
+
+void history::remove(const record& entry) {
+  append(index_.at(entry.second.key), {entry.second.key});
+}
+
+void history::append(versions& of_key, change next) {
+  if (open_changes_ == 0) ++at_.revision;
+  if (next.version == 1) next.created = at_.revision;
+  next.outdated_before = at_.outdated;
+  if (const record* const before = of_key.at(0)) {
+    at_.present_bytes -= before->second.bytes();
+    at_.outdated += before->second.bytes();
+    --at_.keys;
+  }
+  (next.version == 0 ? at_.outdated : at_.present_bytes) += next.bytes();
+  if (next.version != 0) ++at_.keys;
+  of_key.all.push_back(changes_.insert(
+      changes_.end(), std::pair{change_id{at_.revision, open_changes_++}, std::move(next)}));
+}
+
+void history::commit(std::uint64_t past_bytes_max) {
+  if (past_bytes() > past_bytes_max) {
+    const auto is_late_enough = [&](const record& each) {
+      return each.first.second == 0 && at_.outdated - each.second.outdated_before <= past_bytes_max;
+    };
+    const auto kept =
+        std::find_if(changes_.lower_bound({at_.compacted + 1, 0}), changes_.end(), is_late_enough);
+    compact(kept == changes_.end() ? at_.revision : kept->first.first);
+  }
+  sweep(2 * std::exchange(open_changes_, 0));
+}
+
+void history::compact(std::int64_t revision) {
+  const auto kept = changes_.lower_bound({revision, 0});
+  at_.freed = kept == changes_.end() ? at_.outdated : kept->second.outdated_before;
+  at_.compacted = revision;
+}
+
+// The changes at the compacted revision stay whole: a watch from there gets its deletions, and the
+// values before.
+void history::sweep(std::uint64_t count) {
+  if (!needs_sweep()) return;
+  const change_id end{at_.compacted + (planted(bug::deletion_lost_at_compaction) ? 1 : 0), 0};
+  auto next = changes_.lower_bound(at_.swept);
+  for (; count > 0 && next != changes_.end() && next->first < end; --count)
+    free_outdated_by(next++);
+  at_.swept = next == changes_.end() ? end : std::min(end, next->first);
+}
+
+void history::free_outdated_by(change_log::iterator later) {
+  if (later->second.version == 1) return;
+  const auto place = index_.find(later->second.key);
+  auto& [all, first] = place->second;
+  while (all.begin()[first] != later)
+    changes_.erase(all.begin()[first++]);
+  if (later->second.version == 0) changes_.erase(all.begin()[first++]);
+  if (2 * first < std::ssize(all)) return;
+  all.erase(all.begin(), all.begin() + std::exchange(first, 0));
+  if (all.capacity() > 4 * all.size()) all.shrink_to_fit();
+  if (all.empty()) index_.erase(place);
+}
+
+}  // namespace atomix::resources::store

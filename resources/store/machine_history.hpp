@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The keys of a store at all revisions that are not compacted: a log of immutable changes,
+/// and an index from each key to its changes.
+#pragma once
+
+#include "resources/machine/key_range.hpp"
+#include "resources/state/large_map.hpp"
+#include "resources/store/store.pb.h"
+
+#include <absl/container/btree_map.h>
+#include <absl/container/inlined_vector.h>
+#include <absl/functional/function_ref.h>
+#include <absl/status/status.h>
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace atomix::resources::store {
+
+/// What limits count for each entry, deletion and lease, besides key and value.
+inline constexpr std::uint64_t overhead_bytes = 192;
+
+/// A revision, and the position among its changes.
+using change_id = std::pair<std::int64_t, std::uint64_t>;
+
+/// A key's new entry, or its deletion. It holds the only copy of the value.
+struct change {
+  std::string key;
+  std::string value = {};
+  std::int64_t lease = 0;
+  std::int64_t created = 0;
+  std::int64_t version = 0;           ///< 0: a deletion
+  std::uint64_t outdated_before = 0;  ///< the bytes that all earlier changes have made history
+
+  [[nodiscard]] std::uint64_t bytes() const { return key.size() + value.size() + overhead_bytes; }
+  auto state() { return std::tie(key, value, lease, created, version, outdated_before); }
+};
+using change_log = large_map<change_id, change>;
+using record = change_log::value_type;
+
+void copy_entry(const record& from, proto::Entry& to, bool with_value = true);
+
+/// Records stay where they are until `sweep` frees them.
+class history {
+ public:
+  history() = default;
+  history(const history& other);
+  history(history&&) noexcept = default;
+  history& operator=(const history& other) { return *this = history{other}; }
+  history& operator=(history&&) noexcept = default;
+  ~history() = default;
+
+  /// It rises with the first change after `commit`.
+  [[nodiscard]] std::int64_t revision() const { return at_.revision; }
+  [[nodiscard]] std::int64_t compacted() const { return at_.compacted; }
+  [[nodiscard]] std::uint64_t keys() const { return at_.keys; }
+  [[nodiscard]] std::uint64_t present_bytes() const { return at_.present_bytes; }
+  /// Of what a compaction could free.
+  [[nodiscard]] std::uint64_t past_bytes() const { return at_.outdated - at_.freed; }
+  [[nodiscard]] const change_log& changes() const { return changes_; }
+
+  /// Here and below, a revision of 0 or less is the present one.
+  [[nodiscard]] absl::Status check_readable(std::int64_t revision) const;
+  /// Null if the key does not exist then.
+  [[nodiscard]] const record* find(const std::string& key, std::int64_t revision = 0) const;
+  /// Visits the keys of the range in order, until `visit` returns false. Keys that exist only at
+  /// other revisions come with null.
+  using visitor = absl::FunctionRef<bool(const std::string& key, const record* entry)>;
+  void scan(const key_range& range, std::int64_t revision, visitor visit) const;
+  /// True only if no key of the range has changed at `revision` or later. It looks at a few keys.
+  [[nodiscard]] bool is_unchanged_since(const key_range& range, std::int64_t revision) const;
+
+  /// Returns the key's entry before, or null. Requires: it has not changed since `commit`.
+  const record* put(const proto::Put& request);
+  void remove(const record& entry);
+  /// Ends a revision, and compacts until the past is within the limit.
+  void commit(std::uint64_t past_bytes_max);
+  /// Requires: `compacted() <= revision <= revision()`.
+  void compact(std::int64_t revision);
+  /// Does nothing unless `revision` is later.
+  void skip_to(std::int64_t revision) { at_.revision = std::max(at_.revision, revision); }
+  /// The same for an empty history. An earlier store may have used the revisions in between.
+  void begin_at(std::int64_t revision) { at_.revision = at_.first = revision; }
+  /// Such a revision counts as compacted. Revision 1 is the empty store, in any case.
+  [[nodiscard]] bool is_of_earlier_store(std::int64_t revision) const {
+    return revision > 1 && revision < at_.first;
+  }
+  [[nodiscard]] std::int64_t oldest() const { return std::max(at_.compacted, at_.first); }
+  /// Frees what so many compacted changes have outdated.
+  void sweep(std::uint64_t count);
+  [[nodiscard]] bool needs_sweep() const { return at_.swept.first < at_.compacted; }
+
+  auto state() { return std::tie(at_, changes_); }
+  void on_loaded();
+
+ private:
+  struct counters {
+    std::int64_t revision = 1;
+    std::int64_t compacted = 0;
+    std::int64_t first = 0;  // see `begin_at`
+    change_id swept;         // all changes before it
+    std::uint64_t keys = 0;
+    std::uint64_t present_bytes = 0;
+    std::uint64_t outdated = 0;  // bytes, by all changes
+    std::uint64_t freed = 0;     // bytes, by those below `compacted`
+
+    auto state() {
+      return std::tie(revision, compacted, first, swept, keys, present_bytes, outdated, freed);
+    }
+  };
+  // The changes of one key, oldest first.
+  struct versions {
+    absl::InlinedVector<change_log::iterator, 2> all;
+    std::ptrdiff_t first = 0;  // those before it are freed
+
+    [[nodiscard]] const record* at(std::int64_t revision) const;
+  };
+
+  void append(versions& of_key, change next);
+  void free_outdated_by(change_log::iterator later);
+
+  counters at_;
+  change_log changes_;
+  absl::btree_map<std::string, versions> index_;
+  std::uint64_t open_changes_ = 0;  // since `commit`
+};
+
+}  // namespace atomix::resources::store

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Reads a range of any size at one revision, slice by slice.
+#pragma once
+
+#include "resources/store/remote.hpp"
+
+namespace atomix::resources::store {
+
+struct range_request {
+  proto::Range range;
+  consistency level = consistency::atomic;
+  bool counts_all = true;  ///< else it stops at the limit, and `count` means nothing
+  /// Asked before each further slice, with the bytes read so far. An error ends the read.
+  std::function<absl::Status(std::uint64_t bytes)> may_go_on = nullptr;
+};
+
+struct range_answer {
+  proto::RangeResult result;  ///< its header has the present revision at the first slice
+  std::uint64_t store = 0;
+};
+
+/// A read of the present starts again, a few times, if a compaction overtakes it.
+void read_range(remote from, range_request request, receiver<range_answer> done);
+
+}  // namespace atomix::resources::store

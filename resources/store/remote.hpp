@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Calls to one store, for work that takes several of them.
+#pragma once
+
+#include "resources/handle/reply.hpp"
+#include "resources/handle/retry_when_full.hpp"
+#include "resources/store/operations.hpp"
+
+#include <functional>
+#include <memory>
+
+namespace atomix::resources::store {
+
+template <class T>
+using receiver = std::function<void(absl::StatusOr<T>)>;
+
+/// The call has failed with its session, or for lack of one. The next one waits for a new session.
+[[nodiscard]] inline bool is_outage(const absl::Status& error) {
+  return absl::IsAborted(error) || is_without_session(error);
+}
+
+/// Receivers run on the session's thread. It does not own the session, which would then end there.
+class remote {
+ public:
+  remote(const std::shared_ptr<invoker>& session, const std::string& name)
+      : session_(session), resource_{name, std::string{operations::type_name}} {}
+
+  /// A copy whose calls wait while the session has too many: for calls that no user can repeat.
+  [[nodiscard]] remote patient() const {
+    remote copy = *this;
+    copy.waits_for_room_ = true;
+    return copy;
+  }
+
+  template <class Reply, class Command, class Done>
+  void command(const Command& op, Done done) const {
+    call(encode_op<operations::commands>(op), std::nullopt, parsing<Reply>(std::move(done)));
+  }
+  template <class Reply, class Query, class Done>
+  void query(const Query& op, consistency level, Done done) const {
+    call(encode_op<operations::queries>(op), level, parsing<Reply>(std::move(done)));
+  }
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) const {
+    if (const auto by = session_.lock()) by->call_after(delay, then);
+  }
+  [[nodiscard]] const std::string& name() const { return resource_.name; }
+
+ private:
+  template <class Reply, class Done>
+  static completion parsing(Done done) {
+    return [done = std::move(done)](const absl::StatusOr<outcome>& reply) {
+      done(parse_reply<Reply>(reply));
+    };
+  }
+  /// Without a `level` it is a command.
+  void call(std::string operation, std::optional<consistency> level, completion done) const;
+
+  std::weak_ptr<invoker> session_;
+  resource_name resource_;
+  bool waits_for_room_ = false;
+};
+
+}  // namespace atomix::resources::store

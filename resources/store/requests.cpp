@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/store/requests.hpp"
+
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <vector>
+
+namespace atomix::resources::store {
+namespace {
+
+constexpr int list_size_max = 128;
+constexpr int nested_steps_max = 1'024;
+
+std::pair<absl::StatusCode, const char*> words_for(refusal why) {
+  using enum absl::StatusCode;
+  switch (why) {
+    case refusal::no_key:
+      return {kInvalidArgument, "A key must not be empty."};
+    case refusal::missing_key:
+      return {kInvalidArgument, "The key does not exist, so it has no value or lease to keep."};
+    case refusal::needless_value:
+      return {kInvalidArgument, "A put cannot both keep the value and set one."};
+    case refusal::needless_lease:
+      return {kInvalidArgument, "A put cannot both keep the lease and set one."};
+    case refusal::too_many_steps:
+      return {
+          kInvalidArgument, "A transaction has at most 128 conditions, and 128 steps in a branch."};
+    case refusal::duplicate_key:
+      return {kInvalidArgument, "One branch of a transaction must not change a key twice."};
+    case refusal::unknown_order:
+      return {kInvalidArgument, "The order of the range is unknown."};
+    case refusal::unknown_lease:
+      return {kNotFound, "The lease has ended, or was never granted by this store."};
+    case refusal::foreign_lease:
+      return {
+          kPermissionDenied,
+          "permission denied: the lease is another principal's, or was granted with rights for all "
+          "keys."};
+    case refusal::lease_exists:
+      return {kAlreadyExists, "A lease with this id exists already."};
+    case refusal::lease_too_long:
+      return {kOutOfRange, "A lease lasts for at most 9,000,000,000 seconds."};
+    case refusal::over_quota:
+      return {
+          kResourceExhausted,
+          "The store is full. Remove keys, or raise its quota (atomix store configure)."};
+    case refusal::too_many_keys:
+      return {kResourceExhausted, "Too many keys for one transaction or lease: split the work."};
+    case refusal::compacted:
+      return {kOutOfRange, "The revision has been compacted."};
+    case refusal::future_revision:
+      return {kOutOfRange, "The revision lies in the future."};
+    case refusal::deleted:
+      return {kNotFound, "The store was deleted."};
+  }
+  return {kUnknown, ""};
+}
+
+absl::Status refuse_if(bool is_wrong, refusal why) {
+  return is_wrong ? error_for(why) : absl::OkStatus();
+}
+
+// A nested transaction gets the room that is left.
+absl::Status validate_parts(const proto::Txn& txn, int room) {
+  room -= std::max({txn.compare_size(), txn.success_size(), txn.failure_size()});
+  absl::Status first = refuse_if(room < 0, refusal::too_many_steps);
+  for (const proto::Compare& condition : txn.compare())
+    first.Update(refuse_if(condition.key().empty(), refusal::no_key));
+  for (const auto* branch : {&txn.success(), &txn.failure()}) {
+    for (const proto::Step& step : *branch) {
+      if (step.has_request_range()) first.Update(validate(step.request_range()));
+      if (step.has_request_put()) first.Update(validate(step.request_put()));
+      if (step.has_request_delete_range()) first.Update(validate(step.request_delete_range()));
+      if (step.has_request_txn()) first.Update(validate_parts(step.request_txn(), room));
+      first.Update(
+          refuse_if(step.request_case() == proto::Step::REQUEST_NOT_SET, refusal::missing_key));
+    }
+  }
+  return first;
+}
+
+struct planned_write {
+  key_range keys;
+  bool is_put = false;
+
+  [[nodiscard]] bool collides_with(const planned_write& other) const {
+    return (is_put && other.keys.contains(keys.begin()))
+           || (other.is_put && keys.contains(other.keys.begin()));
+  }
+};
+
+// Appends the writes of both branches. False if two that can happen together collide.
+bool collect_writes(const proto::Txn& txn, std::vector<planned_write>& all) {
+  for (const auto* branch : {&txn.success(), &txn.failure()}) {
+    const auto first = std::ssize(all);
+    for (const proto::Step& step : *branch) {
+      const auto own = std::ssize(all);
+      if (step.has_request_put()) all.push_back({step.request_put().key(), true});
+      if (step.has_request_delete_range()) all.push_back({range_of(step.request_delete_range())});
+      if (step.has_request_txn() && !collect_writes(step.request_txn(), all)) return false;
+      const auto added = all.begin() + own;
+      const auto collide = std::mem_fn(&planned_write::collides_with);
+      if (std::find_first_of(all.begin() + first, added, added, all.end(), collide) != added)
+        return false;
+    }
+  }
+  return true;
+}
+
+}  // namespace
+
+absl::Status error_for(refusal why, const std::string& detail) {
+  const auto [code, text] = words_for(why);
+  return {code, absl::StrCat(text, detail.empty() ? "" : " ", detail)};
+}
+
+bool is_error_for(refusal why, const absl::Status& error) {
+  const auto [code, text] = words_for(why);
+  return error.code() == code && absl::StartsWith(error.message(), text);
+}
+
+absl::Status compacted_at(std::int64_t oldest) {
+  return error_for(refusal::compacted, absl::StrCat("The oldest one is ", oldest, "."));
+}
+
+absl::Status validate(const proto::Range& request) {
+  if (request.key().empty()) return error_for(refusal::no_key);
+  const bool is_known = proto::Range::Order_IsValid(request.sort_order())
+                        && proto::Range::Target_IsValid(request.sort_target());
+  return refuse_if(!is_known, refusal::unknown_order);
+}
+
+absl::Status validate(const proto::Put& request) {
+  if (request.key().empty()) return error_for(refusal::no_key);
+  if (request.ignore_value() && !request.value().empty()) return error_for(refusal::needless_value);
+  return refuse_if(request.ignore_lease() && request.lease() != 0, refusal::needless_lease);
+}
+
+absl::Status validate(const proto::Remove& request) {
+  return refuse_if(request.key().empty(), refusal::no_key);
+}
+
+absl::Status validate(const proto::Txn& request) {
+  int steps = 0;
+  for_each_step(request, [&steps](const proto::Step&) { ++steps; });
+  if (steps > nested_steps_max) return error_for(refusal::too_many_steps);
+  if (absl::Status parts = validate_parts(request, list_size_max); !parts.ok()) return parts;
+  std::vector<planned_write> writes;
+  return refuse_if(steps > 1 && !collect_writes(request, writes), refusal::duplicate_key);
+}
+
+bool may_write(const proto::Txn& txn) {
+  bool writes = false;
+  for_each_step(txn, [&writes](const proto::Step& step) {
+    writes = writes || step.has_request_put() || step.has_request_delete_range();
+  });
+  return writes;
+}
+
+used_keys keys_used_by(const proto::Txn& txn) {
+  used_keys used;
+  const auto add_conditions = [&used](const proto::Txn& of) {
+    for (const proto::Compare& condition : of.compare())
+      used.read.push_back(range_of(condition));
+  };
+  add_conditions(txn);
+  for_each_step(txn, [&](const proto::Step& step) {
+    add_conditions(step.request_txn());
+    if (step.has_request_range()) used.read.push_back(range_of(step.request_range()));
+    if (step.has_request_put()) used.written.emplace_back(step.request_put().key());
+    if (step.has_request_delete_range())
+      used.written.push_back(range_of(step.request_delete_range()));
+  });
+  return used;
+}
+
+}  // namespace atomix::resources::store

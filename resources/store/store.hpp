@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file `atomix::store<V>`: ordered keys with revisions, transactions, leases and watches.
+#pragma once
+
+#include "resources/store/store_base.hpp"
+#include "resources/store/store_mirror.hpp"
+
+namespace atomix {
+
+/// Keys are bytes, ordered as such. `V` needs a `codec`; handles with different types may share a
+/// store. Calls and transactions are strictly serializable. Thread-safe.
+///
+/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+template <class V = std::string>
+class store : public store_base {
+ public:
+  using entry = store_entry<V>;  ///< a key with its value
+  using event = store_event<V>;  ///< the change of one key
+  /// Gets the changes that one revision has made in the range, all at once.
+  using listener = std::function<void(const std::vector<event>&)>;
+  /// Makes a key's next value from its present one. Absent: the key does not exist.
+  using updater = std::function<std::optional<V>(const std::optional<V>&)>;
+
+  /// Sends nothing. The store is created by its first write.
+  store(const std::shared_ptr<invoker>& session, const std::string& name)
+      : store_base(session, name) {}
+
+  /// A copy whose queries ask for `level` unless the call says otherwise.
+  [[nodiscard]] store with(consistency level) const { return asking(*this, level); }
+
+  /// Absent if the key does not exist. Errors: as `range`.
+  [[nodiscard]] future<std::optional<entry>> get(
+      const std::string& key, const read_options& options = {}) const {
+    return resources::decoded<std::optional<entry>>(
+        read(key, options, false), detail::first_entry<V>);
+  }
+  /// The entries of a range of any size, at one revision.
+  /// Errors: out_of_range – the revision is compacted, or lies in the future; those of the codec.
+  [[nodiscard]] future<store_range<V>> range(
+      const key_range& keys, const read_options& options = {}) const {
+    if constexpr (std::is_same_v<V, std::string>) {
+      return read(keys, options, false);
+    } else {
+      return resources::decoded<store_range<V>>(read(keys, options, false), detail::typed_range<V>);
+    }
+  }
+
+  /// Writes a key, which then ends with `lease`, and with no earlier one. Returns the new revision.
+  /// Errors: not_found – the lease has ended; resource_exhausted – the store is full.
+  [[nodiscard]] future<store_revision> put(
+      const std::string& key, const V& value, lease_id lease = 0) const {
+    return put_bytes(key, codec<V>::encode(value), lease);
+  }
+
+  /// Begins a transaction: `txn().when(...).then().put(...).otherwise().get(...).commit()`.
+  [[nodiscard]] store_txn<V> txn() const {
+    return store_txn<V>{[self = *this](const detail::txn_request& request) {
+      return self.run(request);
+    }};
+  }
+
+  /// Replaces the value by what `change` makes of it, atomically, and returns that. The key keeps
+  /// its lease. `change` is called again whenever another write comes between. It runs on the
+  /// session's thread, and must not wait.
+  [[nodiscard]] future<std::optional<V>> update(const std::string& key, updater change) const {
+    const auto on_bytes = [change =
+                               std::move(change)](const bytes& stored) -> absl::StatusOr<bytes> {
+      const auto before = resources::decode_optional<V>(stored);
+      if (!before.ok()) return before.status();
+      return resources::encode_optional(change(*before));
+    };
+    const future<bytes> written = update_bytes(key, on_bytes);
+    const auto control = std::make_shared<resources::call_control>([written] { written.cancel(); });
+    return resources::decoded<std::optional<V>>(written, resources::decode_previous<V>)
+        .controlled_by(control);
+  }
+
+  /// Calls `callback` for each revision that changes the range, while the result lives.
+  [[nodiscard]] store_watch watch(
+      const key_range& keys, listener callback, const watch_options& options = {}) const {
+    const auto on_bytes = [callback = std::move(callback)](const std::vector<store_event<>>& raw) {
+      callback(detail::typed_events<V>(raw));
+    };
+    return watch_bytes(keys, on_bytes, options);
+  }
+  /// The changes of a range until now, with the entries before them. 0: from the oldest revision.
+  /// Errors: out_of_range – some of them are compacted.
+  [[nodiscard]] future<std::vector<event>> history(
+      const key_range& keys, store_revision from = 0) const {
+    return resources::decoded<std::vector<event>>(
+        history_bytes(keys, from), detail::typed_events<V>);
+  }
+  /// A local copy of a range that keeps itself up to date.
+  [[nodiscard]] store_mirror<V> mirror(const key_range& keys) const {
+    return {session(), name(), keys};
+  }
+};
+
+}  // namespace atomix

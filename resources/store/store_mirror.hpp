@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A local copy of a range of a store.
+#pragma once
+
+#include "resources/handle/invoker.hpp"
+#include "resources/store/store_entry.hpp"
+
+#include <memory>
+
+namespace atomix {
+
+/// The part of `store_mirror` that does not depend on the type of the values.
+class store_mirror_base {
+ public:
+  /// Ready when the range is loaded. It waits through outages.
+  /// Errors: permission_denied; failed_precondition – the client is closed.
+  [[nodiscard]] future<void> ready() const { return reached(1); }
+  /// Ready when the copy has all changes up to `revision`, such as that of a put. If the revision
+  /// changed no key of the range, this takes up to a second. Errors: as `ready`.
+  [[nodiscard]] future<void> reached(store_revision revision) const;
+
+ protected:
+  /// Begins to load `keys` from the store called `name`.
+  store_mirror_base(
+      std::shared_ptr<invoker> session, const std::string& name, const key_range& keys);
+  /// The entries with their bytes.
+  [[nodiscard]] absl::StatusOr<store_range<>> read(const std::optional<key_range>& keys) const;
+
+ private:
+  class copy;
+  std::shared_ptr<invoker> session_;
+  std::shared_ptr<copy> copy_;
+};
+
+template <class V>
+class store;
+
+/// Follows a range, and answers reads from memory. It always shows one revision, never half a
+/// transaction. During an outage it keeps its last state. After a compaction that it has missed,
+/// or a deletion of the store, it loads the range again. Thread-safe; copies share the data.
+template <class V = std::string>
+class store_mirror : public store_mirror_base {
+ public:
+  /// Errors: unavailable – it is not `ready` yet; out_of_range – the key is not in its range; the
+  /// errors of `ready`, also later; those of the codec.
+  [[nodiscard]] absl::StatusOr<std::optional<store_entry<V>>> get(const std::string& key) const {
+    const auto found = read(key);
+    if (!found.ok()) return found.status();
+    return detail::first_entry<V>(*found);
+  }
+  /// A part of its range, or all of it. Errors: as `get`.
+  [[nodiscard]] absl::StatusOr<store_range<V>> range(
+      const std::optional<key_range>& keys = {}) const {
+    const auto found = read(keys);
+    if (!found.ok()) return found.status();
+    return detail::typed_range<V>(*found);
+  }
+
+ private:
+  friend class store<V>;
+  store_mirror(
+      const std::shared_ptr<invoker>& session, const std::string& name, const key_range& keys)
+      : store_mirror_base(session, name, keys) {}
+};
+
+}  // namespace atomix

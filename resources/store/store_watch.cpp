@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// Watches and reads of the history: a cursor, and one query at a time.
+#include "resources/store/change_cursor.hpp"
+#include "resources/store/conversions.hpp"
+#include "resources/store/remote.hpp"
+#include "resources/store/requests.hpp"
+#include "resources/store/store_base.hpp"
+
+namespace atomix {
+namespace resources::store {
+namespace {
+
+using event_list = std::vector<store_event<>>;
+
+absl::Status error_in(const absl::StatusOr<proto::Changed>& answer) {
+  return answer.ok() && answer->compacted() != 0 ? compacted_at(answer->compacted())
+                                                 : answer.status();
+}
+
+proto::Changes changes_of(const key_range& keys, store_revision from, bool with_previous) {
+  auto start = request_for<proto::Changes>(keys);
+  start.set_from(from);
+  start.set_prev_kv(with_previous);
+  return start;
+}
+
+// The session's thread and that of the callbacks take turns. Others only call `end`.
+class running_watch : public std::enable_shared_from_this<running_watch> {
+ public:
+  struct listeners {
+    std::shared_ptr<callback_queue> queue;
+    std::function<void(const event_list&)> on_events;
+    std::function<void(store_revision)> on_progress;
+  };
+
+  running_watch(const remote& from, proto::Changes start, listeners to)
+      : from_(from.patient()), cursor_(std::move(start)), to_(std::move(to)) {}
+
+  [[nodiscard]] future<store_revision> ready() const { return ready_.get_future(); }
+  [[nodiscard]] future<void> ended() const { return ended_.get_future(); }
+  void end(const absl::Status& why) const {
+    ended_.set(why);
+    ready_.set(why);
+  }
+
+  void ask() {
+    if (ended().is_ready()) return;
+    const consistency level =
+        cursor_.next().waits() ? consistency::sequential : consistency::atomic;
+    from_.query<proto::Changed>(
+        cursor_.next(), level, [weak = weak_from_this()](absl::StatusOr<proto::Changed> answer) {
+          if (const auto self = weak.lock()) self->on_answer(answer);
+        });
+  }
+
+ private:
+  void on_answer(absl::StatusOr<proto::Changed>& answer) {
+    if (is_outage(answer.status())) return ask();
+    if (const absl::Status error = error_in(answer); !error.ok()) return end(error);
+    cursor_.wait_from_now_on();
+    undelivered_ = cursor_.advance(*answer);
+    ready_.set(answer->revision());
+    if (undelivered_.empty() && !to_.on_progress) return ask();
+    run_on(to_.queue, [self = shared_from_this()] { self->deliver(); });
+  }
+
+  void deliver() {
+    event_list events;
+    for (proto::Event& each : std::exchange(undelivered_, {})) {
+      if (!events.empty() && events.back().revision != each.kv().mod_revision())
+        tell(to_.on_events, std::exchange(events, {}));
+      events.push_back(take_event(each));
+    }
+    if (!events.empty()) tell(to_.on_events, events);
+    if (std::exchange(reported_, cursor_.through()) != cursor_.through())
+      tell(to_.on_progress, reported_);
+    ask();
+  }
+
+  template <class Listener, class News>
+  void tell(const Listener& listener, const News& news) const {
+    if (!listener || ended().is_ready()) return;
+    run_callback({"A listener", from_.name(), to_.queue.get()}, [&] { listener(news); });
+  }
+
+  const remote from_;
+  change_cursor cursor_;
+  const listeners to_;
+  const promise<store_revision> ready_{to_.queue};
+  const promise<void> ended_{to_.queue};
+  std::vector<proto::Event> undelivered_;
+  store_revision reported_ = 0;
+};
+
+struct history_read {
+  remote from;
+  change_cursor cursor;
+  promise<event_list> result;
+  event_list events = {};
+  std::optional<store_revision> until = {};  // the present at its start
+};
+
+void read_history(const std::shared_ptr<history_read>& read) {
+  read->from.query<proto::Changed>(
+      read->cursor.next(), consistency::atomic, [read](absl::StatusOr<proto::Changed> answer) {
+        if (const absl::Status error = error_in(answer); !error.ok())
+          return read->result.set(error);
+        if (!read->until) read->until = answer->revision();
+        for (proto::Event& each : read->cursor.advance(*answer))
+          read->events.push_back(take_event(each));
+        if (read->cursor.through() >= *read->until)
+          return read->result.set(std::move(read->events));
+        read_history(read);
+      });
+}
+
+}  // namespace
+}  // namespace resources::store
+
+store_watch store_base::watch_bytes(
+    const key_range& keys, raw_listener listener, const watch_options& options) const {
+  using resources::store::running_watch;
+  const auto start = resources::store::changes_of(keys, options.from, options.with_previous);
+  const auto running = std::make_shared<running_watch>(
+      resources::store::remote{session(), name()},
+      start,
+      running_watch::listeners{callbacks(), std::move(listener), options.on_progress});
+  store_watch made;
+  made.session_ = session();
+  made.ready_ = running->ready();
+  made.ended_ = running->ended();
+  made.running_ = listening{[running] {
+    running->end(absl::CancelledError("The watch was cancelled."));
+  }};
+  if (start.key().empty()) running->end(error_for(resources::store::refusal::no_key));
+  if (options.from < 0) running->end(negative_revision());
+  running->ask();
+  return made;
+}
+
+future<std::vector<store_event<>>> store_base::history_bytes(
+    const key_range& keys, store_revision from) const {
+  using resources::store::history_read;
+  if (from < 0) return ready_future<std::vector<store_event<>>>(negative_revision());
+  const promise<std::vector<store_event<>>> result{callbacks()};
+  const resources::store::change_cursor start{
+      resources::store::changes_of(keys, from == 0 ? -1 : from, true)};
+  read_history(std::make_shared<history_read>(history_read{{session(), name()}, start, result}));
+  return result.get_future();
+}
+
+}  // namespace atomix
