@@ -17,6 +17,30 @@ target_link_libraries(
   PRIVATE atomix_options)
 atomix_compile_as(atomix_command_line program)
 
+# etcd's API, for both programs. It is no part of the installed libraries.
+get_property(installed GLOBAL PROPERTY ATOMIX_LIBRARIES)
+atomix_protos(atomix_etcd_protos etcd/etcd.proto)
+set_property(GLOBAL PROPERTY ATOMIX_LIBRARIES ${installed})
+target_link_libraries(atomix_etcd_protos PUBLIC atomix_resources_protos)
+atomix_find_sources(of_etcd etcd/*.cpp)
+add_library(atomix_etcd STATIC ${of_etcd})
+target_include_directories(atomix_etcd PUBLIC "${PROJECT_SOURCE_DIR}")
+target_compile_definitions(atomix_etcd PRIVATE ATOMIX_COMMON)
+target_link_libraries(
+  atomix_etcd PUBLIC atomix_etcd_protos absl::statusor absl::str_format
+  PRIVATE atomix_options atomix_net_protos atomix::asio atomix::caf nlohmann_json::nlohmann_json PkgConfig::ATOMIX_HTTP2
+          ${ATOMIX_HTTP_PARSER})
+include(CheckCXXSymbolExists)
+set(CMAKE_REQUIRED_LIBRARIES PkgConfig::ATOMIX_HTTP2)
+check_cxx_symbol_exists(nghttp2_option_set_stream_reset_rate_limit nghttp2/nghttp2.h ATOMIX_HAS_RESET_LIMIT)
+unset(CMAKE_REQUIRED_LIBRARIES)
+if(ATOMIX_HAS_RESET_LIMIT)
+  target_compile_definitions(atomix_etcd PRIVATE ATOMIX_HAS_RESET_LIMIT)
+endif()
+# Tests link the logic without these.
+set_source_files_properties(etcd/connection.cpp etcd/listener.cpp etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+atomix_compile_as(atomix_etcd library)
+
 # Servers and calls, for both programs: each links them with its own kind of the libraries.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS admin/page.html)
 file(READ admin/page.html admin_page)
@@ -54,13 +78,14 @@ endif()
 add_executable(${program} ${atomix_commands})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME atomix)
 target_link_libraries(
-  ${program} PRIVATE atomix_serving atomix_command_line atomix_local_cluster atomix_actors atomix_options Threads::Threads)
+  ${program} PRIVATE atomix_serving atomix_etcd atomix_command_line atomix_local_cluster atomix_actors atomix_options
+                     PkgConfig::ATOMIX_HTTP Threads::Threads)
 
 # The simulator: the same libraries, built with fault points and planted bugs.
 # It runs real servers too, of either kind.
 file(GLOB simulator_commands CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" sim/*.cpp)
 add_executable(atomix-sim simulator_main.cpp ${simulator_commands})
-target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_command_line atomix_checker atomix_real atomix_options atomix::asio
+target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_etcd atomix_command_line atomix_checker atomix_real atomix_options atomix::asio
                                          Threads::Threads)
 atomix_compile_as(${program} program)
 atomix_compile_as(atomix-sim program)

@@ -1,12 +1,19 @@
 # The program with real processes on loopback. Each file is one theme.
 foreach(theme backups verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
-              tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds)
+              tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(
     tools.${theme} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON
                               ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()
 set_tests_properties(tools.mistakes PROPERTIES TIMEOUT 240)
+
+# etcd's API, with Debian's Python: it has the client library.
+foreach(theme etcd etcd_answers etcd_patroni)
+  add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
+  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 RUN_SERIAL ON
+                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+endforeach()
 
 # Real servers under faults, about a minute.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

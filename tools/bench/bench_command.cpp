@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix bench write|read|mixed|type|snapshot|embedded|failover`
+// `atomix bench write|read|mixed|type|store|snapshot|embedded|failover`
 #include "actors/config/quantities.hpp"
 #include "sim/real/local_cluster.hpp"
 
@@ -10,6 +10,7 @@
 #include "tools/bench/embedded.hpp"
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
+#include "tools/bench/store_load.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/members.hpp"
@@ -23,6 +24,7 @@ using std::chrono::milliseconds;
 
 struct arguments : call_arguments {
   load_options load;
+  std::optional<store_load_options> store;
   std::uint64_t value_bytes = 256;
   sim::real::local_cluster_options local;
   std::vector<std::string> server_flags;
@@ -82,6 +84,27 @@ void print_one(output_format format, const record& line) {
   print_table(format, keys_of(line), {line});
 }
 
+std::uint64_t newest_term(const arguments& a) {
+  std::uint64_t term = 0;
+  for (const auto& [address, status] : ask_members(a.servers, milliseconds{5'000}, a.tls))
+    if (status.ok()) term = std::max(term, status->term);
+  return term;
+}
+
+int run_store(const std::vector<client>& writers, const arguments& a) {
+  const absl::StatusOr<client> other = open_client(a);
+  if (!other.ok()) return fail(other.status());
+  std::uint64_t term = newest_term(a);
+  const auto report = [&](const char* name, const load_result& result) {
+    record line = report_of(name, a, result);
+    const std::uint64_t before = std::exchange(term, newest_term(a));
+    line.push_back({"elections", term - before});
+    print_one(a.output, line);
+  };
+  const absl::Status done = measure_store(writers, *other, a.load, *a.store, report);
+  return done.ok() ? exit_ok : fail(done);
+}
+
 int run_with_servers(const std::string& op, arguments& a) {
   std::vector<client> clients;
   clients.reserve(a.load.clients);
@@ -91,6 +114,7 @@ int run_with_servers(const std::string& op, arguments& a) {
     if (!opened.ok()) return fail(opened.status());
     clients.push_back(*std::move(opened));
   }
+  if (a.store) return run_store(clients, a);
   const absl::StatusOr<load_result> result = run_load(clients, a.load);
   if (!result.ok()) return fail(result.status());
   if (a.load.in_snapshot) {
@@ -191,7 +215,6 @@ CLI::App& add_load(
     const char* what,
     const std::shared_ptr<arguments>& a) {
   a->local.members = 0;
-  a->callback_threads = false;  // its callbacks only count, and call again
   CLI::App* command = noun.add_subcommand(op, what);
   add_connect(*command, *a);
   add_local(*command, *a);
@@ -208,6 +231,10 @@ CLI::App& add_load(
           "--outstanding", a->load.outstanding, "Operations in flight, in all, 1 to 100000")
       ->capture_default_str()
       ->check(in_range(1, 100'000));
+  command->add_flag(
+      "!--no-callback-threads",
+      a->callback_threads,
+      "Run callbacks on the sessions' threads, which is not the default of clients");
   add_size(*command, "--size", a->value_bytes, "Size of a value");
   command->add_option("--keys", a->load.keys, "Different keys, 1 to 100000000")
       ->capture_default_str()
@@ -262,6 +289,23 @@ void add_type(CLI::App& noun, int& exit_code) {
   });
 }
 
+void add_store(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<arguments>();
+  store_load_options& options = a->store.emplace();
+  CLI::App& command = add_load(
+      noun,
+      exit_code,
+      "store",
+      "Write to a map, then to a store: alone, beside watchers, and beside long lists",
+      a);
+  command.add_option("--watchers", options.watchers, "Of other keys, at most 30000")
+      ->capture_default_str()
+      ->check(in_range(0, 30'000));
+  command.add_option("--listed", options.listed_keys, "Keys in each list, at most 5000000")
+      ->capture_default_str()
+      ->check(in_range(0, 5'000'000));
+}
+
 void add_embedded(CLI::App& noun, int& exit_code) {
   const auto a = std::make_shared<arguments>();
   CLI::App& command = *noun.add_subcommand(
@@ -281,6 +325,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_load_of(noun, exit_code, "read", "Read entries of a map, linearizably", load_kind::read);
   add_load_of(noun, exit_code, "mixed", "Half writes, half reads", load_kind::mixed);
   add_type(noun, exit_code);
+  add_store(noun, exit_code);
   add_snapshot(noun, exit_code);
   add_embedded(noun, exit_code);
   const auto a = std::make_shared<arguments>();

@@ -89,6 +89,9 @@ class verb_list {
  public:
   /// Adds the command `type` to `app`. The verb that runs sets `exit_code`.
   verb_list(CLI::App& app, int& exit_code, const char* type, const char* description);
+  /// Adds a group of verbs: `atomix TYPE GROUP VERB NAME ...`.
+  verb_list(const verb_list& parent, const char* group, const char* description)
+      : verb_list(parent.noun_, parent.exit_code_, group, description) {}
 
  protected:
   void add_verb(

@@ -94,6 +94,31 @@ void add_monitoring(CLI::App& command, server_settings& a) {
       "Log requests that take longer, with where the time went; 0: none");
 }
 
+void add_member_tls(CLI::App& command, tls_options& tls) {
+  add_tls(command, tls);
+  command
+      .add_option(
+          "--tls-shared-name",
+          tls.shared_name,
+          "A certificate with this name is good for any member: one certificate for all")
+      ->type_name("NAME");
+}
+
+void add_etcd(CLI::App& command, server_settings& a) {
+  command
+      .add_option(
+          "--etcd-listen",
+          a.etcd_listen,
+          "Serve etcd's v3 API, by gRPC and JSON; a port alone means loopback")
+      ->type_name("HOST:PORT");
+  command
+      .add_option(
+          "--etcd-advertise",
+          a.etcd_advertise,
+          "Where etcd's clients reach this member, if not at --etcd-listen")
+      ->type_name("URL");
+}
+
 }  // namespace
 
 std::string bare_name(const CLI::Option& option) {
@@ -159,15 +184,10 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   add_size(command, "--segment-size", a.options.segment_bytes, "Size of a segment of the log");
   command.add_flag(
       "--no-sync", a.no_sync, "Do not wait for the disk: a power cut loses acknowledged writes");
-  add_tls(command, a.options.tls);
-  command
-      .add_option(
-          "--tls-shared-name",
-          a.options.tls.shared_name,
-          "A certificate with this name is good for any member: one certificate for all")
-      ->type_name("NAME");
+  add_member_tls(command, a.options.tls);
   add_kind_and_storage(command, a.options);
   add_monitoring(command, a);
+  add_etcd(command, a);
   command.add_option("--config", a.config, "TOML or INI file with these options, without dashes")
       ->type_name("FILE")
       ->envname("ATOMIX_CONFIG");

@@ -19,6 +19,7 @@
 
 #include "tools/admin/admin_server.hpp"
 #include "tools/cli/output.hpp"
+#include "tools/etcd/port.hpp"
 #include "tools/os/open_files.hpp"
 #include "tools/os/stop_signals.hpp"
 #include "tools/server/service_notices.hpp"
@@ -65,7 +66,10 @@ struct server_log {
 };
 
 absl::Status serve_until_stopped(
-    replica& member, const stop_signals& signals, const server_log& log) {
+    replica& member,
+    std::unique_ptr<etcd::port> etcd_port,
+    const stop_signals& signals,
+    const server_log& log) {
   const bell news;
   std::atomic<bool> ended{false};
   absl::Status why;
@@ -80,6 +84,7 @@ absl::Status serve_until_stopped(
       log("info", "stopping; a second signal ends the process at once");
       log.tell_manager("STOPPING=1\nSTATUS=Stopping");
       stop_signals::let_next_one_kill();
+      etcd_port.reset();  // its last calls may need this member
       member.stop();
       break;
     }
@@ -112,10 +117,18 @@ int run_server(const server_settings& settings) {
     if (!url.ok()) return log.fatal(url.status());
     log("info", "health checks, metrics and the web page are at " + *url);
   }
+  absl::StatusOr<std::unique_ptr<etcd::port>> etcd_port = nullptr;
+  if (!settings.etcd_listen.empty() || !settings.etcd_advertise.empty())
+    etcd_port = etcd::port::open(options, settings.etcd_listen, settings.etcd_advertise);
+  if (!etcd_port.ok()) return log.fatal(etcd_port.status());
   log.tell_manager("STATUS=Reading the log");
   member = replica::start(options);
   if (!member.ok()) return log.fatal(member.status());
   admin.watch(*member);
+  if (*etcd_port != nullptr) {
+    (*etcd_port)->serve(member->servers());
+    log("info", "etcd's API is at " + (*etcd_port)->url());
+  }
   log("info",
       absl::StrFormat(
           "member %s of cluster '%s' listens at %s, data in %s",
@@ -125,7 +138,8 @@ int run_server(const server_settings& settings) {
           options.directory.empty() ? "memory" : options.directory));
   // Ready does not need a leader: at boot there is none until a majority of the machines is up.
   log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));
-  if (const absl::Status why = serve_until_stopped(*member, signals, log); !why.ok())
+  if (const absl::Status why = serve_until_stopped(*member, *std::move(etcd_port), signals, log);
+      !why.ok())
     return log.fatal(why);
   log("info", "stopped");
   return exit_ok;

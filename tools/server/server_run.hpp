@@ -15,6 +15,8 @@ struct server_settings {
   replica_options options;
   std::string admin;  ///< where to serve HTTP; empty: nowhere
   log_format logs = log_format::text;
+  std::string etcd_listen;  ///< where to serve etcd's API; empty: nowhere
+  std::string etcd_advertise;
 };
 
 /// Runs until SIGTERM or SIGINT (then stops in order; a second one ends the process at once) or

@@ -14,13 +14,14 @@ atomix_test(
   SOURCES actor_test.cpp
           bank_test.cpp
           bug_test.cpp
+          etcd_test.cpp
           machine_test.cpp
           options_test.cpp
           process_test.cpp
           property_test.cpp
           task_test.cpp
           upgrade_test.cpp
-  DEPENDS atomix_testing atomix::caf example_bank_protos
+  DEPENDS atomix_etcd atomix_testing atomix::caf example_bank_protos
   TIMEOUT 300
   LABELS sim)
 # As users include: <atomix/machine.hpp>.

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Patroni keeps its primary while our leader is killed, and fails over when that primary dies."""
+
+import glob
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from cluster import Process, free_ports, until
+from etcd_cluster import EtcdCluster, Gateway
+
+POSTGRES = max(glob.glob("/usr/lib/postgresql/*/bin"))
+AS_USER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.getuid() == 0 else []
+LEASE_SECONDS = 20
+
+
+class Database:
+    def __init__(self, test, name, hosts):
+        self.folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
+        if AS_USER:
+            shutil.chown(self.folder, "postgres")
+        ports = free_ports(2)
+        rest, sql = ({"listen": f"127.0.0.1:{port}", "connect_address": f"127.0.0.1:{port}"} for port in ports)
+        (self.folder / "settings.yml").write_text(json.dumps({
+            "scope": "test", "name": name, "etcd3": {"hosts": hosts}, "restapi": rest, "watchdog": {"mode": "off"},
+            "bootstrap": {"dcs": {"ttl": LEASE_SECONDS, "loop_wait": 1, "retry_timeout": 9}, "initdb": ["no-sync", {"auth": "trust"}]},
+            "postgresql": {**sql, "data_dir": f"{self.folder}/data", "bin_dir": POSTGRES, "pgpass": f"{self.folder}/pgpass",
+                           "authentication": {"superuser": {"username": "postgres"}, "replication": {"username": "replicator"}},
+                           "basebackup": ["no-sync", {"checkpoint": "fast"}],
+                           "parameters": {"unix_socket_directories": str(self.folder), "fsync": "off", "shared_buffers": "16MB"}}}))
+        self.patroni = Process(*AS_USER, "env", "-C", self.folder, f"HOME={self.folder}", "LC_ALL=C.UTF-8", "patroni", "settings.yml")
+        self.rest = Gateway(test.addCleanup, ports[0]).connection
+        test.addCleanup(self.crash)
+
+    def is_a(self, role):
+        try:
+            self.rest.request("GET", "/" + role)
+            return self.rest.getresponse().status == 200
+        except OSError:
+            return False
+        finally:
+            self.rest.close()
+
+    def crash(self):
+        self.patroni.process.kill()
+        subprocess.run([*AS_USER, f"{POSTGRES}/pg_ctl", "stop", "-m", "immediate", "-D", "data"], cwd=self.folder, capture_output=True, check=False)
+        self.patroni.end()
+
+
+class Patroni(unittest.TestCase):
+    def test_failures_of_our_leader_and_of_the_primary(self):
+        cluster = EtcdCluster(self.addCleanup)
+        first = Database(self, "first", cluster.hosts)
+        until(lambda: first.is_a("primary"), "a primary", 90)
+        second = Database(self, "second", cluster.hosts)
+        until(lambda: second.is_a("replica"), "a replica", 90)
+        holder = cluster.call("store", "get", "etcd", "/service/test/leader", "-o", "json").stdout
+        self.assertIn('"first"', holder)
+
+        cluster.kill(cluster.leader())
+        lease_is_over = time.monotonic() + LEASE_SECONDS + 1
+        while time.monotonic() < lease_is_over:
+            first.patroni.line_with("the leader with the lock")
+        self.assertEqual(cluster.call("store", "get", "etcd", "/service/test/leader", "-o", "json").stdout, holder)
+        self.assertNotIn("demot", str(first.patroni.seen).lower())
+
+        first.crash()
+        until(lambda: second.is_a("primary"), "the replica takes over", 90)
+
+
+if __name__ == "__main__":
+    unittest.main()

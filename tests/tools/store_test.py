@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The store on real processes: watches and leases through failures, restores, imports, and rules by key."""
+
+import json
+import signal
+import unittest
+from pathlib import Path
+
+from cluster import PROGRAM, Cluster, Process, call, free_ports, until
+from secure_cluster import SecureCluster
+
+
+class Store(unittest.TestCase):
+    def start(self, members=1):
+        self.cluster = self.enterContext(Cluster(members))
+        self.folder = Path(self.cluster.directory)
+
+    def ok(self, *command, **options):
+        done = self.cluster.call("store", *command, **options)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout.strip()
+
+    def test_a_watch_has_no_gap_through_a_new_leader_and_an_expired_session(self):
+        self.start(3)
+        watch = self.enterContext(self.cluster.process("store", "watch", "s", "k/", "--prefix", "--count", "5"))
+        watch.line_with("watching")
+        self.ok("put", "s", "k/1", "a")
+        self.ok("put", "s", "k/2", "b", "--lease", self.ok("lease", "grant", "s", "--ttl", "8s"))
+        self.cluster.kill(self.cluster.leader())
+        self.ok("put", "s", "k/3", "c")
+        watch.line_with("k/3")
+        watch.signal(signal.SIGSTOP)
+        until(lambda: self.cluster.call("store", "get", "s", "k/2").returncode == 1, "the lease ends, after the session")
+        self.ok("put", "s", "other", "d")
+        self.ok("remove", "s", "k/1")
+        watch.signal(signal.SIGCONT)
+        watch.line_with("removed  k/1")
+        self.assertEqual([line.split()[0] for line in watch.seen if "k/" in line], ["2", "3", "4", "5", "7"])
+        self.assertEqual(watch.wait(), 0)
+
+    def test_a_restore_repeats_no_revision(self):
+        self.start()
+        self.ok("put", "s", "k", "saved")
+        self.assertEqual(self.cluster.call("snapshot", "save", self.folder / "backup").returncode, 0)
+        lost = {name: int(self.ok("put", name, "k", "lost")) for name in ("s", "later")}
+        self.cluster.servers = f"127.0.0.1:{free_ports(1)[0]}"
+        member = ("--id", "r", "--address", self.cluster.servers, "--data", self.folder / "restored")
+        self.assertEqual(call("snapshot", "restore", self.folder / "backup", *member).returncode, 0)
+        self.enterContext(Process(PROGRAM, "server", *member))
+        self.assertEqual(self.ok("get", "s", "k"), "saved")
+        self.assertIn("compacted", self.cluster.call("store", "watch", "s", "--from", lost["s"] + 1).stderr)
+        for name, revision in lost.items():
+            self.assertGreater(int(self.ok("put", name, "k", "new")), revision)
+            self.assertIn("compacted", self.cluster.call("store", "watch", name, "--from", revision + 1).stderr)
+        self.ok("compact", "s", "--all")
+        self.assertEqual(json.loads(self.ok("status", "s", "-o", "json"))["history_bytes"], 0)
+
+    def test_import_takes_files_as_editors_save_them_and_export_loses_no_byte(self):
+        self.start()
+        lines = '{"key": "é", "value": "a\\nb"}\r\n\r\n{"key_base64": "/wA=", "value_base64": "gA=="}'
+        for encoding in ("utf-8-sig", "utf-16"):
+            (self.folder / "in").write_bytes(lines.encode(encoding))
+            self.assertEqual(self.ok("import", encoding, self.folder / "in"), "2")
+        exported = self.ok("export", "utf-16")
+        self.assertEqual(json.loads(exported.splitlines()[1])["key_base64"], "/wA=")
+        self.ok("import", "copy", input=exported)
+        self.assertEqual(self.ok("export", "copy"), exported)
+
+    def test_wrong_input_changes_nothing(self):
+        self.start()
+        done = self.cluster.call("store", "import", "s", input='{"key": "a", "value": ""}\n{"key": "b", "value": 1}')
+        self.assertEqual((done.returncode, "line 2" in done.stderr), (2, True))
+        for when in ('"if": []', '"when": [], "when": []', '"when": [{"key": "a"}]', '"when": [{"key": "a", "version": 0, "lease": 1}]', '"when": ['):
+            self.assertEqual(self.cluster.call("store", "txn", "s", f'{{{when}, "then": [{{"put": "a", "value": ""}}]}}').returncode, 2, when)
+        self.assertEqual(self.ok("export", "s"), "")
+
+    def test_more_keys_than_a_transaction_takes_are_removed_in_parts(self):
+        self.start()
+        self.ok("import", "s", input="\n".join(f'{{"key": "k{i}", "value": ""}}' for i in range(100_001)))
+        self.assertIn("--in-parts", self.cluster.call("store", "remove", "s", "k", "--prefix").stderr)
+        self.assertEqual(len(set(self.ok("list", "s", "--keys-only", "--no-header").split())), 100_001)
+        self.assertEqual(self.ok("remove", "s", "k", "--prefix", "--in-parts"), "100001")
+
+    def test_rules_by_key(self):
+        self.cluster = SecureCluster(self.addCleanup, 1)
+        self.cluster.call("access", "allow", "root", "own", "")
+        self.cluster.call("access", "allow", "bob", "write", "s:bob/")
+        self.ok("put", "s", "bob/1", "", "--lease", self.ok("lease", "grant", "s", "--ttl", "1h", by="bob"), by="bob")
+        foreign = self.ok("lease", "grant", "s", "--ttl", "1h")
+        for command in (("list", "s"), ("get", "s", "bob"), ("compact", "s", "2"), ("lease", "revoke", "s", foreign), ("delete", "s")):
+            self.assertIn("permission denied", self.cluster.call("store", *command, by="bob").stderr, command)
+        watch = self.cluster.process("store", "watch", "s", "bob/", "--prefix", "--from", "1", by="bob")
+        watch.line_with("bob/1")
+        self.cluster.call("access", "revoke", "bob", "s:bob/")
+        watch.line_with("permission denied")
+
+
+if __name__ == "__main__":
+    unittest.main()

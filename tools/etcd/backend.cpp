@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+// FNV-1a.
+std::uint64_t id_of(const std::string& name) {
+  std::uint64_t hash = 0xcbf29ce484222325;
+  for (const char each : name)
+    hash = (hash ^ static_cast<unsigned char>(each)) * 0x100000001b3;
+  return name.empty() ? 0 : hash;
+}
+
+const remote& backend::store(traffic kind, const std::optional<std::string>& principal) {
+  const std::pair key{kind, principal};
+  if (const auto known = stores_.find(key); known != stores_.end()) return known->second.second;
+  const std::shared_ptr<invoker> session = cluster_.session(kind, principal);
+  const remote made{session, store_name};
+  const bool is_for_streams = kind == traffic::watches || kind == traffic::renewals;
+  return stores_.try_emplace(key, session, is_for_streams ? made.patient() : made)
+      .first->second.second;
+}
+
+void backend::fill(kv::Header& header, std::int64_t revision) {
+  reported_ = std::max(reported_, revision);
+  header.set_cluster_id(cluster_id_);
+  header.set_member_id(member_id_);
+  header.set_revision(revision);
+  header.set_raft_term(cluster_.leader().term);
+}
+
+}  // namespace atomix::tools::etcd

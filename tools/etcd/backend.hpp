@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file How the services reach the cluster: as its client, on behalf of their callers.
+#pragma once
+
+#include "actors/base/cluster_view.hpp"
+
+#include "resources/store/remote.hpp"
+
+#include <map>
+
+#include "tools/etcd/call.hpp"
+#include "tools/etcd/errors.hpp"
+#include "tools/etcd/etcd.pb.h"
+
+namespace atomix::tools::etcd {
+
+namespace kv = resources::store::proto;
+using resources::store::remote;
+
+/// Each has a session of its own. In one session, a read would wait for the writes of other
+/// callers.
+enum class traffic : std::uint8_t { writes, renewals, reads, watches };
+
+/// All its functions, and the completions of its sessions, run on the thread of the services.
+struct cluster_access {
+  /// A session whose calls have the rights of that principal; without one, those of this member.
+  std::function<std::shared_ptr<invoker>(traffic, const std::optional<std::string>& principal)>
+      session;
+  std::function<cluster_leader()> leader;
+  std::function<std::vector<cluster_member>()> members;
+  /// Dropping the result cancels it.
+  std::function<std::shared_ptr<void>(
+      const std::string& to,
+      const std::string& principal,
+      std::function<void(const absl::Status&)> done)>
+      transfer_leadership;
+};
+
+struct member_identity {
+  std::string cluster;
+  std::string name;
+  std::string url;  ///< where clients reach it
+  std::uint64_t election_timeout_ms = 400;
+  std::string address = {};  ///< that it tells the other members, if it was given one
+};
+
+inline constexpr const char* store_name = "etcd";
+
+/// etcd has numbers where we have names. 0 for an empty one.
+[[nodiscard]] std::uint64_t id_of(const std::string& name);
+
+class backend {
+ public:
+  backend(cluster_access cluster, member_identity self)
+      : cluster_(std::move(cluster)), self_(std::move(self)) {}
+
+  [[nodiscard]] const cluster_access& cluster() const { return cluster_; }
+  [[nodiscard]] const member_identity& self() const { return self_; }
+  /// Without a principal, with the rights of this member.
+  [[nodiscard]] const remote& store(traffic kind, const std::optional<std::string>& principal = {});
+
+  /// Completes the header of a response, and sends it.
+  template <class Response>
+  void respond(call& to, Response& response, std::int64_t revision) {
+    fill(*response.mutable_header(), revision);
+    to.send(response);
+  }
+  /// The highest revision that a response of this member has shown.
+  [[nodiscard]] std::int64_t reported() const { return reported_; }
+  /// The store was deleted, and counts from the start.
+  void forget_revisions() { reported_ = 0; }
+
+ private:
+  void fill(kv::Header& header, std::int64_t revision);
+
+  const cluster_access cluster_;
+  const member_identity self_;
+  const std::uint64_t cluster_id_ = id_of(self_.cluster);
+  const std::uint64_t member_id_ = id_of(self_.name);
+  std::map<
+      std::pair<traffic, std::optional<std::string>>,
+      std::pair<std::shared_ptr<invoker>, remote>>
+      stores_;
+  std::int64_t reported_ = 0;
+};
+
+/// A receiver that gives a reply to `use`, or its error to the client. It does nothing if the call
+/// is gone, so `use` may refer to all that outlives the call.
+template <class Use>
+[[nodiscard]] auto while_open(call& c, Use use) {
+  return [weak = c.weak_from_this(), use = std::move(use)](auto reply) {
+    const auto open = weak.lock();
+    if (open == nullptr || open->end()) return;
+    reply.ok() ? use(*reply) : open->finish(translate(reply.status()));
+  };
+}
+
+}  // namespace atomix::tools::etcd

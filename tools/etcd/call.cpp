@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/call.hpp"
+
+#include <charconv>
+#include <limits>
+
+#include "tools/etcd/errors.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
+constexpr std::uint64_t request_ms_max = 30'000;
+constexpr std::uint64_t answer_ms_max = 7'000;
+constexpr std::size_t unread_bytes_max = 1U << 20U;
+constexpr std::ptrdiff_t response_overhead_bytes = 64;
+
+// Up to eight digits, and a unit.
+std::optional<std::uint64_t> parse_timeout_ms(std::string_view text) {
+  constexpr std::pair<std::uint64_t, std::uint64_t> ms_per_unit[] = {
+      {3'600'000, 1}, {60'000, 1}, {1'000, 1}, {1, 1}, {1, 1'000}, {1, 1'000'000}};
+  std::uint32_t number = 0;
+  const std::size_t unit =
+      text.empty() ? std::string_view::npos : std::string_view{"HMSmun"}.find(text.back());
+  if (unit == std::string_view::npos
+      || std::from_chars(text.data(), &text.back(), number).ec != std::errc{})
+    return std::nullopt;
+  return number * ms_per_unit[unit].first / ms_per_unit[unit].second;
+}
+
+}  // namespace
+
+void request_head::add_header(std::string_view name, std::string_view value) {
+  constexpr std::size_t text_bytes_max = 200;
+  if (name == ":method") method = value.substr(0, text_bytes_max);
+  if (name == ":path") path = value.substr(0, std::min(value.find('?'), text_bytes_max));
+  if (name == "content-type" && value.starts_with("application/grpc")) body = encoding::grpc;
+  if (name == "hasleader" || name == "grpc-metadata-hasleader") requires_leader = value == "true";
+  if (name == "grpc-timeout") timeout_ms = parse_timeout_ms(value);
+  if (name == "origin") is_from_browser = true;
+}
+
+// The clock moves in steps, so the client's deadline gets a second more.
+call::call(call_list& list, caller& from, const request_head& head, std::function<void()> on_output)
+    : list_(list),
+      from_(from),
+      place_(list.all.insert(list.all.end(), this)),
+      on_output_(std::move(on_output)),
+      encoding_(head.body),
+      requires_leader_(head.requires_leader),
+      client_deadline_ms_(head.timeout_ms ? list.now_ms + *head.timeout_ms + 1'000 : never),
+      deadline_ms_(list.now_ms + request_ms_max),
+      reader_(head.body) {
+  from_.active_ms = list_.now_ms;
+}
+
+call::~call() {
+  handler_.reset();
+  hold(-held_bytes_);
+  list_.all.erase(place_);
+}
+
+void call::hold(std::ptrdiff_t bytes) {
+  held_bytes_ += bytes;
+  from_.held_bytes += static_cast<std::size_t>(bytes);
+  list_.held_bytes += static_cast<std::size_t>(bytes);
+}
+
+void call::serve_by(std::shared_ptr<call_handler> handler, bool is_stream) {
+  handler_ = std::move(handler);
+  is_stream_ = is_stream;
+  if (is_stream) await_cluster(false);
+}
+
+void call::add_input(std::string_view bytes) {
+  while (!bytes.empty() && !end_ && (is_stream_ || !has_request_)) {
+    const std::size_t before = reader_.held_bytes();
+    const std::size_t offered = bytes.size();
+    const absl::StatusOr<bool> is_whole = reader_.read(bytes, handler_->request());
+    // A single request stays with its handler.
+    hold(static_cast<std::ptrdiff_t>(
+        is_stream_ ? reader_.held_bytes() - before : offered - bytes.size()));
+    if (!is_whole.ok()) return finish(is_whole.status());
+    if (*is_whole) dispatch();
+  }
+}
+
+void call::dispatch() {
+  has_request_ = true;
+  if (!is_stream_) await_cluster();
+  handler_->on_request();
+}
+
+void call::end_input() {
+  if (end_) return;
+  const bool lacks_request = !is_stream_ && !has_request_;
+  if (reader_.held_bytes() > 0 || (lacks_request && encoding_ == encoding::grpc))
+    return finish(absl::InvalidArgumentError("the request is incomplete"));
+  lacks_request ? dispatch() : handler_->on_last_request();
+}
+
+void call::send(const message& response) {
+  if (end_) return;
+  if (http_status_ == 0) http_status_ = http_status_of(absl::StatusCode::kOk);
+  add_output(encode_response(response, encoding_, is_stream_));
+  if (!is_stream_) end_ = absl::OkStatus();
+  on_output_();
+}
+
+void call::finish(const absl::Status& status) {
+  if (end_) return;
+  if (http_status_ == 0) http_status_ = http_status_of(status.code());
+  if (!status.ok() && encoding_ == encoding::json) add_output(json_error(status, is_stream_));
+  end_ = status;
+  on_output_();
+}
+
+void call::add_output(std::string bytes) {
+  output_bytes_ += bytes.size();
+  hold(std::ssize(bytes) + response_overhead_bytes);
+  output_.push_back(std::move(bytes));
+}
+
+std::string_view call::output() const {
+  return output_.empty() ? std::string_view{} : std::string_view{output_.front()}.substr(consumed_);
+}
+
+void call::consume_output(std::size_t bytes) {
+  from_.active_ms = list_.now_ms;
+  consumed_ += bytes;
+  if (output_.empty() || consumed_ < output_.front().size()) return;
+  const bool had_room = has_room();
+  output_bytes_ -= std::exchange(consumed_, 0);
+  hold(-std::ssize(output_.front()) - response_overhead_bytes);
+  output_.pop_front();
+  if (!had_room && has_room()) handler_->on_room();
+}
+
+bool call::has_room() const {
+  return !end_ && output_bytes_ < unread_bytes_max;
+}
+
+void call::await_cluster(bool is_so) {
+  deadline_ms_ = is_so ? list_.now_ms + answer_ms_max : never;
+}
+
+// Clients take "no leader" to mean that nothing has happened, so a single call that was passed on
+// does not get it.
+void call::check_deadlines(bool has_leader) {
+  if (list_.now_ms >= client_deadline_ms_)
+    finish(absl::DeadlineExceededError("context deadline exceeded"));
+  if (list_.now_ms >= deadline_ms_) finish(timed_out());
+  if (requires_leader_ && !has_leader && (is_stream_ || !has_request_)) finish(no_leader());
+}
+
+}  // namespace atomix::tools::etcd

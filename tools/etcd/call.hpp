@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One call of a client, between its connection and the services. All runs on one thread.
+#pragma once
+
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+
+#include "tools/etcd/encoding.hpp"
+
+namespace atomix::tools::etcd {
+
+class call;
+
+/// What the calls of one connection share. It outlives them.
+struct caller {
+  std::string principal;        ///< empty without TLS
+  std::size_t held_bytes = 0;   ///< of requests and unread responses
+  std::uint64_t active_ms = 0;  ///< when it last made a call, or took output
+};
+
+/// All open calls of a member.
+struct call_list {
+  std::list<call*> all;
+  std::size_t held_bytes = 0;
+  std::uint64_t now_ms = 0;
+};
+
+/// What the headers of a request say.
+struct request_head {
+  std::string method;
+  std::string path;
+  encoding body = encoding::json;
+  bool requires_leader = false;
+  bool is_from_browser = false;
+  std::optional<std::uint64_t> timeout_ms = {};
+
+  /// Requires: `name` is in lower case.
+  void add_header(std::string_view name, std::string_view value);
+};
+
+/// Serves the requests of one call, which owns it.
+class call_handler {
+ public:
+  call_handler() = default;
+  call_handler(const call_handler&) = delete;
+  call_handler& operator=(const call_handler&) = delete;
+  virtual ~call_handler() = default;
+
+  /// Where the next request is to be read.
+  [[nodiscard]] virtual message& request() = 0;
+  virtual void on_request() = 0;
+  virtual void on_last_request() {}
+  /// The call `has_room` again.
+  virtual void on_room() {}
+};
+
+/// Its connection owns it, and destroys it when it is over or the client has gone.
+class call : public std::enable_shared_from_this<call> {
+ public:
+  /// `on_output` is told of each response and of the end. It must not call back.
+  call(call_list& list, caller& from, const request_head& head, std::function<void()> on_output);
+  call(const call&) = delete;
+  call& operator=(const call&) = delete;
+  ~call();
+
+  // For the connection.
+
+  void add_input(std::string_view bytes);
+  void end_input();
+  /// The rest of the oldest response that is not sent; empty if there is none.
+  [[nodiscard]] std::string_view output() const;
+  void consume_output(std::size_t bytes);
+  /// It follows the output.
+  [[nodiscard]] const std::optional<absl::Status>& end() const { return end_; }
+  [[nodiscard]] bool is_stream() const { return is_stream_; }
+  /// For JSON. Requires: there is output, or an end.
+  [[nodiscard]] int http_status() const { return http_status_; }
+
+  // For the services. After the end, these do nothing.
+
+  void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
+  void send(const message& response);
+  void finish(const absl::Status& status);
+  void set_http_status(int status) { http_status_ = status; }
+  /// The client keeps up with the responses.
+  [[nodiscard]] bool has_room() const;
+  /// Counts memory that the handler holds, or has freed.
+  void hold(std::ptrdiff_t bytes);
+  /// The call fails if the cluster has not answered in seven seconds from now; or it does not.
+  void await_cluster(bool is_so = true);
+  void check_deadlines(bool has_leader);
+  [[nodiscard]] const std::string& principal() const { return from_.principal; }
+
+ private:
+  void add_output(std::string bytes);
+  void dispatch();
+
+  call_list& list_;
+  caller& from_;
+  const std::list<call*>::iterator place_;
+  const std::function<void()> on_output_;
+  const encoding encoding_;
+  const bool requires_leader_;
+  const std::uint64_t client_deadline_ms_;
+  std::uint64_t deadline_ms_;
+  message_reader reader_;
+  bool is_stream_ = false;
+  bool has_request_ = false;
+  int http_status_ = 0;
+  std::list<std::string> output_;
+  std::size_t consumed_ = 0;  // of the first one
+  std::size_t output_bytes_ = 0;
+  std::ptrdiff_t held_bytes_ = 0;
+  std::optional<absl::Status> end_;
+  std::shared_ptr<call_handler> handler_;
+};
+
+/// Makes a call, which may have ended already.
+using call_opener =
+    std::function<std::shared_ptr<call>(const request_head&, std::function<void()> on_output)>;
+
+}  // namespace atomix::tools::etcd

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/cluster_service.hpp"
+
+#include "resources/store/range_read.hpp"
+#include "resources/store/requests.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+constexpr const char* urls_name = "etcd.members";
+// Kubernetes relies on progress requests from this version on. Patroni reads each part as a number.
+constexpr const char* server_version = "3.5.13";
+constexpr const char* cluster_version = "3.5.0";
+
+bool is_learner(const cluster_member& member) {
+  return member.kind != member_kind::active || member.status == member_state::catching_up;
+}
+
+future<store_revision> publish_url(const backend& of, bool overwrites) {
+  const store<> urls{of.cluster().session(traffic::renewals, {}), urls_name};
+  return chain<store_revision>(
+      urls.get(of.self().name, {.level = consistency::sequential}),
+      [urls, overwrites, self = of.self()](const auto& found) {
+        return found && (!overwrites || found->value == self.url)
+                   ? ready_future<store_revision>(found->modified)
+                   : urls.put(self.name, self.url);
+      });
+}
+
+api::MemberList list_of(
+    const std::vector<cluster_member>& members, const std::map<std::string, std::string>& urls) {
+  api::MemberList list;
+  for (const cluster_member& each : members) {
+    api::MemberList::Member& listed = *list.add_members();
+    listed.set_id(id_of(each.name));
+    listed.set_name(each.name);
+    listed.add_peerurls("atomix://" + each.address);
+    if (urls.contains(each.name)) listed.add_clienturls(urls.at(each.name));
+    listed.set_islearner(is_learner(each));
+  }
+  return list;
+}
+
+}  // namespace
+
+cluster_service::cluster_service(backend& cluster)
+    : backend_(cluster), reads_(cluster.cluster().session(traffic::reads, {})) {}
+
+// A second server with the name of a member is not admitted, but its sessions work.
+bool cluster_service::is_the_member() const {
+  const member_identity& self = backend_.self();
+  return self.address.empty()
+         || std::ranges::any_of(backend_.cluster().members(), [&self](const auto& each) {
+              return each.name == self.name && each.address == self.address;
+            });
+}
+
+void cluster_service::tick(std::uint64_t now_ms) {
+  if (!leader_seen_ms_ || !backend_.cluster().leader().name.empty()) leader_seen_ms_ = now_ms;
+  has_leader_ = now_ms < *leader_seen_ms_ + 3 * backend_.self().election_timeout_ms;
+  std::erase_if(transfers_, [](const auto& each) { return each.second.first.expired(); });
+  if (!publication_.is_ready()) return;
+  is_published_ = is_published_ || publication_.get().ok();
+  if (now_ms < next_attempt_ms_) return;
+  next_attempt_ms_ = now_ms + 2'000;
+  publication_ = publish_url(backend_, is_the_member());
+}
+
+// The member reads its own state, so this works without a leader.
+void cluster_service::list_members(call& c, const api::Empty& /*request*/) {
+  const auto answer = [this, &c](const resources::store::range_answer& published) {
+    std::map<std::string, std::string> urls{{backend_.self().name, backend_.self().url}};
+    for (const kv::Entry& each : published.result.kvs())
+      urls.emplace(each.key(), each.value());
+    api::MemberList list = list_of(backend_.cluster().members(), urls);
+    list.members().empty() ? c.finish(no_leader()) : backend_.respond(c, list, 0);
+  };
+  const auto all = resources::store::request_for<kv::Range>(key_range::all());
+  resources::store::read_range(
+      {reads_, urls_name}, {all, consistency::sequential}, while_open(c, answer));
+}
+
+void cluster_service::status(call& c, const api::Empty& /*request*/) {
+  const auto answer = [this, &c](const outcome& read) {
+    const kv::Usage usage = resources::parse_reply<kv::Usage>(read).value_or(kv::Usage{});
+    const cluster_leader leader = backend_.cluster().leader();
+    api::StatusResponse response;
+    response.set_version(server_version);
+    response.set_dbsize(std::max<std::int64_t>(
+        1, static_cast<std::int64_t>(usage.data_bytes() + usage.history_bytes())));
+    response.set_dbsizeinuse(response.dbsize());
+    response.set_leader(id_of(leader.name));
+    response.set_raftterm(leader.term);
+    response.set_raftindex(read.index.value());
+    response.set_raftappliedindex(read.index.value());
+    if (leader.name.empty()) response.add_errors(std::string{no_leader().message()});
+    for (const cluster_member& each : backend_.cluster().members())
+      if (each.name == backend_.self().name) response.set_islearner(is_learner(each));
+    backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
+  };
+  using resources::store::operations;
+  reads_->query(
+      {store_name, std::string{operations::type_name}},
+      resources::encode_op<operations::queries>(kv::GetUsage{}),
+      consistency::sequential,
+      while_open(c, answer));
+}
+
+// Before the publication, the leader may be a program that would use the rights of this member.
+void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request) {
+  constexpr std::size_t transfers_max = 16;
+  if (!is_serving()) return c.finish(no_leader());
+  if (transfers_.size() >= transfers_max) return c.finish(too_many_requests());
+  const std::vector<cluster_member> members = backend_.cluster().members();
+  const auto target = std::ranges::find(
+      members, request.targetid(), [](const auto& each) { return id_of(each.name); });
+  if (target == members.end() || is_learner(*target))
+    return c.finish(absl::FailedPreconditionError("etcdserver: bad leader transferee"));
+  const auto done = [this, weak = c.weak_from_this()](const absl::Status& how) {
+    if (const auto open = weak.lock()) how.ok() ? confirm(*open) : open->finish(translate(how));
+  };
+  transfers_[&c] = {
+      c.weak_from_this(),
+      backend_.cluster().transfer_leadership(target->name, c.principal(), done)};
+}
+
+void cluster_service::alarm(call& c, const api::AlarmRequest& request) {
+  if (request.action() != api::AlarmRequest::ACTIVATE) return confirm(c);
+  c.finish(absl::UnimplementedError(
+      "Atomix has no alarms. To refuse writes, use `atomix store configure --quota`."));
+}
+
+void cluster_service::confirm(call& c) {
+  api::Done done;
+  backend_.respond(c, done, backend_.reported());
+}
+
+void cluster_service::version(call& c, const api::Empty& /*request*/) {
+  api::Version response;
+  response.set_etcdserver(server_version);
+  response.set_etcdcluster(cluster_version);
+  c.send(response);
+}
+
+void cluster_service::health(call& c, const api::Empty& /*request*/) {
+  api::Health response;
+  response.set_health(is_serving() ? "true" : "false");
+  if (!is_serving()) c.set_http_status(http_status_of(absl::StatusCode::kUnavailable));
+  c.send(response);
+}
+
+void cluster_service::check_serving(call& c, const api::Empty& /*request*/) {
+  api::Serving response;
+  response.set_status(is_serving() ? 1 : 2);
+  c.send(response);
+}
+
+}  // namespace atomix::tools::etcd

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/connection.hpp"
+
+#include "net/certificate.hpp"
+#include "net/tls_credentials.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <netinet/tcp.h>
+
+#include <ctime>
+
+namespace atomix::tools::etcd {
+
+connection::connection(connection_context& context, asio::ip::tcp::socket socket)
+    : context_(context), socket_(std::move(socket)) {
+  constexpr int probe_s = 10;  // so that the watches of a dead machine end
+  std::error_code ignored;
+  remote_host_ = socket_.remote_endpoint(ignored).address().to_string();
+  socket_.non_blocking(true, ignored);
+  socket_.set_option(asio::ip::tcp::no_delay{true}, ignored);
+  socket_.set_option(asio::socket_base::keep_alive{true}, ignored);
+  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+    ::setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &probe_s, sizeof probe_s);
+}
+
+void connection::await_input() {
+  socket_.async_wait(
+      asio::socket_base::wait_read, [weak = weak_from_this()](const std::error_code&) {
+        if (const auto self = weak.lock(); self && self->socket_.is_open()) self->read();
+      });
+}
+
+void connection::read() {
+  std::error_code error;
+  const std::size_t size = socket_.read_some(asio::buffer(context_.input), error);
+  if (error && error != asio::error::would_block) return close(refusal_);
+  if (size > 0 && refusal_.ok()) decode({context_.input.data(), size});
+  wake();
+  await_input();
+}
+
+void connection::decode(std::string_view bytes) {
+  if (stream_ == nullptr) choose_stream(bytes);
+  if (refusal_.ok()) refusal_ = stream_->decode(bytes, context_.decoded);
+  if (!refusal_.ok()) return protocol_.reset();
+  if (protocol_ != nullptr) return protocol_->read(bytes);
+  first_bytes_ += bytes;
+  if (first_bytes_.size() >= http2_mark.size()) choose_protocol(std::exchange(first_bytes_, {}));
+}
+
+void connection::choose_stream(std::string_view first) {
+  constexpr char tls_handshake = 0x16;
+  const bool is_tls = first.starts_with(tls_handshake);
+  const auto& own = context_.tls;
+  stream_ = is_tls && own ? net::tls_from_http_client(*own) : std::make_unique<net::byte_stream>();
+  if (is_tls && !own)
+    refusal_ = absl::UnauthenticatedError("this server does not use TLS: connect with http://.");
+  if (!is_tls && own && own->mode() == tls_mode::require) {
+    refusal_ = absl::UnauthenticatedError(
+        "this server requires TLS: connect with https:// and a client certificate.");
+  }
+  if (refusal_.ok()) return;
+  const std::string body = json_error(refusal_, false);
+  unsent_ = absl::StrCat(
+      "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: ",
+      body.size(),
+      "\r\n\r\n",
+      body);
+}
+
+// No certificate has a name with a zero byte, so no rule admits a client without one.
+void connection::choose_protocol(std::string_view first) {
+  if (context_.tls) caller_.principal = std::string(1, '\0');
+  if (const SSL* const tls = stream_->tls()) {
+    caller_.principal = net::peer_name(*tls);
+    expires_s_ = net::first_expiry_s(net::verified_chain(*tls));
+  }
+  const auto serve = first.starts_with(http2_mark) ? serve_http2 : serve_http1;
+  protocol_ = serve(
+      std::bind_front(&front_end::open, &context_.services, std::ref(caller_)), [this] { wake(); });
+  protocol_->read(first);
+}
+
+void connection::wake() {
+  if (!std::exchange(is_woken_, true)) context_.on_output(*this);
+}
+
+bool connection::is_over() const {
+  return !refusal_.ok() || (protocol_ != nullptr && protocol_->is_over());
+}
+
+// One write a turn: a client with much output takes turns with the others.
+void connection::flush() {
+  is_woken_ = false;
+  if (!socket_.is_open() || stream_ == nullptr) return;
+  bool may_have_more = !unsent_.empty();
+  if (unsent_.empty()) {
+    std::string plain;
+    if (protocol_ != nullptr) protocol_->write(plain);
+    may_have_more = plain.size() >= http_protocol::write_bytes;
+    stream_->encode(plain, unsent_);
+  }
+  std::error_code error;
+  if (!unsent_.empty()) unsent_ = unsent_.substr(socket_.write_some(asio::buffer(unsent_), error));
+  if (error && error != asio::error::would_block) return close(refusal_);
+  if (unsent_.empty()) {
+    unsent_.shrink_to_fit();
+    if (!may_have_more) return is_over() ? close(refusal_) : void();
+  }
+  if (std::exchange(is_woken_, true)) return;
+  socket_.async_wait(
+      asio::socket_base::wait_write, [weak = weak_from_this()](const std::error_code&) {
+        if (const auto self = weak.lock()) self->flush();
+      });
+}
+
+void connection::check(bool have_tls_files_changed) {
+  constexpr int stuck_s_max = 10;
+  stuck_s_ = protocol_ == nullptr || protocol_->awaits_head() || is_over() ? stuck_s_ + 1 : 0;
+  if (stuck_s_ > stuck_s_max) return close(refusal_);
+  if (expires_s_ && std::time(nullptr) > *expires_s_)
+    return close(absl::UnauthenticatedError("its certificate has expired."));
+  if (!have_tls_files_changed || stream_ == nullptr || stream_->tls() == nullptr) return;
+  const net::certificates chain = net::verified_chain(*stream_->tls());
+  if (!chain.empty() && (context_.tls->has_revoked(chain) || !context_.tls->trusts(chain.back()))) {
+    close(
+        absl::UnauthenticatedError("its certificate was revoked, or its CA is no longer trusted."));
+  }
+}
+
+void connection::shut_down() {
+  if (protocol_ == nullptr) return close();
+  protocol_->shut_down();
+  wake();
+}
+
+void connection::close(const absl::Status& why) {
+  if (!socket_.is_open()) return;
+  std::error_code ignored;
+  socket_.close(ignored);
+  protocol_.reset();
+  context_.on_closed(*this, absl::IsUnavailable(why) ? absl::OkStatus() : why);
+}
+
+}  // namespace atomix::tools::etcd

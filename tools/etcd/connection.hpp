@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The socket of one client, with TLS or without.
+#pragma once
+
+#include "net/byte_stream.hpp"
+
+#include <asio/ip/tcp.hpp>
+
+#include "tools/etcd/front_end.hpp"
+#include "tools/etcd/http.hpp"
+
+namespace atomix::tools::etcd {
+
+class connection;
+
+/// What the connections of a port share. It outlives those that are open.
+struct connection_context {
+  front_end& services;
+  std::shared_ptr<const net::tls_credentials> tls;  ///< null: none
+  /// It has something to write: call `flush` at the end of the turn.
+  std::function<void(connection&)> on_output;
+  /// `why` is ok unless the operator should know.
+  std::function<void(connection&, const absl::Status& why)> on_closed;
+  std::string input = std::string(256U << 10U, '\0');
+  std::string decoded = {};
+};
+
+class connection : public std::enable_shared_from_this<connection> {
+ public:
+  connection(connection_context& context, asio::ip::tcp::socket socket);
+
+  void start() { await_input(); }
+  void flush();
+  /// Once a second: closes it if the client is stuck in its headers, or its certificate has ended.
+  void check(bool have_tls_files_changed);
+  /// It closes when its calls have ended.
+  void shut_down();
+  void close(const absl::Status& why = {});
+
+  /// The bytes that it holds, times the milliseconds for which it has not moved.
+  [[nodiscard]] double burden() const {
+    const std::uint64_t stalled_ms = context_.services.calls().now_ms - caller_.active_ms;
+    return static_cast<double>(caller_.held_bytes)
+           * static_cast<double>(100 + std::min<std::uint64_t>(stalled_ms, 10'000));
+  }
+  [[nodiscard]] const std::string& remote_host() const { return remote_host_; }
+
+ private:
+  void await_input();
+  void read();
+  void decode(std::string_view bytes);
+  void choose_stream(std::string_view first);
+  void choose_protocol(std::string_view first);
+  void wake();
+  [[nodiscard]] bool is_over() const;
+
+  connection_context& context_;
+  asio::ip::tcp::socket socket_;
+  std::string remote_host_;
+  caller caller_;
+  std::unique_ptr<net::byte_stream> stream_;  // null before the first byte
+  std::string first_bytes_;                   // until the protocol is known
+  std::unique_ptr<http_protocol> protocol_;
+  std::string unsent_;
+  absl::Status refusal_;  // it closes once the output is sent
+  std::optional<std::int64_t> expires_s_;
+  int stuck_s_ = 0;
+  bool is_woken_ = false;  // `flush` will be called
+};
+
+}  // namespace atomix::tools::etcd

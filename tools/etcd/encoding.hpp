@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Messages in the body of a request or response: with gRPC's prefix, or as JSON.
+#pragma once
+
+#include <absl/status/statusor.h>
+#include <google/protobuf/message.h>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace atomix::tools::etcd {
+
+using message = google::protobuf::Message;
+
+enum class encoding : std::uint8_t { grpc, json };
+
+/// Cuts a body into messages, however it arrives.
+class message_reader {
+ public:
+  explicit message_reader(encoding of) : encoding_(of) {}
+
+  /// Takes bytes from the front of `input`, up to the end of one message. True: `into` has it.
+  /// Errors: resource_exhausted – it is too large; unimplemented – compressed; invalid_argument.
+  [[nodiscard]] absl::StatusOr<bool> read(std::string_view& input, message& into);
+  /// Of a message that is not complete.
+  [[nodiscard]] std::size_t held_bytes() const { return partial_.size(); }
+
+ private:
+  [[nodiscard]] absl::StatusOr<bool> read_grpc(std::string_view& input, message& into);
+  [[nodiscard]] absl::StatusOr<bool> read_json(std::string_view& input, message& into);
+  /// True if `partial_` has that many bytes.
+  bool fill(std::string_view& input, std::size_t size);
+  void follow_json(char next);
+
+  encoding encoding_;
+  std::string partial_;
+  std::size_t depth_ = 0;  // of JSON objects
+  bool is_in_string_ = false;
+  bool is_escaped_ = false;
+};
+
+[[nodiscard]] std::string encode_response(const message& response, encoding as, bool is_in_stream);
+[[nodiscard]] std::string json_error(const absl::Status& error, bool is_in_stream);
+
+}  // namespace atomix::tools::etcd

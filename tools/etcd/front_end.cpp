@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/front_end.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+
+#include "tools/etcd/watch_stream.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+constexpr std::size_t calls_max = 100'000;
+
+template <class Service, class Request>
+class single_request final : public call_handler {
+ public:
+  using method = void (Service::*)(call&, const Request&);
+
+  single_request(Service& service, method serve, call& c)
+      : service_(service), serve_(serve), call_(c) {}
+  [[nodiscard]] message& request() override { return request_; }
+  void on_request() override { (service_.*serve_)(call_, request_); }
+
+ private:
+  Service& service_;
+  method serve_;
+  call& call_;
+  Request request_;
+};
+
+template <class Service, class Request>
+auto single(Service& service, void (Service::*serve)(call&, const Request&)) {
+  return [&service, serve](call& c) {
+    c.serve_by(std::make_shared<single_request<Service, Request>>(service, serve, c), false);
+  };
+}
+
+absl::Status not_served(const request_head& head) {
+  constexpr std::pair<const char*, const char*> remedies[] = {
+      {"auth/", "Users are certificates; for their rights, use `atomix access`."},
+      {"cluster/", "Use `atomix member` and `atomix server --join`."},
+      {"/snapshot", "Use `atomix snapshot save`."},
+      {"/hash", "Members compare their states themselves; see `atomix status`."},
+      {"/downgrade", "See `atomix upgrade`."},
+      {"lock/", "Use the locks of your client library, or `etcdctl lock`."},
+      {"election/", "Use the elections of your client library, or `etcdctl elect`."},
+      {"/readyz", "Use /health."},
+      {"/livez", "Use /version."},
+      {"/metrics", "Metrics are on the port of `atomix server --admin`."}};
+  const std::string sentence = absl::StrCat("Atomix does not serve ", head.path, ". ");
+  for (const auto& [part, remedy] : remedies) {
+    if (absl::StrContains(absl::AsciiStrToLower(head.path), part))
+      return absl::UnimplementedError(sentence + remedy);
+  }
+  return {
+      head.body == encoding::grpc ? absl::StatusCode::kUnimplemented : absl::StatusCode::kNotFound,
+      sentence + "Use the KV, Watch and Lease calls of version 3.5."};
+}
+
+}  // namespace
+
+front_end::front_end(cluster_access cluster, member_identity self)
+    : backend_(std::move(cluster), std::move(self)) {
+  add_route("KV/Range", {"kv/range"}, single(keys_, &kv_service::range));
+  add_route("KV/Put", {"kv/put"}, single(keys_, &kv_service::put));
+  add_route("KV/DeleteRange", {"kv/deleterange"}, single(keys_, &kv_service::remove));
+  add_route("KV/Txn", {"kv/txn"}, single(keys_, &kv_service::txn));
+  add_route("KV/Compact", {"kv/compaction"}, single(keys_, &kv_service::compact));
+  add_route("Watch/Watch", {"watch"}, [this](call& c) {
+    c.serve_by(open_watches(backend_, feed_, c), true);
+  });
+
+  add_route("Lease/LeaseGrant", {"lease/grant"}, single(leases_, &lease_service::grant));
+  add_route(
+      "Lease/LeaseRevoke",
+      {"lease/revoke", "kv/lease/revoke"},
+      single(leases_, &lease_service::revoke));
+  add_route(
+      "Lease/LeaseTimeToLive",
+      {"lease/timetolive", "kv/lease/timetolive"},
+      single(leases_, &lease_service::time_to_live));
+  add_route(
+      "Lease/LeaseLeases",
+      {"lease/leases", "kv/lease/leases"},
+      single(leases_, &lease_service::list));
+  add_route("Lease/LeaseKeepAlive", {"lease/keepalive"}, [this](call& c) {
+    c.serve_by(leases_.open_renewals(c), true);
+  });
+
+  using members = cluster_service;
+  add_route(
+      "Cluster/MemberList", {"cluster/member/list"}, single(members_, &members::list_members));
+  add_route("Maintenance/Status", {"maintenance/status"}, single(members_, &members::status));
+  add_route("Maintenance/Alarm", {"maintenance/alarm"}, single(members_, &members::alarm));
+  add_route(
+      "Maintenance/Defragment", {"maintenance/defragment"}, single(keys_, &kv_service::defragment));
+  add_route(
+      "Maintenance/MoveLeader",
+      {"maintenance/transfer-leadership"},
+      single(members_, &members::move_leader));
+  add_route("Auth/Authenticate", {"auth/authenticate"}, [](call& c) {
+    c.finish(absl::FailedPreconditionError("etcdserver: authentication is not enabled"));
+  });
+  routes_["/grpc.health.v1.Health/Check"] = single(members_, &members::check_serving);
+  routes_["/version"] = single(members_, &members::version);
+  routes_["/health"] = single(members_, &members::health);
+}
+
+void front_end::add_route(
+    const char* grpc, std::initializer_list<const char*> json, const route& serve) {
+  routes_[absl::StrCat("/etcdserverpb.", grpc)] = serve;
+  for (const char* path : json) {
+    for (const char* version : {"/v3/", "/v3beta/", "/v3alpha/"})
+      routes_[absl::StrCat(version, path)] = serve;
+  }
+}
+
+std::shared_ptr<call> front_end::open(
+    caller& from, const request_head& head, std::function<void()> on_output) {
+  auto opened = std::make_shared<call>(calls_, from, head, std::move(on_output));
+  if (const absl::Status refusal = dispatch(*opened, head); !refusal.ok()) opened->finish(refusal);
+  opened->check_deadlines(members_.has_leader());
+  return opened;
+}
+
+absl::Status front_end::dispatch(call& c, const request_head& head) {
+  if (is_stopped_) return server_stopped();
+  if (calls_.all.size() > calls_max) return too_many_requests();
+  // Any web page could make a browser send this, also to a port on loopback.
+  if (head.is_from_browser)
+    return absl::PermissionDeniedError("requests with an Origin header are refused");
+  const auto found = routes_.find(head.path);
+  if (found == routes_.end()) return not_served(head);
+  if (head.method != "POST" && head.path != "/version" && head.path != "/health") {
+    c.set_http_status(405);
+    return absl::UnimplementedError("this call needs the method POST");
+  }
+  found->second(c);
+  return absl::OkStatus();
+}
+
+void front_end::tick(std::uint64_t now_ms) {
+  calls_.now_ms = now_ms;
+  members_.tick(now_ms);
+  feed_.tick(now_ms);
+  for (call* each : calls_.all)
+    each->check_deadlines(members_.has_leader());
+}
+
+void front_end::stop() {
+  is_stopped_ = true;
+  for (call* each : calls_.all)
+    if (each->is_stream()) each->finish(server_stopped());
+}
+
+}  // namespace atomix::tools::etcd

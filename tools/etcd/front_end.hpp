@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file etcd's v3 API on one store: which service gets which call. It has no sockets and no clock,
+/// so it runs in the simulator too.
+#pragma once
+
+#include "tools/etcd/cluster_service.hpp"
+#include "tools/etcd/kv_service.hpp"
+#include "tools/etcd/lease_service.hpp"
+#include "tools/etcd/watch_feed.hpp"
+
+namespace atomix::tools::etcd {
+
+/// It outlives its calls.
+class front_end {
+ public:
+  front_end(cluster_access cluster, member_identity self);
+  front_end(const front_end&) = delete;
+  front_end& operator=(const front_end&) = delete;
+  ~front_end() = default;
+
+  [[nodiscard]] std::shared_ptr<call> open(
+      caller& from, const request_head& head, std::function<void()> on_output);
+  /// Before the first call, and then about ten times a second.
+  void tick(std::uint64_t now_ms);
+  /// Ends all streams, and refuses new calls. Single calls go on.
+  void stop();
+  [[nodiscard]] const call_list& calls() const { return calls_; }
+
+ private:
+  using route = std::function<void(call&)>;
+
+  /// `grpc` follows "/etcdserverpb.", and each of `json` follows "/v3/".
+  void add_route(const char* grpc, std::initializer_list<const char*> json, const route& serve);
+  [[nodiscard]] absl::Status dispatch(call& c, const request_head& head);
+
+  call_list calls_;
+  backend backend_;
+  kv_service keys_{backend_};
+  lease_service leases_{backend_};
+  cluster_service members_{backend_};
+  watch_feed feed_{backend_};
+  std::map<std::string, route> routes_;  // by path
+  bool is_stopped_ = false;
+};
+
+}  // namespace atomix::tools::etcd

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+// HTTP/2, for gRPC and for the JSON gateway.
+#include <absl/strings/str_format.h>
+#include <nghttp2/nghttp2.h>
+
+#include <map>
+#include <vector>
+
+#include "tools/etcd/http.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+constexpr std::uint32_t streams_max = 10'000;  // each watch may take one
+constexpr std::int32_t window_bytes = 2 << 20;
+
+std::string_view text_at(const std::uint8_t* bytes, std::size_t size) {
+  return {reinterpret_cast<const char*>(bytes), size};
+}
+
+// The library copies them, and does not write to them.
+nghttp2_nv header(std::string_view name, std::string_view value) {
+  const auto bytes_of = [](std::string_view text) {
+    return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
+  };
+  return {bytes_of(name), bytes_of(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
+}
+
+std::string percent_encoded(absl::string_view text) {
+  constexpr std::size_t text_bytes_max = 1'000;
+  std::string encoded;
+  for (const char each : text.substr(0, text_bytes_max)) {
+    const bool is_plain = each >= ' ' && each <= '~' && each != '%';
+    encoded += is_plain ? std::string(1, each)
+                        : absl::StrFormat("%%%02X", static_cast<unsigned char>(each));
+  }
+  return encoded;
+}
+
+class http2 final : public http_protocol {
+ public:
+  http2(call_opener open, std::function<void()> wake)
+      : open_(std::move(open)), wake_(std::move(wake)) {
+    if (nghttp2_session_server_new2(&session_, callbacks(), this, options()) != 0)
+      throw std::bad_alloc{};
+    const nghttp2_settings_entry settings[] = {
+        {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, streams_max},
+        {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, window_bytes},
+        {NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1}};
+    nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, settings, std::size(settings));
+    nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, 0, window_bytes);
+  }
+  ~http2() override { nghttp2_session_del(session_); }
+
+  void read(std::string_view bytes) override {
+    const auto* const data = reinterpret_cast<const std::uint8_t*>(bytes.data());
+    has_failed_ = has_failed_ || nghttp2_session_mem_recv(session_, data, bytes.size()) < 0
+                  || nghttp2_session_get_outbound_queue_size(session_) + with_output_.size()
+                         > std::size_t{4} * streams_max;
+  }
+
+  void write(std::string& output) override {
+    if (has_failed_) return;
+    for (const std::int32_t id : std::exchange(with_output_, {}))
+      if (stream* const s = find(id)) submit(id, *s);
+    while (output.size() < write_bytes) {
+      const std::uint8_t* data = nullptr;
+      const auto size = nghttp2_session_mem_send(session_, &data);
+      has_failed_ = size < 0;
+      if (size <= 0) return;
+      output += text_at(data, static_cast<std::size_t>(size));
+    }
+  }
+
+  void shut_down() override {
+    nghttp2_submit_goaway(
+        session_,
+        NGHTTP2_FLAG_NONE,
+        nghttp2_session_get_last_proc_stream_id(session_),
+        NGHTTP2_NO_ERROR,
+        nullptr,
+        0);
+  }
+  [[nodiscard]] bool is_over() const override {
+    return has_failed_
+           || (nghttp2_session_want_read(session_) == 0
+               && nghttp2_session_want_write(session_) == 0);
+  }
+  [[nodiscard]] bool awaits_head() const override { return !has_frame_; }
+
+ private:
+  struct stream {
+    std::shared_ptr<call> served;
+    bool is_grpc = false;
+    bool has_headers_out = false;
+    bool is_listed = false;  // in `with_output_`
+  };
+
+  static http2& self(void* pointer) { return *static_cast<http2*>(pointer); }
+
+  // etcdctl sends a whole URL as the authority, which the library's own checks refuse.
+  static const nghttp2_option* options() {
+    static const nghttp2_option* const all = [] {
+      nghttp2_option* made = nullptr;
+      if (nghttp2_option_new(&made) != 0) throw std::bad_alloc{};
+      nghttp2_option_set_no_http_messaging(made, 1);
+      nghttp2_option_set_no_closed_streams(made, 1);
+#ifdef ATOMIX_HAS_RESET_LIMIT
+      // Clients end each watch and many renewals by a reset. The default allows 33 a second.
+      nghttp2_option_set_stream_reset_rate_limit(made, 100'000, 20'000);
+#endif
+      return made;
+    }();
+    return all;
+  }
+
+  static const nghttp2_session_callbacks* callbacks() {
+    static const nghttp2_session_callbacks* const all = make_callbacks();
+    return all;
+  }
+  static nghttp2_session_callbacks* make_callbacks() {
+    nghttp2_session_callbacks* made = nullptr;
+    if (nghttp2_session_callbacks_new(&made) != 0) throw std::bad_alloc{};
+    nghttp2_session_callbacks_set_on_begin_headers_callback(made, [](auto*, auto*, void* to) {
+      self(to).head_ = {};
+      return 0;
+    });
+    nghttp2_session_callbacks_set_on_header_callback(
+        made,
+        [](auto*, auto*, auto* name, auto name_size, auto* value, auto value_size, auto, void* to) {
+          self(to).head_.add_header(text_at(name, name_size), text_at(value, value_size));
+          return 0;
+        });
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(
+        made, [](auto*, auto, std::int32_t id, auto* data, auto size, void* to) {
+          if (const stream* const s = self(to).find(id)) s->served->add_input(text_at(data, size));
+          return 0;
+        });
+    nghttp2_session_callbacks_set_on_frame_recv_callback(made, [](auto*, auto* frame, void* to) {
+      self(to).on_frame(*frame);
+      return 0;
+    });
+    // A client that is still sending need not go on.
+    nghttp2_session_callbacks_set_on_frame_send_callback(
+        made, [](auto* session, auto* frame, void*) {
+          if (ends_stream(*frame)
+              && nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0) {
+            nghttp2_submit_rst_stream(
+                session, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);
+          }
+          return 0;
+        });
+    nghttp2_session_callbacks_set_on_stream_close_callback(
+        made, [](auto*, std::int32_t id, auto, void* to) {
+          self(to).streams_.erase(id);
+          return 0;
+        });
+    return made;
+  }
+
+  static bool ends_stream(const nghttp2_frame& frame) {
+    return (frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA)
+           && (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
+  }
+
+  stream* find(std::int32_t id) {
+    const auto found = streams_.find(id);
+    return found == streams_.end() ? nullptr : &found->second;
+  }
+
+  void on_frame(const nghttp2_frame& frame) {
+    has_frame_ = true;
+    const std::int32_t id = frame.hd.stream_id;
+    if (frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST) {
+      stream& added = streams_[id];
+      added.is_grpc = head_.body == encoding::grpc;
+      added.served = open_(head_, [this, id] { note_output(id); });
+    }
+    if (const stream* const s = ends_stream(frame) ? find(id) : nullptr) s->served->end_input();
+  }
+
+  void note_output(std::int32_t id) {
+    if (!std::exchange(streams_.at(id).is_listed, true)) with_output_.push_back(id);
+    wake_();
+  }
+
+  void submit(std::int32_t id, stream& s) {
+    s.is_listed = false;
+    if (std::exchange(s.has_headers_out, true)) {
+      nghttp2_session_resume_data(session_, id);
+      return;
+    }
+    const std::string status = s.is_grpc ? "200" : std::to_string(s.served->http_status());
+    const nghttp2_nv headers[] = {
+        header(":status", status),
+        header("content-type", s.is_grpc ? "application/grpc" : "application/json")};
+    nghttp2_data_provider body{};
+    body.read_callback =
+        [](auto*, std::int32_t of, auto* into, auto room, auto* flags, auto*, void* to) {
+          return self(to).fill_frame(of, reinterpret_cast<char*>(into), room, *flags);
+        };
+    nghttp2_submit_response(session_, id, headers, std::size(headers), &body);
+  }
+
+  ssize_t fill_frame(std::int32_t id, char* into, std::size_t room, std::uint32_t& flags) {
+    const stream& s = streams_.at(id);
+    call& c = *s.served;
+    std::size_t size = 0;
+    while (size < room && !c.output().empty()) {
+      const std::size_t part = c.output().copy(into + size, room - size);
+      c.consume_output(part);
+      size += part;
+    }
+    const bool is_last = c.end() && c.output().empty();
+    if (size == 0 && !is_last) return NGHTTP2_ERR_DEFERRED;
+    if (is_last) flags |= NGHTTP2_DATA_FLAG_EOF;
+    if (is_last && s.is_grpc) {
+      flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
+      const std::string code = std::to_string(c.end()->raw_code());
+      const std::string text = percent_encoded(c.end()->message());
+      const nghttp2_nv trailers[] = {header("grpc-status", code), header("grpc-message", text)};
+      nghttp2_submit_trailer(session_, id, trailers, text.empty() ? 1 : 2);
+    }
+    return static_cast<ssize_t>(size);
+  }
+
+  const call_opener open_;
+  const std::function<void()> wake_;
+  nghttp2_session* session_ = nullptr;
+  request_head head_;  // the headers of two streams never mix
+  std::map<std::int32_t, stream> streams_;
+  std::vector<std::int32_t> with_output_;
+  bool has_frame_ = false;
+  bool has_failed_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<http_protocol> serve_http2(call_opener open, std::function<void()> wake) {
+  return std::make_unique<http2>(std::move(open), std::move(wake));
+}
+
+}  // namespace atomix::tools::etcd

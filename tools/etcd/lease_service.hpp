@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Leases. The store counts milliseconds, and etcd's clients seconds.
+#pragma once
+
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+class lease_service {
+ public:
+  explicit lease_service(backend& cluster) : backend_(cluster) {}
+
+  void grant(call& c, const api::GrantRequest& request);
+  void revoke(call& c, const api::LeaseRequest& request);
+  void time_to_live(call& c, const api::LeaseRequest& request);
+  void list(call& c, const api::Empty& request);
+  [[nodiscard]] std::shared_ptr<call_handler> open_renewals(call& c);
+
+ private:
+  backend& backend_;
+};
+
+}  // namespace atomix::tools::etcd

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/listener.hpp"
+
+#include "net/tcp_errors.hpp"
+#include "net/tcp_lookup.hpp"
+#include "net/tls_credentials.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <asio/post.hpp>
+#include <sys/resource.h>
+
+namespace atomix::tools::etcd {
+namespace {
+
+using asio::ip::tcp;
+
+constexpr std::size_t held_bytes_max = 512U << 20U;
+
+// Half of the descriptors stay with the log, the members and their own clients.
+std::size_t connections_max() {
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  return std::min<std::size_t>(10'000, limit.rlim_cur / 2);
+}
+
+}  // namespace
+
+absl::StatusOr<std::list<tcp::acceptor>> bind_all(
+    asio::io_context& loop, const net::address& local) {
+  net::found_addresses found = net::look_up(local.host);
+  std::list<tcp::acceptor> bound;
+  for (const asio::ip::address& each : found.addresses) {
+    try {
+      bound.emplace_back(
+          loop,
+          tcp::endpoint{each, bound.empty() ? local.port : bound.front().local_endpoint().port()});
+    } catch (const std::system_error& e) {
+      found.error = e.code();
+    }
+    if (found.error == asio::error::address_in_use) return net::listen_error(found.error, local);
+  }
+  if (bound.empty()) return net::listen_error(found.error, local);
+  return bound;
+}
+
+listener::listener(
+    std::list<tcp::acceptor> sockets,
+    front_end& services,
+    std::shared_ptr<const net::tls_credentials> tls,
+    actors::log_sink log)
+    : sockets_(std::move(sockets)),
+      log_(std::move(log)),
+      context_{services, std::move(tls), {}, {}} {
+  context_.on_output = [this](connection& c) {
+    flush_soon(c);
+  };
+  context_.on_closed = [this](connection& c, const absl::Status& why) {
+    if (!why.ok())
+      warn(absl::StrCat("closed the connection of ", c.remote_host(), ": ", why.message()));
+    open_.erase(c.shared_from_this());
+  };
+  for (tcp::acceptor& each : sockets_)
+    resting_.push_back(&each);
+}
+
+void listener::warn(const std::string& sentence) {
+  if (!std::exchange(has_warned_, true)) log_(actors::severity::warning, "etcd port: " + sentence);
+}
+
+void listener::accept(tcp::acceptor& from) {
+  from.async_accept(
+      [weak = weak_from_this(), &from](const std::error_code& error, tcp::socket socket) {
+        const auto self = weak.lock();
+        if (self == nullptr || !from.is_open()) return;
+        if (error) return self->resting_.push_back(&from);
+        self->add(std::move(socket));
+        self->accept(from);
+      });
+}
+
+void listener::add(tcp::socket socket) {
+  if (open_.size() >= connections_max()) {
+    return warn(
+        absl::StrCat("refused a connection: ", open_.size(), " are open, which is the limit."));
+  }
+  (*open_.insert(std::make_shared<connection>(context_, std::move(socket))).first)->start();
+}
+
+void listener::flush_soon(connection& c) {
+  unflushed_.push_back(c.weak_from_this());
+  if (unflushed_.size() > 1) return;
+  asio::post(sockets_.front().get_executor(), [weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->flush_all();
+  });
+}
+
+void listener::flush_all() {
+  for (const auto& weak : std::exchange(unflushed_, {}))
+    if (const auto each = weak.lock()) each->flush();
+  limit_memory();
+}
+
+void listener::limit_memory() {
+  while (context_.services.calls().held_bytes > held_bytes_max && !open_.empty()) {
+    const std::shared_ptr<connection> largest = std::ranges::max(open_, {}, &connection::burden);
+    largest->close(absl::ResourceExhaustedError(
+        "requests and unread responses exceed 512 MiB, and it holds much."));
+  }
+}
+
+void listener::tick(std::uint64_t now_ms) {
+  for (tcp::acceptor* each : std::exchange(resting_, {}))
+    accept(*each);
+  limit_memory();
+  if (now_ms < next_check_ms_) return;
+  next_check_ms_ = now_ms + 1'000;
+  has_warned_ = false;
+  const auto reloads =
+      context_.tls ? context_.tls->last_reloads() : net::tls_credentials::reloads{};
+  const std::uint64_t before = std::exchange(tls_reloads_, reloads[0].number + reloads[1].number);
+  for (const auto& each : std::vector(open_.begin(), open_.end()))
+    each->check(before != tls_reloads_);
+}
+
+void listener::shut_down() {
+  std::error_code ignored;
+  for (tcp::acceptor& each : sockets_)
+    each.close(ignored);
+  for (const auto& each : std::vector(open_.begin(), open_.end()))
+    each->shut_down();
+}
+
+}  // namespace atomix::tools::etcd

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/port.hpp"
+
+#include "actors/base/member_question.hpp"
+#include "actors/base/refusal.hpp"
+#include "actors/runtime/runtime.hpp"
+#include "actors/session/session.hpp"
+
+#include "resources/access/rules.hpp"
+
+#include "raft/base/permanent_error.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/strip.h>
+#include <asio/steady_timer.hpp>
+
+#include <future>
+
+#include "tools/etcd/listener.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+using namespace std::chrono_literals;
+using session_list = std::map<traffic, std::shared_ptr<actors::session>>;
+
+absl::Status wrong_option(const char* flag, absl::string_view why) {
+  return permanent(absl::InvalidArgumentError(absl::StrCat(flag, ": ", why)));
+}
+
+struct endpoint {
+  std::string scheme;
+  net::address address;
+};
+
+absl::StatusOr<endpoint> parse_endpoint(
+    const char* flag, absl::string_view text, const tls_options& tls) {
+  const bool requires_tls = tls.is_on() && tls.mode != tls_mode::allow;
+  const bool is_https = absl::ConsumePrefix(&text, "https://");
+  if (is_https && !tls.is_on())
+    return wrong_option(flag, "https:// needs --tls-cert, --tls-key and --tls-ca.");
+  if (absl::ConsumePrefix(&text, "http://") && requires_tls)
+    return wrong_option(flag, "this member requires TLS: write https://.");
+  const std::string rest{absl::StripSuffix(text, "/")};
+  const bool is_port = rest.find_first_not_of("0123456789") == std::string::npos;
+  const auto address = net::parse_address(is_port ? "127.0.0.1:" + rest : rest);
+  if (!address.ok()) return wrong_option(flag, address.status().message());
+  return endpoint{is_https || requires_tls ? "https://" : "http://", *address};
+}
+
+std::shared_ptr<void> ask_leader(
+    net::transport& network,
+    const cluster_view& view,
+    const wire::Request& transfer,
+    const std::function<void(const absl::Status&)>& done) {
+  const auto on_answer = [done](const absl::StatusOr<wire::Response>& answer) {
+    if (!answer.ok()) return done(answer.status());
+    const auto& outcome = answer->leadership_transferred();
+    done(
+        outcome.code() == 0 ? absl::OkStatus()
+                            : actors::status_from_wire(outcome.code(), outcome.error()));
+  };
+  for (const cluster_member& each : view.members()) {
+    const auto address = net::parse_address(each.address);
+    if (each.name == view.leader().name && address.ok())
+      return actors::ask_member(network, *address, transfer, on_answer);
+  }
+  done(no_leader());
+  return nullptr;
+}
+
+cluster_access access_by(const session_list& sessions, net::transport& network, bool has_tls) {
+  const cluster_view view = sessions.at(traffic::writes)->cluster();
+  cluster_access access;
+  access.session = [sessions, has_tls](traffic kind, const std::optional<std::string>& principal) {
+    const std::shared_ptr<actors::session>& own = sessions.at(kind);
+    return has_tls ? own->on_behalf_of(
+               principal.value_or(std::string{resources::access::member_principal}))
+                   : own;
+  };
+  access.leader = [view] {
+    return view.leader();
+  };
+  access.members = [view] {
+    return view.members();
+  };
+  access.transfer_leadership = [view, &network](
+                                   const auto& to, const auto& principal, const auto& done) {
+    wire::Request request;
+    request.mutable_transfer_leadership()->set_to(to);
+    request.mutable_transfer_leadership()->set_caller(principal);
+    return ask_leader(network, view, request, done);
+  };
+  return access;
+}
+
+}  // namespace
+
+// All but `runtime_` is used on the runtime's thread.
+class port::parts {
+ public:
+  explicit parts(const replica_options& member)
+      : member_(member),
+        runtime_(member.tls.loaded, nullptr, actors::log_sink{[](actors::severity, const auto&) {
+                 }}) {}
+
+  absl::Status bind(const net::address& local, endpoint advertised) {
+    auto bound = bind_all(runtime_.loop(), local);
+    if (absl::IsAlreadyExists(bound.status())) {
+      return absl::AlreadyExistsError(
+          "--etcd-listen: " + local.to_string()
+          + " is in use. Stop what listens there, or choose another port.");
+    }
+    if (!bound.ok()) return bound.status();
+    sockets_ = *std::move(bound);
+    if (advertised.address.port == 0)
+      advertised.address.port = sockets_.front().local_endpoint().port();
+    url_ = advertised.scheme + advertised.address.to_string();
+    return absl::OkStatus();
+  }
+
+  void serve(const std::vector<std::string>& servers) {
+    runtime_.call([&](caf::actor_system& system, const actors::world& world) {
+      open_sessions(system, world, servers);
+      const auto timeout_ms = static_cast<std::uint64_t>(member_.election_timeout.count());
+      const auto told = net::parse_address(member_.address);
+      services_.emplace(
+          access_by(sessions_, *world.network, member_.tls.is_on()),
+          member_identity{
+              member_.cluster, member_.name, url_, timeout_ms, told.ok() ? told->to_string() : ""});
+      const auto warn = [this](actors::severity, const auto& sentence) {
+        member_.log("warning", sentence);
+      };
+      listener_ = std::make_shared<listener>(
+          std::move(sockets_), *services_, member_.tls.loaded, actors::log_sink{warn});
+      tick();
+    });
+  }
+
+  void stop() {
+    if (sessions_.empty()) return;
+    runtime_.call([this](auto&, auto&) {
+      services_->stop();
+      listener_->shut_down();
+      stop_by_ = std::chrono::steady_clock::now() + 1s;
+    });
+    stopped_.get_future().wait();
+    runtime_.call([](auto&, auto&) {});  // its thread has left `stopped_`
+  }
+
+  [[nodiscard]] const std::string& url() const { return url_; }
+
+ private:
+  void open_sessions(
+      caf::actor_system& system,
+      const actors::world& world,
+      const std::vector<std::string>& servers) {
+    actors::session_options options;
+    for (const std::string& each : servers)
+      options.servers.push_back(net::parse_address(each).value_or(net::address{}));
+    options.cluster = member_.cluster;
+    options.timeout_ms = 7'000;
+    options.calls_for_others = true;
+    for (const traffic kind :
+         {traffic::writes, traffic::renewals, traffic::watches, traffic::reads}) {
+      if (kind == traffic::reads) options.read_from = options.servers.front();
+      sessions_[kind] = actors::start_session(system, world, options);
+    }
+  }
+
+  void tick() {
+    const auto now = std::chrono::steady_clock::now();
+    if (stop_by_ && (now >= *stop_by_ || !listener_->has_connections())) return end();
+    const auto now_ms = static_cast<std::uint64_t>(now.time_since_epoch() / 1ms);
+    services_->tick(now_ms);
+    listener_->tick(now_ms);
+    timer_.expires_after(100ms);
+    timer_.async_wait([this](const std::error_code&) { tick(); });
+  }
+
+  void end() {
+    listener_.reset();
+    services_.reset();
+    const auto left = std::make_shared<std::size_t>(sessions_.size());
+    for (const auto& [kind, session] : sessions_) {
+      session->close([this, left] { --*left == 0 ? stopped_.set_value() : void(); });
+    }
+  }
+
+  const replica_options member_;
+  actors::runtime runtime_;
+  std::string url_;
+  std::list<asio::ip::tcp::acceptor> sockets_;
+  asio::steady_timer timer_{runtime_.loop()};
+  session_list sessions_;
+  std::optional<front_end> services_;
+  std::shared_ptr<listener> listener_;
+  std::optional<std::chrono::steady_clock::time_point> stop_by_;
+  std::promise<void> stopped_;
+};
+
+absl::StatusOr<std::unique_ptr<port>> port::open(
+    const replica_options& member, const std::string& listen, const std::string& advertise) {
+  if (listen.empty()) return wrong_option("--etcd-advertise", "it needs --etcd-listen.");
+  const auto local = parse_endpoint("--etcd-listen", listen, member.tls);
+  if (!local.ok()) return local.status();
+  const auto advertised =
+      advertise.empty() ? local : parse_endpoint("--etcd-advertise", advertise, member.tls);
+  if (!advertised.ok()) return advertised.status();
+  std::error_code is_name;
+  if (asio::ip::make_address(advertised->address.host, is_name).is_unspecified() && !is_name) {
+    return wrong_option(
+        "--etcd-advertise", "give the URL where clients reach this member, not all interfaces.");
+  }
+  auto made = std::make_unique<parts>(member);
+  if (absl::Status bound = made->bind(local->address, *advertised); !bound.ok()) return bound;
+  return std::unique_ptr<port>{new port{std::move(made)}};
+}
+
+port::port(std::unique_ptr<parts> all) : parts_(std::move(all)) {}
+
+port::~port() {  // NOLINT(bugprone-exception-escape): an exception ends the process
+  parts_->stop();
+}
+
+void port::serve(const std::vector<std::string>& servers) {
+  parts_->serve(servers);
+}
+
+const std::string& port::url() const {
+  return parts_->url();
+}
+
+}  // namespace atomix::tools::etcd

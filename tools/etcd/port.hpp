@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The port of `atomix server --etcd-listen`. It has a thread of its own, so that handshakes,
+/// JSON and long lists never delay a heartbeat.
+#pragma once
+
+#include "actors/replica.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace atomix::tools::etcd {
+
+class port {
+ public:
+  /// Binds `listen`, which is "[HOST:]PORT" or a URL. `advertise` may be empty.
+  /// Requires: the TLS files of `member` are loaded, and it has a log.
+  [[nodiscard]] static absl::StatusOr<std::unique_ptr<port>> open(
+      const replica_options& member, const std::string& listen, const std::string& advertise);
+  port(const port&) = delete;
+  port& operator=(const port&) = delete;
+  /// Lets the calls in progress end, for a second at most.
+  ~port();
+
+  /// `servers` are members of the cluster, this one first.
+  void serve(const std::vector<std::string>& servers);
+  /// Where clients reach it.
+  [[nodiscard]] const std::string& url() const;
+
+ private:
+  class parts;
+  explicit port(std::unique_ptr<parts> all);
+  std::unique_ptr<parts> parts_;
+};
+
+}  // namespace atomix::tools::etcd

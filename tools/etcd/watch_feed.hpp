@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One cursor over all keys, which the watchers of a member share once they are up to date.
+#pragma once
+
+#include "resources/machine/range_index.hpp"
+#include "resources/store/change_cursor.hpp"
+
+#include <set>
+
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+using event_refs = std::vector<const kv::Event*>;
+
+/// The watchers of one client stream.
+class feed_reader {
+ public:
+  feed_reader() = default;
+  feed_reader(const feed_reader&) = delete;
+  feed_reader& operator=(const feed_reader&) = delete;
+  virtual ~feed_reader() = default;
+
+  /// Whole revisions, with previous entries. The watcher may leave the feed meanwhile.
+  virtual void on_events(std::int64_t watcher, const event_refs& events, std::int64_t revision) = 0;
+  /// The feed cannot go on. The watcher must leave it, and has all events `through` that revision.
+  virtual void on_gap(std::int64_t watcher, std::int64_t through) = 0;
+  /// After `await_progress`, once.
+  virtual void on_progress() = 0;
+  /// Every five seconds.
+  virtual void on_period() = 0;
+};
+
+/// It asks the cluster only while it has watchers.
+class watch_feed {
+ public:
+  using ticket = std::uint64_t;  ///< 0: none
+
+  explicit watch_feed(backend& cluster) : backend_(cluster) {}
+
+  void add(feed_reader& reader);
+  /// Requires: its watchers have left.
+  void remove(feed_reader& reader);
+  void await_progress(feed_reader& reader) { awaiting_.insert(numbers_.at(&reader)); }
+  void tick(std::uint64_t now_ms);
+
+  /// For a watcher that has all its events through the revision of `seen`, an answer of the store.
+  /// Returns 0 if the feed is beyond that.
+  [[nodiscard]] ticket join(
+      feed_reader& reader,
+      std::int64_t watcher,
+      const resources::key_range& keys,
+      const kv::Changed& seen);
+  void leave(ticket joined);
+  /// All events up to this revision were handed out.
+  [[nodiscard]] std::int64_t through() const { return through_; }
+  /// The store that they came from: see `kv::Changes`.
+  [[nodiscard]] std::uint64_t store() const { return store_; }
+
+ private:
+  struct follower {
+    feed_reader* reader;
+    std::int64_t watcher;
+    resources::key_range keys;
+  };
+
+  void ask();
+  void on_answer(absl::StatusOr<kv::Changed>& answer);
+  void hand_out(const std::vector<kv::Event>& events, std::int64_t revision);
+
+  backend& backend_;
+  std::shared_ptr<resources::store::change_cursor> cursor_;  // null: no query is under way
+  std::int64_t through_ = 0;
+  std::uint64_t store_ = 0;
+  std::uint64_t last_number_ = 0;  // of tickets and readers
+  std::map<ticket, follower> followers_;
+  resources::range_index ranges_;
+  std::map<std::uint64_t, feed_reader*> readers_;
+  std::map<const feed_reader*, std::uint64_t> numbers_;  // only for lookups
+  std::set<std::uint64_t> awaiting_;
+  std::uint64_t next_period_ms_ = 0;
+};
+
+}  // namespace atomix::tools::etcd

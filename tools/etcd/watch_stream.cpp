@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/watch_stream.hpp"
+
+#include "resources/store/requests.hpp"
+
+#include <list>
+
+namespace atomix::tools::etcd {
+namespace {
+
+using creation = api::WatchRequest::Create;
+
+constexpr std::int64_t all_watchers = -1;
+constexpr std::size_t response_bytes = 1U << 20U;  // many clients take no more than four times this
+constexpr std::size_t fragment_bytes = 2U << 20U;
+constexpr std::size_t watchers_max = 100'000;  // with the requests that wait
+
+std::ptrdiff_t memory_for(const creation& request) {
+  return static_cast<std::ptrdiff_t>(1'024 + 8 * request.ByteSizeLong());
+}
+
+// A watcher that starts in the past, or whose client reads slowly, has a cursor of its own until it
+// has caught up. Then it follows the feed.
+struct watcher {
+  creation request;
+  std::int64_t next = 0;  // it needs no earlier revision
+  std::uint64_t store = 0;
+  watch_feed::ticket joined = 0;
+  std::shared_ptr<resources::store::change_cursor> cursor = nullptr;  // unless it has joined
+  bool is_idle = false;                                               // since the last period
+
+  [[nodiscard]] kv::Changes changes_from(std::int64_t revision) const {
+    auto query = resources::store::request_for<kv::Changes>(resources::store::range_of(request));
+    query.set_from(revision);
+    query.set_store(store);
+    query.set_prev_kv(request.prev_kv());
+    return query;
+  }
+  [[nodiscard]] bool wants(const kv::Event& event) const {
+    const auto filter = event.type() == kv::Event::PUT ? creation::NOPUT : creation::NODELETE;
+    return event.kv().mod_revision() >= next
+           && std::count(request.filters().begin(), request.filters().end(), filter) == 0;
+  }
+};
+
+// Requests are served one after the other, because clients match the answers by their order.
+class watch_stream final : public call_handler, private feed_reader {
+ public:
+  watch_stream(backend& cluster, watch_feed& feed, call& c)
+      : backend_(cluster), feed_(feed), call_(c) {
+    feed_.add(*this);
+  }
+  ~watch_stream() override {
+    for (const auto& [id, each] : watchers_)
+      feed_.leave(each.joined);
+    feed_.remove(*this);
+  }
+
+  [[nodiscard]] message& request() override { return request_; }
+  void on_request() override {
+    if (requests_.size() + watchers_.size() >= watchers_max)
+      return call_.finish(too_many_requests());
+    request_.DiscardUnknownFields();
+    call_.hold(memory_for(request_.create_request()));
+    requests_.push_back(std::exchange(request_, {}));
+    proceed();
+  }
+  void on_room() override { proceed(); }
+
+ private:
+  using answer = absl::StatusOr<kv::Changed>;
+
+  // Repeats the query through outages.
+  void ask(
+      const remote& from,
+      const kv::Changes& query,
+      consistency level,
+      const std::function<void(answer&)>& use) {
+    from.query<kv::Changed>(
+        query, level, [=, this, &from, weak = call_.weak_from_this()](answer reply) {
+          if (weak.expired() || call_.end()) return;
+          if (resources::store::is_outage(reply.status())) return ask(from, query, level, use);
+          use(reply);
+          proceed();
+        });
+  }
+  [[nodiscard]] const remote& own_store() const {
+    return backend_.store(traffic::watches, call_.principal());
+  }
+
+  void proceed() {
+    if (std::exchange(is_proceeding_, true)) return;
+    while (call_.has_room() && !is_serving_ && !requests_.empty())
+      serve_next();
+    while (call_.has_room() && !is_catching_up_ && !behind_.empty())
+      catch_up();
+    is_proceeding_ = false;
+    on_progress();
+  }
+
+  void serve_next() {
+    const api::WatchRequest next = std::move(requests_.front());
+    requests_.pop_front();
+    call_.hold(-memory_for(next.create_request()));
+    if (next.has_create_request()) create({next.create_request()});
+    if (next.has_cancel_request()) cancel(next.cancel_request().watch_id(), {});
+    if (!next.has_progress_request()) return;
+    is_serving_ = true;
+    ask(backend_.store(traffic::watches), {}, consistency::atomic, [this](const answer& now) {
+      is_serving_ = false;
+      if (now.ok()) progress_goal_ = now->revision();
+    });
+  }
+
+  // The query checks the caller's rights, and finds the present revision.
+  void create(watcher added) {
+    if (added.request.key().empty())
+      added.request.set_key(std::string{resources::store::lowest_key});
+    const std::int64_t chosen = added.request.watch_id();
+    if (resources::store::range_of(added.request).is_empty())
+      return refuse("mvcc: watcher range is empty");
+    if (chosen == all_watchers || (chosen != 0 && watchers_.contains(chosen)))
+      return refuse("mvcc: duplicate watch ID provided on the WatchStream");
+    is_serving_ = true;
+    ask(own_store(), added.changes_from(0), consistency::atomic, [this, added](const answer& now) {
+      is_serving_ = false;
+      now.ok() ? start(added, *now) : refuse(std::string{translate(now.status()).message()});
+    });
+  }
+
+  void start(const watcher& added, const kv::Changed& now) {
+    while (watchers_.contains(next_id_))
+      ++next_id_;
+    const std::int64_t id = added.request.watch_id() != 0 ? added.request.watch_id() : next_id_++;
+    watcher& w = watchers_[id] = added;
+    call_.hold(memory_for(w.request));
+    w.next = w.request.start_revision() == 0
+                 ? now.revision() + 1
+                 : std::max<std::int64_t>(1, w.request.start_revision());
+    api::WatchResponse response;
+    response.set_created(true);
+    send(id, response, now.revision());
+    place(id, now);
+  }
+
+  void refuse(const std::string& reason) {
+    api::WatchResponse response;
+    response.set_created(true);
+    response.set_canceled(true);
+    response.set_cancel_reason(reason);
+    send(all_watchers, response, backend_.reported());
+  }
+
+  void cancel(std::int64_t id, const absl::Status& why, std::int64_t compacted = 0) {
+    const auto gone = watchers_.extract(id);
+    if (gone.empty()) return;
+    feed_.leave(gone.mapped().joined);
+    behind_.erase(id);
+    call_.hold(-memory_for(gone.mapped().request));
+    api::WatchResponse response;
+    response.set_canceled(true);
+    response.set_compact_revision(compacted);
+    response.set_cancel_reason(std::string{translate(why).message()});
+    send(id, response, backend_.reported());
+  }
+
+  // After `seen`, an answer to its own query.
+  void place(std::int64_t id, const kv::Changed& seen) {
+    watcher& w = watchers_.at(id);
+    w.store = seen.store();
+    if (w.next > seen.revision())
+      w.joined = feed_.join(*this, id, resources::store::range_of(w.request), seen);
+    if (w.joined == 0) return fall_behind(id, w.next);
+    w.cursor.reset();
+    behind_.erase(id);
+  }
+
+  void fall_behind(std::int64_t id, std::int64_t from) {
+    watcher& w = watchers_.at(id);
+    if (w.joined != 0 && w.store == 0) w.store = feed_.store();
+    feed_.leave(std::exchange(w.joined, 0));
+    w.next = std::max(w.next, from);
+    if (w.cursor == nullptr)
+      w.cursor = std::make_shared<resources::store::change_cursor>(w.changes_from(w.next));
+    behind_.insert(id);
+  }
+
+  // One slice for one watcher, in turns.
+  void catch_up() {
+    const auto later = behind_.upper_bound(last_turn_);
+    const std::int64_t id = last_turn_ = *(later == behind_.end() ? behind_.begin() : later);
+    const auto& cursor = watchers_.at(id).cursor;
+    is_catching_up_ = true;
+    ask(own_store(),
+        cursor->next(),
+        consistency::sequential,
+        [this, id, own = std::weak_ptr{cursor}](answer& slice) {
+          is_catching_up_ = false;
+          if (!own.expired()) on_slice(id, slice);
+        });
+  }
+
+  void on_slice(std::int64_t id, answer& slice) {
+    if (!slice.ok()) return cancel(id, slice.status());
+    if (slice->compacted() != 0) return cancel(id, {}, slice->compacted());
+    watcher& w = watchers_.at(id);
+    const std::vector<kv::Event> events = w.cursor->advance(*slice);
+    event_refs refs(events.size());
+    std::ranges::transform(events, refs.begin(), [](const kv::Event& each) { return &each; });
+    send_events(id, refs, slice->revision());
+    w.next = std::max(w.next, w.cursor->through() + 1);
+    place(id, *slice);
+  }
+
+  void on_events(std::int64_t id, const event_refs& events, std::int64_t revision) override {
+    call_.has_room() ? send_events(id, events, revision)
+                     : fall_behind(id, events.front()->kv().mod_revision());
+  }
+
+  void on_gap(std::int64_t id, std::int64_t through) override {
+    if (!watchers_.contains(id)) return;
+    fall_behind(id, through + 1);
+    proceed();
+  }
+
+  // Clients resume behind the revision of their last event, so only fragments split a revision.
+  void send_events(std::int64_t id, const event_refs& events, std::int64_t revision) {
+    watcher& w = watchers_.at(id);
+    api::WatchResponse response;
+    std::size_t bytes = 0;
+    for (const kv::Event* event : events) {
+      if (!w.wants(*event)) continue;
+      kv::Event next;
+      next.set_type(event->type());
+      *next.mutable_kv() = event->kv();
+      if (w.request.prev_kv() && event->has_prev_kv()) *next.mutable_prev_kv() = event->prev_kv();
+      const std::size_t size = next.ByteSizeLong();
+      const bool continues =
+          bytes > 0 && response.events().rbegin()->kv().mod_revision() == next.kv().mod_revision();
+      if (bytes > 0
+          && (continues ? w.request.fragment() && bytes + size > fragment_bytes
+                        : bytes + size > response_bytes)) {
+        response.set_fragment(continues);
+        send(id, response, revision);
+        response.Clear();
+        bytes = 0;
+      }
+      bytes += size;
+      *response.add_events() = std::move(next);
+    }
+    if (bytes == 0) return;
+    w.is_idle = false;
+    send(id, response, revision);
+  }
+
+  // A response without events promises that all were sent. It must not lie before the start.
+  [[nodiscard]] bool may_hear_progress(const watcher& w) const {
+    return w.joined != 0 && feed_.through() >= std::max(w.next - 1, w.request.start_revision());
+  }
+
+  void on_progress() override {
+    if (!progress_goal_) return;
+    const auto is_ready = [this](const auto& each) {
+      return feed_.through() >= *progress_goal_ && may_hear_progress(each.second);
+    };
+    if (!behind_.empty() || !std::ranges::all_of(watchers_, is_ready))
+      return feed_.await_progress(*this);
+    api::WatchResponse notice;
+    send(all_watchers, notice, watchers_.empty() ? *progress_goal_ : feed_.through());
+    progress_goal_.reset();
+  }
+
+  void on_period() override {
+    std::vector<std::pair<std::int64_t, kv::Changes>> checks;
+    for (auto& [id, w] : watchers_) {
+      api::WatchResponse notice;
+      if (std::exchange(w.is_idle, true) && w.request.progress_notify() && may_hear_progress(w)
+          && call_.has_room())
+        send(id, notice, feed_.through());
+      // The feed has the rights of the member.
+      if (!call_.principal().empty() && open_checks_ == 0)
+        checks.emplace_back(id, w.changes_from(0));
+    }
+    open_checks_ += checks.size();
+    for (const auto& check : checks) {
+      ask(own_store(),
+          check.second,
+          consistency::sequential,
+          [this, id = check.first](const answer& now) {
+            --open_checks_;
+            if (!now.ok()) cancel(id, now.status());
+          });
+    }
+  }
+
+  void send(std::int64_t id, api::WatchResponse& response, std::int64_t revision) {
+    response.set_watch_id(id);
+    backend_.respond(call_, response, revision);
+  }
+
+  backend& backend_;
+  watch_feed& feed_;
+  call& call_;
+  api::WatchRequest request_;
+  std::list<api::WatchRequest> requests_;
+  std::map<std::int64_t, watcher> watchers_;
+  std::set<std::int64_t> behind_;  // those with a cursor
+  std::int64_t next_id_ = 0;
+  std::int64_t last_turn_ = 0;
+  std::optional<std::int64_t> progress_goal_;
+  std::size_t open_checks_ = 0;
+  bool is_proceeding_ = false;
+  bool is_serving_ = false;
+  bool is_catching_up_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<call_handler> open_watches(backend& cluster, watch_feed& feed, call& c) {
+  return std::make_shared<watch_stream>(cluster, feed, c);
+}
+
+}  // namespace atomix::tools::etcd

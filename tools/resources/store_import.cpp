@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/resources/store_import.hpp"
+
+#include <absl/strings/str_cat.h>
+
+namespace atomix::tools::store_command {
+
+absl::Status imported_keys::add(std::string key, std::string value, lease_id lease) {
+  constexpr std::size_t entry_bytes_max = 4U << 20U;
+  if (key.empty()) return absl::InvalidArgumentError("a key must not be empty");
+  if (key.size() + value.size() >= entry_bytes_max)
+    return absl::InvalidArgumentError("key and value together must be below 4 MiB");
+  if (lease == 0) entries_.insert_or_assign(entries_.end(), std::move(key), std::move(value));
+  if (lease != 0) ++leased_;
+  return absl::OkStatus();
+}
+
+int imported_keys::write(const store<>& to, const call_arguments& a) const {
+  constexpr std::uint64_t steps_max = 128;
+  constexpr std::size_t txn_bytes_max = 1U << 20U;
+  constexpr std::uint64_t keys_between_notes = 100'000;
+  std::uint64_t written = 0;
+  for (auto next = entries_.begin(); next != entries_.end();) {
+    const auto& [key, value] = *next;
+    store_txn<> txn = to.txn();
+    std::uint64_t steps = 0;
+    for (std::size_t bytes = 0; next != entries_.end() && steps < steps_max; ++next, ++steps) {
+      bytes += next->first.size() + next->second.size();
+      if (steps > 0 && bytes > txn_bytes_max) break;
+      txn.put(next->first, next->second);
+    }
+    // The largest entries fit only into a put.
+    const absl::Status done = steps == 1 ? await(to.put(key, value), a.timeout).status()
+                                         : await(txn.commit(), a.timeout).status();
+    if (!done.ok()) {
+      say(absl::StrCat(
+          "The import has stopped after ",
+          written,
+          " of ",
+          entries_.size(),
+          " keys. It can be repeated."));
+      return show(a, done);
+    }
+    written += steps;
+    if (written % keys_between_notes < steps)
+      say(absl::StrCat("imported ", written, " of ", entries_.size(), " keys."));
+  }
+  if (leased_ != 0)
+    say(absl::StrCat("Keys that were left out because they have a lease: ", leased_, "."));
+  print_record(a.output, {{"imported", written}});
+  return exit_ok;
+}
+
+}  // namespace atomix::tools::store_command

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+// The verbs of `atomix store` that read or write JSON: txn, export and import.
+#include "actors/base/byte_order_mark.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
+#include <nlohmann/json.hpp>
+
+#include <cstdio>
+#include <cstring>
+#include <set>
+
+#include "tools/resources/store_import.hpp"
+#include "tools/resources/store_verbs.hpp"
+
+namespace atomix::tools::store_command {
+namespace {
+
+using nlohmann::json;
+
+// The readers below throw this.
+[[noreturn]] void reject(const std::string& why) {
+  throw std::invalid_argument{why};
+}
+
+json parse_json(absl::string_view text) {
+  std::vector<std::set<std::string>> names;  // of the objects that are open
+  const auto refuse_repeats = [&names](int, json::parse_event_t event, const json& read) {
+    if (event == json::parse_event_t::object_start) names.emplace_back();
+    if (event == json::parse_event_t::object_end) names.pop_back();
+    if (event == json::parse_event_t::key && !names.back().insert(read.get<std::string>()).second)
+      reject(read.dump() + " is given twice");
+    return true;
+  };
+  try {
+    return json::parse(text, refuse_repeats);
+  } catch (const json::parse_error& e) {
+    reject(absl::StrCat("this is not JSON in UTF-8, at byte ", e.byte));
+  } catch (const json::out_of_range&) {
+    reject("a number is too large");
+  }
+}
+
+void expect_fields(const json& object, const std::vector<std::string>& known) {
+  if (!object.is_object()) reject(absl::StrCat("expected an object, found ", object.type_name()));
+  for (const auto& each : object.items()) {
+    if (std::ranges::count(known, absl::StripSuffix(each.key(), "_base64")) == 0) {
+      reject(absl::StrCat(
+          "\"", each.key(), "\" is not one of the fields ", absl::StrJoin(known, ", ")));
+    }
+  }
+}
+
+bool has(const json& object, const std::string& name) {
+  return object.contains(name) || object.contains(name + "_base64");
+}
+
+std::string text_in(const json& object, const std::string& name) {
+  const bool is_encoded = object.contains(name + "_base64");
+  const auto found = object.find(is_encoded ? name + "_base64" : name);
+  if (found == object.end() || !found->is_string())
+    reject("\"" + name + "\" must be given, as a string");
+  std::string text = found->get<std::string>();
+  if (is_encoded && !absl::Base64Unescape(std::string{text}, &text))
+    reject("\"" + name + "_base64\" is not Base64");
+  return text;
+}
+
+std::int64_t number_in(const json& object, const std::string& name) {
+  const auto found = object.find(name);
+  if (found == object.end() || found->is_null()) return 0;
+  if (!found->is_number_integer()) reject("\"" + name + "\" must be a whole number");
+  if (found->is_number_unsigned() && found->get<std::int64_t>() < 0)
+    reject("a number is too large");
+  return found->get<std::int64_t>();
+}
+
+bool flag_in(const json& object, const std::string& name) {
+  const auto found = object.find(name);
+  if (found != object.end() && !found->is_boolean())
+    reject("\"" + name + "\" must be true or false");
+  return found != object.end() && found->get<bool>();
+}
+
+key_range keys_in(const json& object, const std::string& name) {
+  const std::string key = text_in(object, name);
+  return flag_in(object, "prefix") ? key_range::prefix(key) : key;
+}
+
+store_condition condition_in(const json& object) {
+  // In the order of their enumerations.
+  const std::vector<std::string> fields{"version", "created", "modified", "value", "lease"};
+  const std::vector<std::string> relations{"=", ">", "<", "!="};
+  const auto is_given = [&object](const std::string& name) {
+    return has(object, name);
+  };
+  const auto what = std::ranges::find_if(fields, is_given);
+  if (std::ranges::count_if(fields, is_given) != 1)
+    reject("a condition needs exactly one of " + absl::StrJoin(fields, ", "));
+  expect_fields(object, {"key", "prefix", "is", *what});
+  const auto how = std::ranges::find(relations, has(object, "is") ? text_in(object, "is") : "=");
+  if (how == relations.end()) reject("\"is\" must be one of " + absl::StrJoin(relations, " "));
+  const bool is_value = *what == "value";
+  return {
+      keys_in(object, "key"),
+      static_cast<store_condition::field>(what - fields.begin()),
+      static_cast<store_condition::relation>(how - relations.begin()),
+      is_value ? 0 : number_in(object, *what),
+      is_value ? text_in(object, *what) : ""};
+}
+
+void add_step(const json& step, store_txn<>& to) {
+  if (has(step, "put")) {
+    expect_fields(step, {"put", "value", "lease"});
+    to.put(text_in(step, "put"), text_in(step, "value"), number_in(step, "lease"));
+  } else if (has(step, "remove")) {
+    expect_fields(step, {"remove", "prefix"});
+    to.remove(keys_in(step, "remove"));
+  } else if (has(step, "get")) {
+    expect_fields(step, {"get", "prefix"});
+    to.get(keys_in(step, "get"));
+  } else {
+    reject("a step needs one of put, remove, get");
+  }
+}
+
+void read_txn(const std::string& text, store_txn<>& into) {
+  const json all = parse_json(without_byte_order_mark(text));
+  expect_fields(all, {"when", "then", "otherwise"});
+  for (const auto& list : all.items()) {
+    if (!list.value().is_array() || list.key().ends_with("_base64"))
+      reject("\"" + list.key() + "\" must be a list");
+    for (const json& each : list.value()) {
+      if (list.key() == "when") into.when(condition_in(each));
+      if (list.key() != "when")
+        add_step(each, list.key() == "then" ? into.then() : into.otherwise());
+    }
+  }
+}
+
+absl::StatusOr<std::string> read_input(const std::string& path) {
+  std::FILE* const file = path == "-" ? stdin : std::fopen(path.c_str(), "rbe");
+  std::string text;
+  std::array<char, 65'536> part{};
+  while (file != nullptr && std::feof(file) == 0 && std::ferror(file) == 0)
+    text.append(part.data(), std::fread(part.data(), 1, part.size(), file));
+  const int error = file == nullptr || std::ferror(file) != 0 ? errno : 0;
+  if (file != nullptr) std::fclose(file);
+  if (error == 0) return without_byte_order_mark(std::move(text));
+  return absl::InvalidArgumentError(
+      absl::StrCat("'", path, "' cannot be read: ", std::strerror(error), "."));
+}
+
+void read_line(absl::string_view line, imported_keys& into) {
+  if (absl::StripAsciiWhitespace(line).empty()) return;
+  const json entry = parse_json(line);
+  expect_fields(entry, {"key", "value", "lease", "created", "modified", "version"});
+  const absl::Status added =
+      into.add(text_in(entry, "key"), text_in(entry, "value"), number_in(entry, "lease"));
+  if (!added.ok()) reject(std::string{added.message()});
+}
+
+absl::Status read_lines(const std::string& path, imported_keys& into) {
+  const auto text = read_input(path);
+  if (!text.ok()) return text.status();
+  std::size_t number = 0;
+  try {
+    for (const absl::string_view line : absl::StrSplit(*text, '\n')) {
+      ++number;
+      read_line(line, into);
+    }
+  } catch (const std::invalid_argument& e) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        path == "-" ? "Standard input" : path,
+        ", line ",
+        number,
+        ": ",
+        e.what(),
+        ". Nothing was imported."));
+  }
+  return absl::OkStatus();
+}
+
+// Clients remember revisions of etcd. The store goes on above them, so that their watches start
+// over.
+int import_from_etcd(const store<>& to, const arguments& a) {
+  imported_keys all;
+  const auto revision =
+      read_from_etcd({a.etcd_url, a.etcd_ca, a.etcd_certificate, a.etcd_key}, all);
+  if (!revision.ok()) return fail(revision.status());
+  const auto skipped = await(to.skip_to(*revision + 1'000'000), a.timeout);
+  return skipped.ok() ? all.write(to, a) : show(a, skipped.status());
+}
+
+}  // namespace
+
+int run_txn(const store<>& in, const arguments& a) {
+  store_txn<> txn = in.txn();
+  try {
+    read_txn(a.value, txn);
+  } catch (const std::invalid_argument& e) {
+    return refuse_usage(absl::StrCat("The transaction cannot be read: ", e.what(), "."));
+  }
+  const auto done = await(txn.commit(), a.timeout);
+  if (!done.ok()) return show(a, done.status());
+  const record summary{
+      {"succeeded", done->succeeded}, {"revision", done->revision}, {"removed", done->removed}};
+  a.output == output_format::json ? print_record(a.output, summary)
+                                  : print_table(a.output, keys_of(summary), {summary});
+  for (const auto& read : done->reads) {
+    std::vector<record> lines;
+    lines.reserve(read.size());
+    for (const store_entry<>& each : read)
+      lines.push_back(store_command::record_of(each));
+    print_table(a.output, keys_of(store_command::record_of(store_entry<>{})), lines);
+  }
+  return done->succeeded ? exit_ok : exit_no;
+}
+
+int export_keys(const store<>& from, const arguments& a) {
+  std::uint64_t count = 0;
+  store_revision revision = 0;
+  const absl::Status read = read_pages(from, a, [&](const store_range<>& page) {
+    for (const store_entry<>& each : page.entries)
+      print_record(output_format::json, store_command::record_of(each));
+    count += page.entries.size();
+    revision = page.revision;
+    return has_output_failed() || is_reader_gone() ? absl::CancelledError() : absl::OkStatus();
+  });
+  if (absl::IsCancelled(read) && read.message().empty()) return exit_ok;  // see `check_output`
+  if (!read.ok()) return fail(absl::StrCat("The export is incomplete. ", read.message()));
+  if (revision == 1) say("Nothing was ever written to this store: check its name.");
+  say(absl::StrCat("keys exported at revision ", revision, ": ", count, "."));
+  return exit_ok;
+}
+
+int import_keys(const arguments& a) {
+  if (!a.etcd_url.empty()) {
+    if (a.file != "-") return refuse_usage("Give FILE or --from-etcd, not both.");
+    return with_client(
+        a, [&](const client& c) { return import_from_etcd(c.get<store<>>(a.name), a); });
+  }
+  imported_keys all;
+  if (const absl::Status read = read_lines(a.file, all); !read.ok())
+    return refuse_usage(std::string{read.message()});
+  return with_client(a, [&](const client& c) { return all.write(c.get<store<>>(a.name), a); });
+}
+
+}  // namespace atomix::tools::store_command

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the verbs of `atomix store` share.
+#pragma once
+
+#include "resources/store/store.hpp"
+
+#include <absl/functional/function_ref.h>
+
+#include "tools/resources/resource_verbs.hpp"
+
+namespace atomix::tools::store_command {
+
+struct arguments : verb_arguments {
+  std::string key;
+  bool is_prefix = false;
+  bool keys_only = false;
+  bool in_parts = false;
+  bool drops_all = false;
+  store_revision revision = 0;
+  std::uint64_t limit = 0;
+  lease_id lease = 0;
+  std::string file = "-";
+  std::string etcd_url;
+  std::string etcd_ca;
+  std::string etcd_certificate;
+  std::string etcd_key;
+  std::optional<std::string> history;
+  std::optional<std::string> quota;
+};
+
+using store_verbs = resource_verbs<store<>, arguments>;
+
+template <class Number>
+int show_number(const arguments& a, const char* name, const absl::StatusOr<Number>& number) {
+  if (!number.ok()) return show(a, number.status());
+  print_record(a.output, {{name, *number}});
+  return exit_ok;
+}
+
+inline int show_row(const arguments& a, const record& line) {
+  a.output == output_format::json ? print_record(a.output, line)
+                                  : print_table(a.output, keys_of(line), {line});
+  return exit_ok;
+}
+
+[[nodiscard]] record record_of(const store_entry<>& entry);
+/// Says why an argument is wrong, and returns the exit code for that.
+int refuse_usage(const std::string& sentence);
+
+/// Reads the keys with the prefix `a.key` at one revision. Each page may take `a.timeout`.
+/// An error of `take` ends it.
+[[nodiscard]] absl::Status read_pages(
+    const store<>& from,
+    const arguments& a,
+    absl::FunctionRef<absl::Status(const store_range<>&)> take);
+
+void add_leases(const store_verbs& parent);
+
+// In store_json.cpp.
+[[nodiscard]] int run_txn(const store<>& in, const arguments& a);
+[[nodiscard]] int export_keys(const store<>& from, const arguments& a);
+[[nodiscard]] int import_keys(const arguments& a);
+
+}  // namespace atomix::tools::store_command
