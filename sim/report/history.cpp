@@ -66,7 +66,9 @@ std::string nemesis_text(const run_record& record, const nemesis_line& l, std::u
 std::string call_text(const history_line& l, const call_bar& call, std::uint64_t index) {
   std::string text = "{:process " + edn_integer(call.process) + ", :type ";
   text += type_of(l, call);
-  text += ", :f " + edn_keyword(call.f) + ", :value " + value_of(l, call);
+  text += ", :f " + edn_keyword(call.f);
+  // As lone surrogates, binary values still differ from each other and from all text.
+  text += ", :value " + escape_invalid_utf8(value_of(l, call), "\\udc");
   text += ", :time " + edn_integer(l.at) + ", :index " + edn_integer(index);
   text += ", :key " + edn_string(call.resource);
   if (!call.model.empty()) text += ", :model " + edn_keyword(call.model);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_text.hpp"
 
-#include "sim/checker/history/utf8.hpp"
 #include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
 
@@ -11,21 +10,6 @@
 #include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
-namespace {
-
-// A violation may quote keys and values, which are any bytes.
-std::string escape_invalid_utf8(std::string_view text) {
-  std::string escaped;
-  while (!text.empty()) {
-    const std::size_t size = checker::first_character(text);
-    escaped += text.substr(0, size);
-    if (size == 0) absl::StrAppendFormat(&escaped, "\\x%02x", static_cast<unsigned char>(text[0]));
-    text.remove_prefix(std::max<std::size_t>(size, 1));
-  }
-  return escaped;
-}
-
-}  // namespace
 
 const char* verdict_name(checker::verdict v) {
   if (v == checker::verdict::unknown) return "unknown";
@@ -76,7 +60,7 @@ std::string show_violations(const std::vector<sim::violation>& found) {
     const std::string at = sim::show_time(v.moment());
     absl::StrAppendFormat(&text, "  %s %s: %s: %s\n", at, v.where, v.property, v.sentence);
   }
-  return escape_invalid_utf8(text);
+  return sim::escape_invalid_utf8(text, "\\x");
 }
 
 std::string show_faults(const std::map<sim::fault_kind, std::uint64_t>& fired) {
