@@ -68,6 +68,18 @@ class expiry_drill {
     cluster_.value_of("events_handled", handled);
   }
 
+  void expire_a_cache() const {
+    const map<> writer{other_, "cached map"};
+    cluster_.value_of("set", writer.set("key", "value"));
+    const auto cache = map<>{session_, "cached map"}.cache();
+    cluster_.value_of("filling a cache", cache.ready());
+    expire([&] { cluster_.value_of("remove", writer.remove("key")); });
+    cluster_.expect_soon("a cache drops a key that was removed between its sessions", [&cache] {
+      const auto entries = cache.entries();
+      return entries.ok() && entries->empty();
+    });
+  }
+
  private:
   static constexpr std::uint64_t timeout_ms = 1'000;
 
@@ -113,6 +125,7 @@ void run_expiry_drill(drill_cluster& cluster) {
   drill.expire_a_busy_worker();
   drill.expire_a_sender();
   drill.expire_a_writer();
+  drill.expire_a_cache();
 }
 
 }  // namespace atomix::sim
