@@ -231,9 +231,9 @@ CLI::App& add_load(
           "--outstanding", a->load.outstanding, "Operations in flight, in all, 1 to 100000")
       ->capture_default_str()
       ->check(in_range(1, 100'000));
-  command->add_flag(
-      "!--no-callback-threads",
-      a->callback_threads,
+  command->add_flag_callback(
+      "--no-callback-threads",
+      [a] { a->callback_threads = false; },
       "Run callbacks on the sessions' threads, which is not the default of clients");
   add_size(*command, "--size", a->value_bytes, "Size of a value");
   command->add_option("--keys", a->load.keys, "Different keys, 1 to 100000000")
