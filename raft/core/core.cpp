@@ -264,12 +264,14 @@ std::map<node_id, peer_status> core::peers() const {
   if (l == nullptr) return found;
   for (const auto& [id, p] : l->peers) {
     const bool is_active = !p.is_lost && l->ticks - p.heard_tick < s.options.election_ticks;
+    // A learner gets only committed entries, so under load it is always a round trip behind.
+    const index_t reached = p.learns && !p.probing() ? p.next().previous() : p.match();
     found[id] = {
         p.match(),
         is_active,
         p.inflight_bytes(),
         (l->ticks - p.heard_tick) * s.options.tick_ms,
-        !l->caught_up.is_none() && p.match() >= l->caught_up};
+        !l->caught_up.is_none() && reached >= l->caught_up};
   }
   return found;
 }

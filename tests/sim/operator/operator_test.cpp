@@ -95,6 +95,11 @@ TEST(regression, a_repeated_recovery_keeps_the_state_of_a_store) {
   clean_run_of_seed(71);
 }
 
+// Each review of the kinds came right after a commit, which no passive member could have yet.
+TEST(regression, a_passive_member_replaces_a_voter_under_steady_writes) {
+  clean_run_of_seed(2825);
+}
+
 // In coarse time, opening the connection took as long as waiting for a heartbeat.
 TEST(regression, the_first_read_at_a_member_may_be_slow) {
   clean_run_of_seed(2793);
