@@ -67,7 +67,7 @@ std::string call_text(const history_line& l, const call_bar& call, std::uint64_t
   std::string text = "{:process " + edn_integer(call.process) + ", :type ";
   text += type_of(l, call);
   text += ", :f " + edn_keyword(call.f);
-  // As lone surrogates, binary values still differ from each other and from all text.
+  // The reader turns these lone surrogates back into bytes.
   text += ", :value " + escape_invalid_utf8(value_of(l, call), "\\udc");
   text += ", :time " + edn_integer(l.at) + ", :index " + edn_integer(index);
   text += ", :key " + edn_string(call.resource);

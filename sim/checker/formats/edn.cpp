@@ -277,7 +277,11 @@ absl::Status edn_reader::read_escape(std::string& text) {
       rest.starts_with("\\u") && rest.size() >= 6 ? code_of(rest.substr(2, 4), 16) : std::nullopt;
   const auto both = low ? joined(*code, *low) : std::nullopt;
   if (both) at_ += 6;
-  append_utf8(text, both.value_or(*code));
+  if (*code >= 0xdc80U && *code <= 0xdcffU) {
+    text += static_cast<char>(*code & 0xffU);  // a byte that is not UTF-8
+  } else {
+    append_utf8(text, both.value_or(*code));
+  }
   return absl::OkStatus();
 }
 

@@ -36,6 +36,8 @@ std::optional<special> special_at(std::string_view text) {
   const std::uint32_t first = byte(0);
   if (first < 0x20U || first == 0x7fU || first == '"' || first == '\\') return special{first, 1};
   if (first == 0xc2U && byte(1) >= 0x80U && byte(1) < 0xa0U) return special{byte(1), 2};
+  // The escapes of U+DC80 to U+DCFF stand for single bytes.
+  if (first == 0xedU && (byte(1) == 0xb2U || byte(1) == 0xb3U)) return std::nullopt;
   if (first == 0xedU && byte(1) >= 0xa0U && byte(1) < 0xc0U && byte(2) >= 0x80U && byte(2) < 0xc0U)
     return special{0xd000U | ((byte(1) & 0x3fU) << 6U) | (byte(2) & 0x3fU), 3};
   return std::nullopt;
