@@ -35,7 +35,7 @@ struct peer_status {
   bool active = false;             ///< heard from within an election timeout, and not lost since
   std::size_t inflight_bytes = 0;  ///< sent and not acknowledged
   std::uint64_t silent_ms = 0;     ///< at most since this node began to lead
-  bool has_caught_up = false;      ///< it has all that was committed at the last heartbeat
+  bool has_caught_up = false;      ///< to the last heartbeat's commit; a learner was sent that much
 };
 
 /// Read-only view for status pages, invariants and the simulator.
