@@ -20,7 +20,7 @@ namespace atomix::sim {
 namespace {
 
 // Snapshots that do not move the start of the log: one after a transfer, and eight during it. Each
-// limit leaves room for two or three that replace a damaged one, or arrive late.
+// limit leaves room for two or three that arrive late.
 constexpr unsigned unexplained_repeats_max = 3;
 constexpr unsigned repeats_max = 11;
 // Of the growth after which a snapshot is due. Members wait for up to 3/8 more; a leader then asks
@@ -84,10 +84,13 @@ void disk_bounds::stepped(const core_step& step) {
 }
 
 void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t upto) {
+  const std::size_t damaged = context_.damaged_snapshots(replica);
+  const bool replaces_damaged = std::exchange(cuts.damaged, damaged) != damaged;
   if (std::exchange(cuts.last, upto) != upto) {
     cuts.repeats = cuts.unexplained = 0;
     return;
   }
+  if (replaces_damaged) return;  // the older snapshot is still the only one to fall back on
   ++cuts.repeats;
   if (!is_sending(context_.cluster.host_of_replica(replica), upto)) ++cuts.unexplained;
   if (cuts.repeats <= repeats_max && cuts.unexplained <= unexplained_repeats_max) return;

@@ -39,6 +39,7 @@ class disk_bounds {
     index_t highest;           // of those, and of installed snapshots
     unsigned repeats = 0;      // of `last`, one for each new snapshot
     unsigned unexplained = 0;  // of those, without a transfer of that snapshot
+    std::size_t damaged = 0;   // snapshots of this replica, until the last cut
     due_cut due;
   };
   using file_names = std::vector<std::string>;

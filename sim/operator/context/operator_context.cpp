@@ -3,6 +3,7 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/status_reply.hpp"
+#include "sim/disk/snapshot_damage.hpp"
 #include "sim/operator/context/session_requests.hpp"
 #include "sim/recording/recorder.hpp"
 
@@ -209,6 +210,12 @@ actors::cluster_health operator_context::health_of(
   if (health.doubts.empty()) return health;
   wait(static_cast<sim_duration>(between.count()) * millisecond);
   return actors::judge_health(ask_all(servers), first, between);
+}
+
+std::string operator_context::damage_snapshot_of(std::size_t replica, prng chance) {
+  std::string words = damage_newest_snapshot(cluster.disk_of(replica), chance);
+  if (!words.empty()) damaged_.insert(replica);
+  return words;
 }
 
 }  // namespace atomix::sim

@@ -63,6 +63,11 @@ class operator_context : public operator_parts {
   /// A request of the operator needs these features, so the cluster may turn them on.
   void note_need(std::set<std::string> features) { needed_.merge(features); }
   [[nodiscard]] const std::set<std::string>& needed_features() const { return needed_; }
+  /// See `damage_newest_snapshot`.
+  [[nodiscard]] std::string damage_snapshot_of(std::size_t replica, prng chance);
+  [[nodiscard]] std::size_t damaged_snapshots(std::size_t replica) const {
+    return damaged_.count(replica);
+  }
 
   // After the faults. These let the world run, so no event may call them.
   /// False if `holds` is still false after `limit`, or the run has ended.
@@ -93,6 +98,7 @@ class operator_context : public operator_parts {
   std::uint64_t drawn_ = 0;  // UUIDs and disks
   sim_time faults_ended_ = 0;
   std::set<std::string> needed_;
+  std::multiset<std::size_t> damaged_;            // a replica for each damaged snapshot
   std::vector<std::uint64_t> log_bytes_upto_{0};  // by index
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 
-#include "sim/disk/snapshot_damage.hpp"
 #include "sim/disk/whole_files.hpp"
 
 #include "raft/storage/snapshot_file.hpp"
@@ -46,7 +45,7 @@ bool disk_mistakes::can_damage_snapshot() const {
 void disk_mistakes::damage_snapshot_now(const fault& f) {
   cluster& c = context_.cluster;
   const std::size_t leader = *c.leader();
-  if (damage_newest_snapshot(c.disk_of(leader), prng{f.start + f.detail}).empty()) return;
+  if (context_.damage_snapshot_of(leader, prng{f.start + f.detail}).empty()) return;
   damaged_.insert(leader);
   const std::size_t follower = (leader + 1 + f.target % (c.replicas() - 1)) % c.replicas();
   context_.announce(

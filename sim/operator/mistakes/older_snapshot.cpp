@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/mistakes/older_snapshot.hpp"
 
-#include "sim/disk/snapshot_damage.hpp"
 #include "sim/disk/whole_files.hpp"
 
 #include "raft/storage/snapshot_file.hpp"
@@ -19,7 +18,7 @@ void restart_from_older_snapshot(operator_context& context, const fault& f) {
   };
   context.when(can_act, f.start + f.duration, [&context, &c, replica, f] {
     c.end(replica, ending::power_loss);
-    const std::string words = damage_newest_snapshot(c.disk_of(replica), prng{f.start + f.detail});
+    const std::string words = context.damage_snapshot_of(replica, prng{f.start + f.detail});
     c.start_again(replica);
     const bool has_started = c.actors_of(replica) != nullptr;
     if (words.empty()) return;

@@ -100,6 +100,11 @@ TEST(regression, a_passive_member_replaces_a_voter_under_steady_writes) {
   clean_run_of_seed(2825);
 }
 
+// Each new snapshot was damaged, so the log was rightly kept behind the last intact one.
+TEST(regression, replacing_damaged_snapshots_need_not_cut_the_log) {
+  clean_run_of_seed(3051);
+}
+
 // In coarse time, opening the connection took as long as waiting for a heartbeat.
 TEST(regression, the_first_read_at_a_member_may_be_slow) {
   clean_run_of_seed(2793);
