@@ -6,7 +6,7 @@ add_test(NAME style.format COMMAND tools/format --check WORKING_DIRECTORY "${PRO
 add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-dir "${PROJECT_BINARY_DIR}/mypy" packaging/reference
                                   tools/source_batches.py tools/doc_tables.py tools/bench_tables tools/restart_times.py tools/check_upgrade
                                   tools/transfer_times.py tools/sim_coverage tests/examples/commands.py tests/docs/write_examples.py
-                                  cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py
+                                  cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py tools/count_costs
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.lint_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
 add_test(NAME style.doc_tables_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/doc_tables_test.py")
