@@ -38,7 +38,7 @@ struct log_options {
 };
 
 /// So many bytes may be appended between two calls of `log::prepare` for appends to fall on blocks
-/// that are filled already: a MiB at most.
+/// that are filled already: 128 KiB at most.
 [[nodiscard]] std::uint64_t prepare_distance(const log_options& options);
 
 /// What opening found.

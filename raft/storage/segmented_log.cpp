@@ -17,13 +17,22 @@
 #include <utility>
 
 namespace atomix::raft {
+namespace {
+
+// Appends wait while the disk writes zeros, so those go in small steps.
+std::uint64_t fill_step_bytes(std::uint64_t segment_bytes) {
+  return std::min<std::uint64_t>(fill_ahead_bytes(segment_bytes), 512U << 10U);
+}
+
+}  // namespace
+
 std::uint64_t fill_ahead_bytes(std::uint64_t segment_bytes) {
   return std::min<std::uint64_t>(segment_bytes / 4, 4U << 20U);
 }
 
 std::uint64_t prepare_distance(const log_options& options) {
   // Often enough that the filler stays in front of the writer.
-  return fill_ahead_bytes(options.segment_bytes) / 4;
+  return fill_step_bytes(options.segment_bytes) / 4;
 }
 
 segmented_log::segmented_log(file_system& files, const log_options& options, parts p)
@@ -269,16 +278,20 @@ absl::Status segmented_log::prepare() {
     position = published_;
   }
   const std::uint64_t segment = options_.segment_bytes;
-  const std::uint64_t ahead = fill_ahead_bytes(segment);
-  if (current_->filled < std::min(segment, position + ahead)) {
-    const std::uint64_t end = std::min(segment, position + 2 * ahead);
-    auto status = current_->fill(end, durable());
+  const std::uint64_t step = fill_step_bytes(segment);
+  const std::uint64_t end = position + 2 * fill_ahead_bytes(segment);  // may be in the next segment
+  if (current_->filled < std::min(segment, end - step)) {
+    auto status = current_->fill(std::min(segment, end), durable());
     // Only zeros are missing if the disk is full; any other error may concern records as well.
     if (!status.ok()) return absl::IsResourceExhausted(status) ? status : fail(std::move(status));
   }
+  const std::uint64_t in_next = std::min(end - std::min(end, segment), end - position);
+  if (prepared_ != nullptr && prepared_->filled + step < in_next) {
+    if (auto status = prepared_->fill(in_next, durable()); !status.ok()) return status;
+  }
   if (prepared_ != nullptr || position <= segment / 2) return note_prepared();
-  auto created = create_segment(
-      files_, options_.directory, current_->sequence + 1, std::min(segment, 2 * ahead), durable());
+  auto created =
+      create_segment(files_, options_.directory, current_->sequence + 1, 2 * step, durable());
   if (!created.ok()) return created.status();
   prepared_ = *std::move(created);
   return note_prepared();

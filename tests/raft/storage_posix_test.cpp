@@ -144,6 +144,29 @@ TEST_F(posix, a_batch_on_blocks_filled_ahead_costs_one_fdatasync) {
   EXPECT_EQ(data_syncs, 5);
 }
 
+// Appends wait while the disk writes zeros.
+TEST_F(posix, segments_are_filled_in_small_steps_and_never_by_an_append) {
+  log_options large = options();
+  large.segment_bytes = 32U << 20U;
+  const opened o = open_log(*files_, large);
+  ASSERT_TRUE(o.writer.ok()) << o.writer.status();
+  const auto filled = [&large] {
+    std::uintmax_t bytes = 0;
+    for (const auto& each : std::filesystem::directory_iterator{large.directory})
+      if (each.path().extension() == ".log") bytes += each.file_size();
+    return bytes;
+  };
+  ASSERT_TRUE((*o.writer)->prepare().ok());
+  const std::uint64_t distance = prepare_distance(large);
+  for (std::uint64_t i = 1; i * distance < 40U << 20U; ++i) {
+    const std::uintmax_t before = filled();
+    ASSERT_TRUE(append_one(**o.writer, entries_of(1, i, i, distance)).ok());
+    ASSERT_EQ(filled(), before);
+    ASSERT_TRUE((*o.writer)->prepare().ok());
+    ASSERT_LT(filled() - before, 2U << 20U);
+  }
+}
+
 TEST_F(posix, shared_reads_equal_copies_and_outlive_the_file) {
   ASSERT_TRUE(files_->make_directory(root_).ok());
   std::string content;
