@@ -35,6 +35,7 @@ void core::state::on(const tick& in) {
   if (l == nullptr) return;
   l->heartbeat_elapsed += in.count;
   if (l->heartbeat_elapsed >= options.heartbeat_ticks) beat();
+  widen_read_round();
   if (l->transfer) {
     if (l->ticks - l->transfer->since >= options.election_ticks) end_transfer();
     return;
@@ -58,6 +59,7 @@ std::uint64_t core::state::quiet_ticks() const {
   }
   // A new configuration may have left us without a quorum between two ticks.
   if (!l->clock_start || !hears_quorum()) return 0;
+  if (l->reads.asks_nearest) return 0;
   std::uint64_t quiet = ticks_before(options.heartbeat_ticks - l->heartbeat_elapsed);
   for (const auto& [id, p] : l->peers) {
     const std::uint64_t silent = l->ticks - p.heard_tick;

@@ -21,7 +21,8 @@ void core::state::on(const raft::read& in) {
   start_read_round();
 }
 
-/// One round at a time: what comes meanwhile shares the next one.
+/// One round at a time: what comes meanwhile shares the next one. It goes to the majority that
+/// was fastest last time. After a timed heartbeat it goes to all voters, to find that out again.
 void core::state::start_read_round() {
   auto& l = *leading();
   read_rounds& r = l.reads;
@@ -34,10 +35,24 @@ void core::state::start_read_round() {
   r.index = commit;
   r.asking = std::exchange(r.waiting, {});
   if (r.asking.size() > 1) sometimes(probe::reads_share_round);
+  const auto is_near = [&](node_id id) {
+    const auto peer = l.peers.find(id);
+    return id == options.self || (peer != l.peers.end() && peer->second.is_near);
+  };
+  r.asks_nearest = std::exchange(r.has_asked_all, true) && has_quorum(active(), is_near);
   for (auto& [id, p] : l.peers) {
-    if (is_voter(active(), id)) send_heartbeat(id, p);
+    if (is_voter(active(), id) && (p.is_near || !r.asks_nearest)) send_heartbeat(id, p);
   }
   confirm_reads();
+}
+
+/// Asks the other voters too. A near one that has stopped delays reads until the next tick only.
+void core::state::widen_read_round() {
+  auto& l = *leading();
+  if (!std::exchange(l.reads.asks_nearest, false)) return;
+  for (auto& [id, p] : l.peers) {
+    if (is_voter(active(), id) && !p.is_near) send_heartbeat(id, p);
+  }
 }
 
 /// A lost message costs a heartbeat period: every timed heartbeat repeats the round's number.
@@ -51,6 +66,9 @@ void core::state::confirm_reads() {
     return id == options.self || (peer != l.peers.end() && peer->second.round >= least);
   });
   if (!confirmed) return;
+  r.asks_nearest = false;
+  for (auto& [id, p] : l.peers)
+    p.is_near = p.round >= least;
   for (const std::uint64_t id : std::exchange(r.asking, {}))
     out.reads.push_back({id, r.index});
   start_read_round();

@@ -232,6 +232,7 @@ void core::state::beat() {
   auto& l = *leading();
   l.heartbeat_elapsed = 0;
   l.caught_up = commit;
+  l.reads.has_asked_all = l.reads.asks_nearest = false;
   change_is_due = true;
   for (auto& [id, p] : l.peers) {
     p.heartbeat_due();

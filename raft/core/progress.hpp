@@ -58,6 +58,7 @@ class progress {
 
   std::uint64_t heard_tick = 0;  ///< the leader's tick count when it last heard of the follower
   std::uint64_t round = 0;       ///< the last read round that the follower confirmed
+  bool is_near = false;          ///< it was in the majority that ended the last read round
   bool is_lost = false;          ///< its connection has ended since it was last heard
   bool learns = false;           ///< without a vote: it is sent what is committed, and no more
   bool is_reserve = false;       ///< it is sent only heartbeats

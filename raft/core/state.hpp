@@ -40,6 +40,8 @@ struct read_rounds {
   index_t index;                       // commit when that round started
   std::vector<std::uint64_t> asking;   // wait for `round`
   std::vector<std::uint64_t> waiting;  // came later: wait for the next round
+  bool has_asked_all = false;  // a round has gone to all voters since the last timed heartbeat
+  bool asks_nearest = false;   // a round is open, and has gone only to the near ones
 };
 
 /// Log time as the leader of `term` last showed it. Counts only while our log ends with an entry of
@@ -181,6 +183,7 @@ struct core::state {
 
   // core_reads.cpp
   void start_read_round();
+  void widen_read_round();
   void confirm_reads();
 
   // invariants.cpp
