@@ -42,6 +42,9 @@ struct tcp_options {
   std::shared_ptr<tls_credentials> tls = nullptr;
   /// Hears that the files were read again, or why they cannot be used. May be null.
   std::function<void(const absl::Status&)> on_reload = nullptr;
+  /// Runs the writes of a turn when it ends. Null: they are posted to the loop, which costs one
+  /// more look at the sockets.
+  std::function<void(std::function<void()>)> at_end_of_turn = nullptr;
 };
 
 /// TCP over IPv4 and IPv6. Everything happens on the thread that runs `loop`, except that names are

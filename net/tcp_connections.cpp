@@ -47,9 +47,11 @@ void tcp_connections::end() {
 void tcp_connections::flush_soon(std::weak_ptr<tcp_connection> connection) {
   dirty_.push_back(std::move(connection));
   if (dirty_.size() > 1) return;
-  asio::post(loop, [weak = weak_from_this()] {
+  auto flush = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->flush_all();
-  });
+  };
+  if (options.at_end_of_turn) return options.at_end_of_turn(std::move(flush));
+  asio::post(loop, std::move(flush));
 }
 
 void tcp_connections::flush_all() {

@@ -13,6 +13,8 @@ void callback_strand::post(std::function<void()> callback) {
     lock.unlock();
     return resources::run_callback({"A callback", {}, this}, callback);
   }
+  constexpr std::size_t usual_batch = 16;
+  queued_.reserve(usual_batch);
   queued_.push_back(std::move(callback));
   if (finishing_ || std::exchange(scheduled_, true)) return;
   lock.unlock();
@@ -60,8 +62,10 @@ void callback_strand::log_exception(const std::string& sentence) const {
 }
 
 void callback_strand::call(callbacks taken) const {
-  for (; !taken.empty(); taken.pop_front())
-    resources::run_callback({"A callback", {}, this}, taken.front());
+  for (auto& callback : taken) {
+    resources::run_callback({"A callback", {}, this}, callback);
+    callback = nullptr;  // the next one may wait for the end of what this one holds
+  }
 }
 
 }  // namespace atomix::actors

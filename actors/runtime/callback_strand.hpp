@@ -5,12 +5,12 @@
 #include "resources/handle/callback_queue.hpp"
 
 #include <condition_variable>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -30,7 +30,7 @@ class callback_strand final : public callback_queue,
   void log_exception(const std::string& sentence) const override;
 
  private:
-  using callbacks = std::deque<std::function<void()>>;
+  using callbacks = std::vector<std::function<void()>>;
 
   void schedule();
   void run();

@@ -17,19 +17,28 @@ void callback_thread::post(std::function<void()> callback) {
       run();
     }};
   }
-  if (queued_.size() == 1) news_.notify_one();  // the thread takes all at once
+  if (!std::exchange(is_asleep_, false)) return;
+  if (later_ && deferring_ == std::this_thread::get_id()) return later_([this] { news_.post(); });
+  lock.unlock();
+  news_.post();
+}
+
+void callback_thread::wake_through(deferral later) {
+  const std::lock_guard lock{mutex_};
+  deferring_ = std::this_thread::get_id();
+  later_ = std::move(later);
 }
 
 void callback_thread::run() {
   std::unique_lock lock{mutex_};
   runs_on_ = std::this_thread::get_id();
-  while (true) {
-    news_.wait(lock, [this] { return finishing_ || !queued_.empty(); });
-    if (queued_.empty()) break;
+  while (!finishing_ || !queued_.empty()) {
     auto taken = std::exchange(queued_, {});
+    is_asleep_ = taken.empty();
     lock.unlock();
-    for (; !taken.empty(); taken.pop_front())
-      taken.front()();
+    if (taken.empty()) news_.wait();
+    for (auto& callback : taken)
+      std::exchange(callback, nullptr)();
     lock.lock();
   }
   finished_ = true;
@@ -43,7 +52,7 @@ void callback_thread::finish() {
     finished_ = finished_ || !started_;
     ending.swap(thread_);
   }
-  news_.notify_one();
+  news_.post();
   if (ending.joinable()) ending.join();
 }
 

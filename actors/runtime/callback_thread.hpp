@@ -2,13 +2,14 @@
 /// \file A thread for callbacks of users, so that none of them holds up a session.
 #pragma once
 
+#include "actors/runtime/wake_signal.hpp"
+
 #include "resources/handle/callback_queue.hpp"
 
-#include <condition_variable>
-#include <deque>
 #include <functional>
 #include <mutex>
 #include <thread>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -16,6 +17,8 @@ namespace atomix::actors {
 /// those who post may let go of this on that very thread.
 class callback_thread final : public callback_queue {
  public:
+  using deferral = std::function<void(std::function<void()>)>;
+
   callback_thread() = default;
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
@@ -24,16 +27,23 @@ class callback_thread final : public callback_queue {
   /// Whether the caller is a callback.
   [[nodiscard]] bool is_here() const;
 
+  /// From now on, what the calling thread posts is handed over in batches: `later` gets the wake-up
+  /// of this thread, and must call it soon. Null ends that.
+  void wake_through(deferral later);
+
  private:
   void run();
 
+  wake_signal news_;
   mutable std::mutex mutex_;  // guards all below
-  std::condition_variable news_;
-  std::deque<std::function<void()>> queued_;
+  std::vector<std::function<void()>> queued_;
+  bool is_asleep_ = false;  // and nobody is about to wake it
   bool started_ = false;
   bool finishing_ = false;
   bool finished_ = false;
   std::thread::id runs_on_;
+  std::thread::id deferring_;
+  deferral later_;
   std::thread thread_;
 };
 

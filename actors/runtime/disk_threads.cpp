@@ -11,6 +11,8 @@
 namespace atomix::actors {
 namespace {
 
+constexpr std::chrono::microseconds quick_job_max{150};
+
 /// On Linux a thread has a priority of its own.
 void yield_to_others() {
 #ifdef __linux__
@@ -44,7 +46,8 @@ void disk_threads::stop() {
       const std::lock_guard lock{lane.mutex};
       lane.stopping = true;
     }
-    lane.wake.notify_one();
+    lane.wake.post();
+    lane.stop.notify_one();
   }
   for (auto& lane : lanes_)
     if (lane.thread.joinable()) lane.thread.join();
@@ -59,15 +62,16 @@ void disk_threads::run(disk_lane lane, std::function<void()> work, std::function
     const std::lock_guard lock{at.mutex};
     if (at.stopping) return;
     if (!at.thread.joinable()) start(at);  // the lane of the machines
-    if (lane == disk_lane::log) ++urgent_jobs_;
-    at.jobs.push_back({std::move(work), std::move(done)});
+    const bool is_urgent = lane == disk_lane::log && is_log_quick_;
+    if (is_urgent) ++urgent_jobs_;
+    at.jobs.push_back({std::move(work), std::move(done), is_urgent});
   }
-  at.wake.notify_one();
+  at.wake.post();
 }
 
 std::optional<disk_threads::job> disk_threads::take(lane_thread& lane) {
-  std::unique_lock lock{lane.mutex};
-  lane.wake.wait(lock, [&] { return lane.stopping || !lane.jobs.empty(); });
+  lane.wake.wait();
+  const std::lock_guard lock{lane.mutex};
   if (lane.stopping) return std::nullopt;
   job next = std::move(lane.jobs.front());
   lane.jobs.pop_front();
@@ -77,7 +81,7 @@ std::optional<disk_threads::job> disk_threads::take(lane_thread& lane) {
 /// Half of the time the disk is left to others.
 void disk_threads::rest(lane_thread& lane, std::chrono::steady_clock::duration worked) {
   std::unique_lock lock{lane.mutex};
-  lane.wake.wait_for(
+  lane.stop.wait_for(
       lock, std::min<std::chrono::steady_clock::duration>(worked, std::chrono::seconds{1}), [&] {
         return lane.stopping;
       });
@@ -92,7 +96,6 @@ void disk_threads::carry_out(job& next) {
       std::rethrow_exception(thrown);
     };
   }
-  asio::post(loop_, std::move(next.done));
 }
 
 void disk_threads::serve(lane_thread& lane) {
@@ -102,8 +105,12 @@ void disk_threads::serve(lane_thread& lane) {
   while (auto next = take(lane)) {
     const auto start = std::chrono::steady_clock::now();
     carry_out(*next);
-    if (rests) rest(lane, std::chrono::steady_clock::now() - start);
-    if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::log)]) --urgent_jobs_;
+    const auto worked = std::chrono::steady_clock::now() - start;
+    if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::log)])
+      is_log_quick_ = worked <= quick_job_max;
+    asio::post(loop_, std::move(next->done));
+    if (next->is_urgent) --urgent_jobs_;
+    if (rests) rest(lane, worked);
   }
 }
 

@@ -76,9 +76,9 @@ void reactor::take_foreign() {
   foreign_.clear();
 }
 
-bool reactor::run_actors() {
+void reactor::run_actors() {
   take_foreign();
-  if (runnable_.empty()) return false;
+  if (runnable_.empty()) return;
   const std::lock_guard held{*lock_};
   for (int i = 0; i < actors_per_turn && !runnable_.empty(); ++i) {
     auto* what = runnable_.front();
@@ -96,7 +96,6 @@ bool reactor::run_actors() {
         break;
     }
   }
-  return !runnable_.empty();
 }
 
 // Yields the processor between two looks, and gives up once falling asleep costs
@@ -111,7 +110,7 @@ bool reactor::poll_for_jobs() {
   return loop_.poll() != 0;
 }
 
-void reactor::sleep() {
+bool reactor::sleep() {
   auto pause = std::chrono::duration_cast<std::chrono::nanoseconds>(longest_sleep);
   if (!clock_.empty()) {
     const auto due = clock_.next_due() - clock_.now();
@@ -124,6 +123,29 @@ void reactor::sleep() {
   }
   if (pause.count() > 0) loop_.run_one_for(pause);
   awake_ = true;
+  return pause.count() > 0;
+}
+
+void reactor::end_turn() {
+  while (!deferred_.empty()) {
+    const auto task = std::move(deferred_.front());
+    deferred_.pop_front();
+    task();
+  }
+}
+
+// A wait of Asio ends after one handler, and running the other ready ones takes a second look at
+// the sockets. That pays under load, because it makes batches. While events come alone, it is rare.
+bool reactor::await_events() {
+  constexpr unsigned quiet_after = 16;
+  constexpr unsigned look_interval = 8;
+  const bool has_looked = runnable_.empty() && deferred_.empty() && (poll_for_jobs() || sleep());
+  ++lone_turns_;
+  const bool expects_more = lone_turns_ < quiet_after || lone_turns_ % look_interval == 0;
+  // What has arrived comes before timers: they may take its absence for silence.
+  const bool has_timers = !clock_.empty() && clock_.next_due() <= clock_.now();
+  if ((!has_looked || has_timers || expects_more) && loop_.poll() != 0) lone_turns_ = 0;
+  return has_timers;
 }
 
 void reactor::run() {
@@ -131,12 +153,10 @@ void reactor::run() {
   const auto work = asio::make_work_guard(loop_);
   loop_.restart();  // it stops if an exception has left it without work
   while (!stopping_) {
-    loop_.poll();
-    const bool more = run_actors();
-    clock_.trigger_expired_timeouts();
-    // The first look at the loop may have brought the request to stop.
-    if (stopping_ || more || !runnable_.empty()) continue;
-    if (loop_.poll() == 0 && !poll_for_jobs()) sleep();
+    const bool has_timers = await_events();
+    run_actors();
+    end_turn();
+    if (has_timers) clock_.trigger_expired_timeouts();
   }
 }
 
@@ -144,8 +164,10 @@ void reactor::drain() {
   thread_ = std::this_thread::get_id();
   for (int i = 0; i < 1000; ++i) {
     const auto handled = loop_.poll();
-    const bool more = run_actors();
-    if (handled == 0 && !more && runnable_.empty()) return;
+    run_actors();
+    const bool has_deferred = !deferred_.empty();
+    end_turn();
+    if (handled == 0 && !has_deferred && runnable_.empty()) return;
   }
 }
 

@@ -3,8 +3,8 @@
 /// is sim/engine/coordinator.hpp). Asio's `io_context` is the loop; CAF's runnable actors are
 /// drained in it.
 ///
-///   turn := ready sockets and posted completions -> actors until none is runnable (or a bound)
-///           -> due timers -> sleep until the next socket, completion or timer
+///   turn := wait for a socket, completion or timer -> ready sockets and completions
+///           -> actors until none is runnable (or a bound) -> writes -> due timers
 #pragma once
 
 #include "actors/base/own_replica.hpp"
@@ -17,6 +17,7 @@
 #include <atomic>
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <mutex>
 #include <thread>
 #include <utility>
@@ -46,10 +47,13 @@ class reactor final : public caf::scheduler::abstract_coordinator {
 
   /// While `jobs` is not zero, the loop polls for a moment before it sleeps.
   ///
-  /// A sync takes some 100 us; putting the processor to sleep and waking it costs as much, and far
+  /// A fast sync takes 100 us; putting the processor to sleep and waking it costs as much, and far
   /// more on virtual machines (4 ms where the completion's interrupt waits for the next timer
   /// tick).
   void poll_while(const std::atomic<int>& jobs) { jobs_ = &jobs; }
+
+  /// Calls `task` after the actors of this turn. Only for the actors' thread.
+  void at_end_of_turn(std::function<void()> task) { deferred_.push_back(std::move(task)); }
 
   /// Runs turns on the calling thread, which becomes the actors' thread, until `request_stop`.
   void run();
@@ -76,9 +80,13 @@ class reactor final : public caf::scheduler::abstract_coordinator {
     reactor& owner_;
   };
 
-  bool run_actors();
+  void run_actors();
   void take_foreign();
-  void sleep();
+  void end_turn();
+  /// Returns whether a timer is due.
+  bool await_events();
+  /// False if there is work, so that it has not looked at the sockets.
+  bool sleep();
   bool poll_for_jobs();
 
   asio::io_context& loop_;
@@ -86,6 +94,8 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   reactor_clock clock_;
   std::atomic<std::thread::id> thread_;
   std::deque<caf::resumable*> runnable_;
+  std::deque<std::function<void()>> deferred_;
+  unsigned lone_turns_ = 0;               // since a second look at the sockets has found anything
   std::mutex mutex_;                      // guards `foreign_`
   std::vector<caf::resumable*> foreign_;  // made runnable by other threads
   std::atomic<bool> awake_{true};         // false: `enqueue` from outside must wake the loop

@@ -76,6 +76,9 @@ runtime::runtime(
   tcp.on_reload = [log](const absl::Status& outcome) {
     report_reload(log, outcome);
   };
+  tcp.at_end_of_turn = [&p](std::function<void()> flush) {
+    p.scheduler->at_end_of_turn(std::move(flush));
+  };
   p.network = net::make_tcp_transport(p.loop, tcp);
   p.files = std::move(files);
   if (p.files) p.disk = std::make_unique<disk_threads>(p.loop);
@@ -113,8 +116,10 @@ void runtime::parts::live() {
   system = std::make_unique<caf::actor_system>(config);
   system->await_actors_before_shutdown(false);
   if (disk) scheduler->poll_while(disk->urgent_jobs());
+  callbacks->wake_through(std::bind_front(&reactor::at_end_of_turn, scheduler));
   ready.set_value();
   run_to_end([this] { scheduler->run(); });
+  callbacks->wake_through(nullptr);
   scheduler->turn_lock()->close();
   if (disk) disk->stop();                      // no completion comes after this
   run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect

@@ -26,6 +26,26 @@ TEST(callback_strand, runs_in_order_and_what_waits_before_finish_returns) {
   thread->finish();
 }
 
+TEST(callback_thread, is_woken_once_for_a_batch) {
+  actors::callback_thread thread;
+  std::vector<std::function<void()>> wakes;
+  thread.wake_through([&](std::function<void()> wake) { wakes.push_back(std::move(wake)); });
+  // Until a post finds it asleep.
+  while (wakes.empty()) {
+    const promise<void> ran;
+    thread.post([ran] { ran.set(absl::OkStatus()); });
+    EXPECT_TRUE(!wakes.empty() || await(ran.get_future()).ok());
+    std::this_thread::yield();
+  }
+  const promise<void> last;
+  thread.post([last] { last.set(absl::OkStatus()); });
+  EXPECT_EQ(wakes.size(), 1U);
+  EXPECT_FALSE(last.get_future().is_ready());
+  wakes.front()();
+  EXPECT_TRUE(await(last.get_future()).ok());
+  thread.finish();
+}
+
 TEST(callback_strand, outlives_its_thread) {
   const auto thread = std::make_shared<actors::callback_thread>();
   const auto strand = std::make_shared<actors::callback_strand>(thread);
