@@ -16,7 +16,7 @@ class send_queue {
  public:
   void add(std::string bytes) {
     if (!shared_.empty()) return add(shared_bytes{std::move(bytes)});
-    if (own_.empty() && bytes.size() > own_.capacity()) return own_.swap(bytes);
+    if (own_.empty()) return own_.swap(bytes);
     own_ += bytes;
   }
   void add(shared_bytes bytes) {

@@ -48,6 +48,10 @@ class writer {
     varint(tag(field, wire_type::bytes));
     varint(length);
   }
+  void bytes(unsigned field, std::string_view value) {
+    bytes_header(field, value.size());
+    to_ += value.copy(to_, value.size());
+  }
   [[nodiscard]] const char* position() const { return to_; }
 
  private:

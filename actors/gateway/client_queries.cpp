@@ -2,9 +2,11 @@
 #include "actors/gateway/client_queries.hpp"
 
 #include "actors/base/alarm.hpp"
+#include "actors/base/call_contents.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/gateway/client_requests.hpp"
 
+#include "net/flat_message.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/planted.hpp"
@@ -15,18 +17,23 @@
 namespace atomix::actors {
 namespace {
 
-absl::Status read_query(const wire::Query& r, query_order& out) {
-  auto what = parse<log::Query>(r.query());
-  if (!what) return absl::InvalidArgumentError("malformed query");
-  out.session = session_id{r.session()};
-  out.name = std::move(*what->mutable_resource());
-  out.type = std::move(*what->mutable_type());
-  out.operation = std::move(*what->mutable_operation());
-  if (out.type == resources::access::type_with_callers) out.caller = what->caller();
-  out.own_after = index_t{what->own_after()};
-  if (r.consistency() == wire::SEQUENTIAL) out.seen = index_t{r.seen_index()};
-  if (r.consistency() == wire::SEQUENTIAL || r.consistency() == wire::ATOMIC)
-    out.after_sequence = r.after_sequence();
+absl::Status read_query(const net::query_request& r, query_order& out) {
+  query_content what;
+  std::optional<log::Query> parsed;
+  if (!net::protobuf_wire::read_flat(r.query, what)) {
+    parsed = parse<log::Query>(r.query);
+    if (!parsed) return absl::InvalidArgumentError("malformed query");
+    what = query_content::of(*parsed);
+  }
+  out.session = session_id{r.session};
+  out.name = what.resource;
+  out.type = what.type;
+  out.operation = what.operation;
+  if (out.type == resources::access::type_with_callers) out.caller = what.caller;
+  out.own_after = index_t{what.own_after};
+  if (r.consistency == wire::SEQUENTIAL) out.seen = index_t{r.seen_index};
+  if (r.consistency == wire::SEQUENTIAL || r.consistency == wire::ATOMIC)
+    out.after_sequence = r.after_sequence;
   return absl::OkStatus();
 }
 
@@ -39,7 +46,7 @@ void refuse_query(gateway_self self, const query_order& order, const absl::Statu
   reply->set_is_declined(order.reader.has_value());
 }
 
-void send_to_applier(gateway_self self, query_order order, bool needs_read_index) {
+void send_to_applier(gateway_self self, query_order&& order, bool needs_read_index) {
   auto& s = self->state;
   if (needs_read_index) {
     s.reads.await_index(std::move(order));
@@ -51,7 +58,7 @@ void send_to_applier(gateway_self self, query_order order, bool needs_read_index
 }
 
 // Requires: the query is in flight.
-void forward_query(gateway_self self, query_order order, bool is_atomic) {
+void forward_query(gateway_self self, query_order&& order, bool is_atomic) {
   auto& s = self->state;
   auto [wanted, refusal] = s.features.check(
       s.setup.registry, order.type, resources::operation_kind::query, order.operation);
@@ -66,7 +73,7 @@ void forward_query(gateway_self self, query_order order, bool is_atomic) {
   }
   if (!wanted.empty()) {
     return await_features(self, std::move(wanted), [self, order = std::move(order), is_atomic] {
-      if (self->state.reads.is_in_flight(order)) forward_query(self, order, is_atomic);
+      if (self->state.reads.is_in_flight(order)) forward_query(self, query_order{order}, is_atomic);
     });
   }
   if (planted(bug::seen_index_ignored) && s.leads()) order.seen = {};
@@ -93,7 +100,7 @@ void use_lease(const read_lease& lease, query_order& order) {
   order.lease_end_ms = lease.end_ms();
 }
 
-void forward_at_member(gateway_self self, query_order order, bool is_atomic) {
+void forward_at_member(gateway_self self, query_order&& order, bool is_atomic) {
   auto& s = self->state;
   if (planted(bug::follower_skips_read_index)) is_atomic = false;
   if (!s.setup.tls) return send_to_applier(self, std::move(order), is_atomic);
@@ -110,34 +117,34 @@ void forward_at_member(gateway_self self, query_order order, bool is_atomic) {
 }  // namespace
 
 absl::Status handle_query(
-    gateway_self self, const client_connection& client, const wire::Query& r) {
+    gateway_self self, const client_connection& client, const net::query_request& r) {
   auto& s = self->state;
   query_order order;
   order.connection = client.id;
-  order.id = r.id();
+  order.id = r.id;
   absl::Status verdict = read_query(r, order);
-  if (r.at_member()) order.reader = client.principal;
+  if (r.at_member) order.reader = client.principal;
   if (!order.caller.empty() && !may_name_callers(s, client))
     verdict = absl::PermissionDeniedError("only members may call on behalf of others");
   if (verdict.ok()) {
-    verdict = r.at_member() ? admit_at_member(s, order)
-                            : s.access.authorize_query(client.principal, order);
+    verdict =
+        r.at_member ? admit_at_member(s, order) : s.access.authorize_query(client.principal, order);
   }
   if (!verdict.ok()) {
     // First, so that a client whose session has ended does not take this for a missing rule.
-    if (!r.at_member() && !s.access.guard().owns({client.principal, session_id{r.session()}}))
-      respond(self, client.id).mutable_session_gone()->set_session(r.session());
+    if (!r.at_member && !s.access.guard().owns({client.principal, session_id{r.session}}))
+      respond(self, client.id).mutable_session_gone()->set_session(r.session);
     refuse_query(self, order, verdict);
     return absl::OkStatus();
   }
-  const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query().size(), s.setup.connection);
+  const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query.size(), s.setup.connection);
   if (!is_new.ok()) return is_new.status();
   if (!*is_new) {
     sometimes(probe::request_repeated);
-  } else if (r.at_member()) {
-    forward_at_member(self, std::move(order), r.consistency() == wire::ATOMIC);
+  } else if (r.at_member) {
+    forward_at_member(self, std::move(order), r.consistency == wire::ATOMIC);
   } else {
-    forward_query(self, std::move(order), r.consistency() == wire::ATOMIC);
+    forward_query(self, std::move(order), r.consistency == wire::ATOMIC);
   }
   return absl::OkStatus();
 }

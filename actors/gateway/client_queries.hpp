@@ -8,7 +8,7 @@ namespace atomix::actors {
 
 /// Errors: the client exceeds a limit, and must be refused.
 [[nodiscard]] absl::Status handle_query(
-    gateway_self self, const client_connection& client, const wire::Query& r);
+    gateway_self self, const client_connection& client, const net::query_request& r);
 
 /// See `direct_reads`.
 [[nodiscard]] bool admit_direct_read(gateway_self self, query_order& order);

@@ -27,22 +27,21 @@ void expire_session(gateway_self self, session_id session, const std::string& wh
 }
 
 // A machine's error may have any size, and a frame may not.
-std::string bounded_error(std::string error) {
+std::string_view bounded_error(std::string_view error) {
   constexpr std::size_t error_bytes_max = 64U << 10U;
-  error.resize(std::min(error.size(), error_bytes_max));
-  return error;
+  return error.substr(0, error_bytes_max);
 }
 
 void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
-  auto* reply = respond(self, to).mutable_reply();
-  reply->set_session(r.session.value());
-  reply->set_sequence(r.reply.sequence);
-  reply->set_index(r.reply.index.value());
-  reply->set_code(static_cast<std::uint32_t>(plain_code(r.reply.code, r.reply.error)));
-  // Setting an empty string allocates, too.
-  if (!r.reply.error.empty())
-    reply->set_error(bounded_error(plain_error(std::move(r.reply.error))));
-  if (!r.reply.result.empty()) reply->set_result(std::move(r.reply.result));
+  const auto code = static_cast<std::uint32_t>(plain_code(r.reply.code, r.reply.error));
+  if (!r.reply.error.empty()) r.reply.error = plain_error(std::move(r.reply.error));
+  responses_to(self, to).add(net::command_reply{
+      .session = r.session.value(),
+      .sequence = r.reply.sequence,
+      .index = r.reply.index.value(),
+      .code = code,
+      .error = bounded_error(r.reply.error),
+      .result = r.reply.result});
 }
 
 // The session must end if the event may be neither delivered nor skipped.
@@ -181,18 +180,19 @@ void on_applied(gateway_self self, applied_output& out) {
 }
 
 void on_answers(gateway_self self, query_answers& in) {
-  for (query_answer& a : in.answers) {
+  for (const query_answer& a : in.answers) {
     // After a leader change the answer could overtake events that it already reflects.
     if (!self->state.reads.complete(a.connection, a.id)) continue;
     if (must_be_asked_again(self->state, a)) continue;
-    auto* reply = respond(self, a.connection).mutable_query_reply();
-    reply->set_id(a.id);
-    reply->set_index(a.index.value());
-    reply->set_last_event(a.last_event);
-    reply->set_is_declined(a.is_declined);
-    reply->set_code(static_cast<std::uint32_t>(a.result.code));
-    if (!a.result.error.empty()) reply->set_error(bounded_error(std::move(a.result.error)));
-    reply->set_result(std::move(a.result.result));
+    responses_to(self, a.connection)
+        .add(net::query_reply{
+            .id = a.id,
+            .index = a.index.value(),
+            .code = static_cast<std::uint32_t>(a.result.code),
+            .error = bounded_error(a.result.error),
+            .result = a.result.result,
+            .last_event = a.last_event,
+            .is_declined = a.is_declined});
   }
 }
 

@@ -10,7 +10,7 @@
 #include "actors/gateway/status_requests.hpp"
 #include "actors/rules/refused_command.hpp"
 
-#include "net/request_reader.hpp"
+#include "net/batch_reader.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/probe.hpp"
@@ -107,19 +107,20 @@ bool pass_gate(gateway_self self, session_id session, std::string& entry) {
   return false;
 }
 
-absl::Status command(gateway_self self, const client_connection& client, wire::Command& r) {
+absl::Status command(
+    gateway_self self, const client_connection& client, const net::command_request& r) {
   auto& s = self->state;
-  const session_id session{r.session()};
+  const session_id session{r.session};
   attachment* const a = s.sessions.find(session, client.id);
   if (a == nullptr) return absl::OkStatus();  // the client is told to attach again
-  const attachment::order order = a->classify(r.sequence());
+  const attachment::order order = a->classify(r.sequence);
   if (order == attachment::order::repeated) sometimes(probe::request_repeated);
   if (order == attachment::order::after_new_gap) {
     sometimes(probe::request_missing);
     ask_to_resend(self, session);
   }
   if (order != attachment::order::next) return absl::OkStatus();
-  std::string& entry = *r.mutable_entry();
+  std::string entry{r.entry};
   const std::size_t size = entry.size();
   if (auto ok = a->check_command(size, s.setup.connection); !ok.ok()) return ok;
   const request_origin from{
@@ -186,27 +187,28 @@ absl::Status ping(gateway_self self, const client_connection& client, const wire
   return absl::OkStatus();
 }
 
-bool needs_leader(const gateway_state& s, const wire::Request& r) {
-  if (r.query().at_member()) return false;
+bool needs_leader(const gateway_state& s, net::request_reader& request) {
   // Only the leader is sure to know the current access rules.
-  if (r.has_query()) return r.query().consistency() == wire::ATOMIC || s.access.is_enforced();
-  return r.has_open_session() || r.has_attach();
+  if (const auto* const q = request.query())
+    return !q->at_member && (q->consistency == wire::ATOMIC || s.access.is_enforced());
+  if (request.command() != nullptr) return false;
+  return request.other().has_open_session() || request.other().has_attach();
 }
 
-absl::Status handle_request(gateway_self self, client_connection& client, wire::Request& r) {
-  if (!self->state.leads() && needs_leader(self->state, r)) {
+absl::Status handle_request(
+    gateway_self self, client_connection& client, net::request_reader& request) {
+  if (!self->state.leads() && needs_leader(self->state, request)) {
     redirect(self, client.id);
     return absl::OkStatus();
   }
+  if (const auto* const c = request.command()) return command(self, client, *c);
+  if (const auto* const q = request.query()) return handle_query(self, client, *q);
+  wire::Request& r = request.other();
   switch (r.body_case()) {
     case wire::Request::kOpenSession:
       return open_session(self, client, *r.mutable_open_session());
     case wire::Request::kAttach:
       return attach(self, client, r.attach());
-    case wire::Request::kCommand:
-      return command(self, client, *r.mutable_command());
-    case wire::Request::kQuery:
-      return handle_query(self, client, r.query());
     case wire::Request::kKeepAlive:
       return keep_alive(self, client, *r.mutable_keep_alive());
     case wire::Request::kCloseSession:
@@ -222,6 +224,8 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
     case wire::Request::kSetQuota:
     case wire::Request::kSetKind:
       return administer(self, client, r);
+    case wire::Request::kCommand:  // see above
+    case wire::Request::kQuery:
     case wire::Request::BODY_NOT_SET:
       break;
   }
@@ -233,7 +237,6 @@ absl::Status handle_request(gateway_self self, client_connection& client, wire::
 absl::Status handle_frames(
     gateway_self self, client_connection& client, const std::vector<net::frame>& frames) {
   std::size_t count = 0;
-  wire::Request r;
   for (const net::frame& f : frames) {
     if (f.type == net::frame_type::client_hello) {
       if (auto ok = accept_hello(self, client, f); !ok.ok()) return ok;
@@ -241,9 +244,9 @@ absl::Status handle_frames(
     }
     const bool is_expected = f.type == net::frame_type::requests && client.has_hello;
     net::request_reader requests{f.payload.view()};
-    while (is_expected && requests.next(r)) {
+    while (is_expected && requests.next()) {
       if (auto ok = check_limit(++count <= requests_max, "requests"); !ok.ok()) return ok;
-      if (auto ok = handle_request(self, client, r); !ok.ok()) return ok;
+      if (auto ok = handle_request(self, client, requests); !ok.ok()) return ok;
     }
     if (!is_expected || requests.is_malformed())
       return absl::InvalidArgumentError("malformed requests");

@@ -14,9 +14,13 @@ gateway_state::~gateway_state() {
     close(id);
 }
 
-wire::Response& respond(gateway_self self, net::connection_id to) {
+net::response_writer& responses_to(gateway_self self, net::connection_id to) {
   self->state.this_turn.gather();
-  return self->state.responses.add(to);
+  return self->state.responses.to(to);
+}
+
+wire::Response& respond(gateway_self self, net::connection_id to) {
+  return responses_to(self, to).add();
 }
 
 void propose(gateway_self self, std::string&& entry) {

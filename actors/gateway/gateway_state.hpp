@@ -70,6 +70,8 @@ using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
 
 /// A response to fill in. It is sent when the turn ends. Requires: the connection is open.
 [[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
+/// For the replies to calls, which are written in place.
+[[nodiscard]] net::response_writer& responses_to(gateway_self self, net::connection_id to);
 /// Proposes a log entry when the turn ends.
 void propose(gateway_self self, std::string&& entry);
 void propose(gateway_self self, shared_bytes entry);

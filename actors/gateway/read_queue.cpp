@@ -60,7 +60,10 @@ std::optional<std::uint64_t> read_queue::start_read(std::uint64_t now_ms) {
         std::exchange(next_, {}), std::back_inserter(reads_.rbegin()->second.queries));
     return std::nullopt;
   }
+  constexpr std::size_t expected_max = 256;
+  const std::size_t expected = std::min(2 * next_.size(), expected_max);
   reads_[++last_read_] = {now_ms, std::exchange(next_, {})};
+  next_.reserve(expected);
   return last_read_;
 }
 

@@ -40,7 +40,7 @@ class read_queue {
   [[nodiscard]] bool complete(net::connection_id connection, std::uint64_t id);
 
   /// The query waits for the next read. Requires: it was admitted.
-  void await_index(query_order query) { next_.push_back(std::move(query)); }
+  void await_index(query_order&& query) { next_.push_back(std::move(query)); }
   /// The id of a new read for the queries that have come since the last one, if there are any.
   [[nodiscard]] std::optional<std::uint64_t> start_read(std::uint64_t now_ms = 0);
   /// The queries that waited for this read, or for earlier ones whose grant was lost. None: the

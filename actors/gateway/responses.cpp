@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/responses.hpp"
 
-#include "actors/base/batch_frames.hpp"
-
 #include "net/frame.hpp"
 #include "net/varint.hpp"
 
@@ -42,34 +40,32 @@ std::string frame_head(const wire::Event& event, std::string_view content) {
 responses::output& responses::output_of(net::connection_id connection) {
   const auto i = batches_.find(connection);
   ATOMIX_CHECK(i != batches_.end(), "responses go to open connections only");
-  if (i->second.batch.responses().empty() && i->second.large.empty())
-    waiting_.push_back(connection);
+  if (i->second.batch.empty() && i->second.large.empty()) waiting_.push_back(connection);
   return i->second;
 }
 
 void responses::add_event(
     net::connection_id connection, wire::Event event, const shared_bytes& content) {
   constexpr std::size_t copied_bytes_max = 16U << 10U;
-  output& to = output_of(connection);
+  output& out = output_of(connection);
   if (content.size() <= copied_bytes_max) {
     event.set_event(content.view().data(), content.size());
-    *to.batch.add_responses()->mutable_event() = std::move(event);
+    *out.batch.add().mutable_event() = std::move(event);
     return;
   }
-  to.large.push_back({std::exchange(to.batch, {}), frame_head(event, content.view()), content});
+  out.large.push_back({std::exchange(out.batch, {}), frame_head(event, content.view()), content});
 }
 
 void responses::send(net::transport& network, std::size_t frame_bytes_max) {
-  const auto frames_of = [frame_bytes_max](wire::ResponseBatch& batch) {
-    if (batch.responses().empty()) return std::string{};
-    return take_frames(net::frame_type::responses, batch, frame_bytes_max);
+  const auto frames_of = [frame_bytes_max](net::response_writer& batch) {
+    return batch.take_frames(frame_bytes_max);
   };
   for (const net::connection_id connection : waiting_) {
     const auto i = batches_.find(connection);
     if (i == batches_.end()) continue;
     for (large_event& e : std::exchange(i->second.large, {}))
       network.send_shared(connection, frames_of(e.before) + e.head, std::move(e.content));
-    if (!i->second.batch.responses().empty()) network.send(connection, frames_of(i->second.batch));
+    if (!i->second.batch.empty()) network.send(connection, frames_of(i->second.batch));
   }
   waiting_.clear();
 }

@@ -2,8 +2,8 @@
 /// \file The responses of one turn: one write for each connection.
 #pragma once
 
+#include "net/batch_writer.hpp"
 #include "net/transport.hpp"
-#include "net/wire.pb.h"
 
 #include "raft/base/shared_bytes.hpp"
 
@@ -18,9 +18,9 @@ class responses {
   void connect(net::connection_id connection) { batches_.try_emplace(connection); }
   /// Drops what was not sent yet.
   void disconnect(net::connection_id connection) { batches_.erase(connection); }
-  /// An empty response for the caller to fill in.
-  [[nodiscard]] wire::Response& add(net::connection_id connection) {
-    return *output_of(connection).batch.add_responses();
+  /// Where the caller adds a response.
+  [[nodiscard]] net::response_writer& to(net::connection_id connection) {
+    return output_of(connection).batch;
   }
   /// Adds `event` with this content. A large one is not copied: it may go to many connections.
   void add_event(net::connection_id connection, wire::Event event, const shared_bytes& content);
@@ -28,13 +28,13 @@ class responses {
 
  private:
   struct large_event {
-    wire::ResponseBatch before;
+    net::response_writer before;
     std::string head;  // of its frame
     shared_bytes content;
   };
   struct output {
     std::vector<large_event> large;
-    wire::ResponseBatch batch;  // behind them
+    net::response_writer batch;  // behind them
   };
 
   [[nodiscard]] output& output_of(net::connection_id connection);

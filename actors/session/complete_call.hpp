@@ -9,7 +9,7 @@
 
 namespace atomix::actors {
 
-inline void complete_call(const completion& done, absl::StatusOr<outcome> result) {
+inline void complete_call(const completion& done, absl::StatusOr<outcome>&& result) {
   resources::run_callback({"A completion"}, [&] { done(std::move(result)); });
 }
 

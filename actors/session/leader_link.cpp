@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/leader_link.hpp"
 
-#include "actors/base/batch_frames.hpp"
 #include "actors/base/escaped_text.hpp"
 
 #include "raft/base/check.hpp"
@@ -60,14 +59,13 @@ void leader_link::attach(std::uint64_t now) {
 }
 
 void leader_link::flush() {
-  if (out_.requests_size() == 0) return;
-  if (!has_hello()) return out_.Clear();
-  network_.send(
-      at_.connection, take_frames(net::frame_type::requests, out_, options_.frame_bytes_max));
+  if (out_.empty()) return;
+  if (!has_hello()) return out_.clear();
+  network_.send(at_.connection, out_.take_frames(options_.frame_bytes_max));
 }
 
 void leader_link::close() {
-  out_.Clear();
+  out_.clear();
   if (at_.phase != link_phase::idle) network_.close(at_.connection);
   at_ = {};
 }
@@ -188,7 +186,7 @@ void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
   } else if (now >= ping_due_ms(calls_since_ms)) {
     at_.last_ping_ms = now;
     if (at_.first_ping_ms <= at_.received_ms) at_.first_ping_ms = now;
-    out_.add_requests()->mutable_ping()->set_id(now);
+    out_.add().mutable_ping()->set_id(now);
   }
 }
 

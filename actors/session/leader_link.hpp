@@ -9,6 +9,7 @@
 #include "actors/session/leader_search.hpp"
 #include "actors/session/session_mailbox.hpp"
 
+#include "net/batch_writer.hpp"
 #include "net/transport.hpp"
 
 namespace atomix::actors {
@@ -32,7 +33,7 @@ class leader_link {
   /// Takes the connected server for the leader. The caller then opens or reattaches the session.
   void attach(std::uint64_t now);
   /// The requests of this turn. `flush` sends them, or drops them if no server has said hello.
-  [[nodiscard]] wire::RequestBatch& out() { return out_; }
+  [[nodiscard]] net::request_writer& out() { return out_; }
   void flush();
   void close();
 
@@ -96,7 +97,7 @@ class leader_link {
   bool ends_if_rejected_;          // only until the first session expires
   std::uint64_t dial_due_ms_ = 0;  // `no_deadline` while there is a connection
   attempt at_;
-  wire::RequestBatch out_;
+  net::request_writer out_;
 };
 
 }  // namespace atomix::actors

@@ -46,7 +46,7 @@ void live_session::add(session_call&& call, std::uint64_t now) {
 
 void live_session::reattach(std::uint64_t now) {
   link_.attach(now);
-  auto* request = link_.out().add_requests()->mutable_attach();
+  auto* request = link_.out().add().mutable_attach();
   request->set_session(id_.value());
   request->set_next_sequence(calls_.first_unanswered());
   request->set_events_seen(order_.last_delivered());
@@ -71,7 +71,7 @@ void live_session::send_keep_alive(std::uint64_t now) {
   keep_alive->set_replies_seen(calls_.last_completed());
   keep_alive->set_events_seen(order_.acknowledge());
   keep_alive->set_sent_ms(now);
-  auto* request = link_.out().add_requests()->mutable_keep_alive();
+  auto* request = link_.out().add().mutable_keep_alive();
   request->set_session(id_.value());
   request->set_entry(entry.SerializeAsString());
 }
@@ -79,7 +79,7 @@ void live_session::send_keep_alive(std::uint64_t now) {
 void live_session::send_close() {
   log::Entry entry;
   entry.mutable_close_session()->set_session(id_.value());
-  auto* request = link_.out().add_requests()->mutable_close_session();
+  auto* request = link_.out().add().mutable_close_session();
   request->set_session(id_.value());
   request->set_entry(entry.SerializeAsString());
 }
@@ -89,11 +89,7 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
     return body.session() == id_.value();
   };
   // A body that is absent names session 0, which is never ours.
-  if (is_ours(response.reply())) {
-    calls_.on_reply(*response.mutable_reply(), now);
-  } else if (response.has_query_reply()) {
-    on_query_reply(*response.mutable_query_reply(), now);
-  } else if (is_ours(response.event())) {
+  if (is_ours(response.event())) {
     calls_.observe(index_t{response.event().index()});
     order_.add(*response.mutable_event());
   } else if (is_ours(response.session_kept())) {
@@ -110,7 +106,11 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
   return true;
 }
 
-void live_session::on_query_reply(wire::QueryReply& reply, std::uint64_t now) {
+void live_session::on_reply(const net::command_reply& reply, std::uint64_t now) {
+  if (reply.session == id_.value()) calls_.on_reply(reply, now);
+}
+
+void live_session::on_reply(const net::query_reply& reply, std::uint64_t now) {
   // A former leader sends no events, so its answer may be ahead of them. The query is sent again.
   if (!link_.is_attached()) return;
   auto answer = calls_.on_reply(reply, now);

@@ -29,6 +29,8 @@ class live_session {
 
   /// False if the cluster has ended the session.
   [[nodiscard]] bool on_response(wire::Response& response, std::uint64_t now);
+  void on_reply(const net::command_reply& reply, std::uint64_t now);
+  void on_reply(const net::query_reply& reply, std::uint64_t now);
   /// After each batch of responses. If another client waits for our acknowledgement, `on_handled`
   /// runs behind the callbacks of the delivered events.
   void deliver(std::uint64_t now, const std::function<void()>& on_handled);
@@ -61,7 +63,6 @@ class live_session {
   [[nodiscard]] std::uint64_t calls_resend_due_ms() const;
   void send_keep_alive(std::uint64_t now);
   void send_close();
-  void on_query_reply(wire::QueryReply& reply, std::uint64_t now);
   void on_kept(const wire::SessionKept& kept, std::uint64_t now);
 
   const session_id id_;

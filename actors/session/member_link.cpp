@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/member_link.hpp"
 
-#include "actors/base/batch_frames.hpp"
 #include "actors/base/parse.hpp"
 
 namespace atomix::actors {
 
-wire::Query& member_link::add_query() {
+void member_link::add(const net::query_request& query) {
   if (!connection_) connection_ = network_.dial(*options_.read_from, handler_);
-  return *out_.add_requests()->mutable_query();
+  out_.add(query);
 }
 
 void member_link::flush() {
-  if (!its_cluster_ || out_.requests().empty()) return;
-  network_.send(
-      *connection_, take_frames(net::frame_type::requests, out_, options_.frame_bytes_max));
+  if (!its_cluster_ || out_.empty()) return;
+  network_.send(*connection_, out_.take_frames(options_.frame_bytes_max));
 }
 
 void member_link::close() {
   if (const auto open = std::exchange(connection_, {})) network_.close(*open);
   its_cluster_.reset();
-  out_.Clear();
+  out_.clear();
 }
 
 void member_link::on_opened() {
@@ -31,7 +29,7 @@ void member_link::on_opened() {
   network_.send(*connection_, std::move(bytes));
 }
 
-absl::StatusOr<wire::ResponseBatch> member_link::read(
+absl::StatusOr<std::string_view> member_link::read(
     const net::frame& frame, const std::string& cluster) {
   if (frame.type == net::frame_type::refusal)
     return absl::UnavailableError(parse<wire::Refusal>(frame).value_or(wire::Refusal{}).message());
@@ -45,10 +43,10 @@ absl::StatusOr<wire::ResponseBatch> member_link::read(
         "the member to read from, " + options_.read_from->to_string()
         + ", is of another cluster than this client's servers");
   }
-  if (!its_cluster_ || frame.type != net::frame_type::responses) return wire::ResponseBatch{};
+  if (!its_cluster_ || frame.type != net::frame_type::responses) return std::string_view{};
   if (!cluster.empty() && *its_cluster_ != cluster)
     return absl::UnavailableError("it is no member of this client's cluster");
-  return parse<wire::ResponseBatch>(frame).value_or(wire::ResponseBatch{});
+  return frame.payload.view();
 }
 
 }  // namespace atomix::actors

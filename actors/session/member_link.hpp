@@ -4,6 +4,7 @@
 
 #include "actors/session/session_options.hpp"
 
+#include "net/batch_writer.hpp"
 #include "net/transport.hpp"
 #include "net/wire.pb.h"
 
@@ -18,15 +19,15 @@ class member_link {
 
   [[nodiscard]] bool uses(net::connection_id connection) const { return connection_ == connection; }
   /// It is sent by the first `flush` after the member's hello. Requires: `read_from` is set.
-  [[nodiscard]] wire::Query& add_query();
+  void add(const net::query_request& query);
   void flush();
   void close();
 
   void on_opened();
-  /// The responses in the frame. `cluster` is the UUID of the session's cluster, or empty.
+  /// The encoded responses in the frame. `cluster` is the UUID of the session's cluster, or empty.
   /// Errors: failed_precondition – it is of another cluster; unavailable – why else it is of no
   /// use.
-  [[nodiscard]] absl::StatusOr<wire::ResponseBatch> read(
+  [[nodiscard]] absl::StatusOr<std::string_view> read(
       const net::frame& frame, const std::string& cluster);
 
  private:
@@ -35,7 +36,7 @@ class member_link {
   const session_options& options_;
   std::optional<net::connection_id> connection_;
   std::optional<std::string> its_cluster_;  // none before its hello
-  wire::RequestBatch out_;
+  net::request_writer out_;
 };
 
 }  // namespace atomix::actors

@@ -4,6 +4,8 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/session/complete_call.hpp"
 
+#include "net/batch_reader.hpp"
+
 #include "raft/base/planted.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -69,12 +71,14 @@ void member_reads::send(read&& query, std::uint64_t now) {
   const bool is_early = awaits_first_session_ && !live_ && query.call.level != consistency::local;
   if (is_early || (has_leader() && now < avoided_until_ms_))
     return deferred_.push_back(std::move(query));
-  wire::Query& request = link_.add_query() = query_request(query.call);
   query.sent_in = session();
-  request.set_at_member(true);
-  request.set_id(++last_id_);
-  request.set_session(query.sent_in.value());
-  request.set_seen_index(least_index_for(query.call).value());
+  link_.add(
+      {.session = query.sent_in.value(),
+       .id = ++last_id_,
+       .seen_index = least_index_for(query.call).value(),
+       .consistency = consistency_to_wire(query.call.level),
+       .query = encode_query(query.call),
+       .at_member = true});
   if (sent_.empty()) oldest_since_ms_ = now;
   sent_.emplace_hint(sent_.end(), last_id_, std::move(query));
 }
@@ -95,21 +99,24 @@ void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_
       return;
     }
     if (!batch.ok()) return on_failure(batch.status(), now);
-    for (wire::Response& r : *batch->mutable_responses()) {
-      if (r.has_query_reply()) on_reply(*r.mutable_query_reply(), now);
-      if (r.has_redirect()) repeat_all();
+    for (net::response_reader r{*batch}; r.next();) {
+      if (r.query() != nullptr) {
+        on_reply(*r.query(), now);
+      } else if (r.command() == nullptr && r.other().has_redirect()) {
+        repeat_all();
+      }
     }
   }
 }
 
-void member_reads::on_reply(wire::QueryReply& reply, std::uint64_t now) {
-  const auto found = sent_.find(reply.id());
+void member_reads::on_reply(const net::query_reply& reply, std::uint64_t now) {
+  const auto found = sent_.find(reply.id);
   if (found == sent_.end()) return;
   if (found == sent_.begin()) oldest_since_ms_ = now;
   read query = std::move(sent_.extract(found).mapped());
-  direct_answer answer{take_outcome(reply), reply.last_event()};
-  if (reply.is_declined()) {
-    trouble_ = reply.error();
+  direct_answer answer{take_outcome(reply), reply.last_event};
+  if (reply.is_declined) {
+    trouble_ = reply.error;
     if (absl::IsUnavailable(answer.result.status())) avoided_until_ms_ = now + member_avoided_ms;
   } else if (query.sent_in == session() && accept(query.call, answer)) {
     return complete_call(release(query).done, std::move(answer.result));

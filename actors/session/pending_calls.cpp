@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/pending_calls.hpp"
 
+#include "actors/base/call_contents.hpp"
 #include "actors/base/refusal.hpp"
 #include "actors/session/complete_call.hpp"
 
-#include "resources/session.pb.h"
+#include "net/flat_message.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
@@ -14,6 +15,12 @@
 
 namespace atomix::actors {
 namespace {
+
+std::string_view caller_of(const session_call& call) {
+  return call.caller ? *call.caller : std::string_view{};
+}
+
+}  // namespace
 
 wire::Consistency consistency_to_wire(consistency level) {
   switch (level) {
@@ -27,66 +34,62 @@ wire::Consistency consistency_to_wire(consistency level) {
   return wire::ATOMIC;
 }
 
-}  // namespace
-
-wire::Query query_request(const session_call& call, index_t own_after) {
-  log::Query what;
-  if (call.operation == until_events_are_handled) what.set_own_after(own_after.value());
-  what.set_resource(call.resource.name);
-  what.set_type(call.resource.type);
-  what.set_operation(call.operation);
-  if (call.caller) what.set_caller(*call.caller);
-  wire::Query request;
-  request.set_consistency(consistency_to_wire(call.level));
-  request.set_query(what.SerializeAsString());
-  return request;
+std::string encode_query(const session_call& call, index_t own_after) {
+  std::string encoded;
+  net::protobuf_wire::append_flat(
+      encoded,
+      query_content{
+          .resource = call.resource.name,
+          .type = call.resource.type,
+          .operation = call.operation,
+          .own_after = call.operation == until_events_are_handled ? own_after.value() : 0,
+          .caller = caller_of(call)});
+  return encoded;
 }
 
 void pending_calls::add_command(
-    session_call&& call, std::uint64_t events_seen, std::uint64_t now, wire::RequestBatch* out) {
+    session_call&& call, std::uint64_t events_seen, std::uint64_t now, net::request_writer* out) {
   if (commands_.empty()) command_since_ms_ = now;
-  log::Entry entry;
-  auto* c = entry.mutable_command();
-  c->set_session(session_.value());
-  c->set_replies_seen(last_completed());
-  c->set_events_seen(events_seen);
-  c->set_sequence(++last_sequence_);
-  c->set_resource(std::move(call.resource.name));
-  c->set_type(std::move(call.resource.type));
-  c->set_operation(std::move(call.operation));
-  if (call.caller) c->set_caller(*call.caller);
-  commands_.push_back({last_sequence_, entry.SerializeAsString(), std::move(call.done)});
+  const command_content content{
+      .session = session_.value(),
+      .sequence = last_sequence_ + 1,
+      .resource = call.resource.name,
+      .type = call.resource.type,
+      .operation = call.operation,
+      .replies_seen = last_completed(),
+      .events_seen = events_seen,
+      .caller = caller_of(call)};
+  std::string entry;
+  net::protobuf_wire::append_flat<command_content::field>(entry, content);
+  commands_.push_back({++last_sequence_, std::move(entry), std::move(call.done)});
   bytes_ += commands_.back().entry.size();
   if (out != nullptr) send(commands_.back(), *out);
 }
 
-void pending_calls::add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out) {
+void pending_calls::add_query(session_call&& call, std::uint64_t now, net::request_writer* out) {
   if (queries_.empty()) query_since_ms_ = now;
-  query& q = queries_[++last_query_];
-  q.request = query_request(call, own_after_);
-  q.request.set_id(last_query_);
-  q.request.set_session(session_.value());
-  q.request.set_after_sequence(last_sequence_);
-  q.done = std::move(call.done);
-  bytes_ += q.request.query().size();
-  if (out != nullptr) send(q, *out);
+  query made{last_sequence_, call.level, encode_query(call, own_after_), std::move(call.done)};
+  const query& q = queries_.emplace_hint(queries_.end(), ++last_query_, std::move(made))->second;
+  bytes_ += q.content.size();
+  if (out != nullptr) send(last_query_, q, *out);
 }
 
-void pending_calls::send(command& c, wire::RequestBatch& out) const {
+void pending_calls::send(command& c, net::request_writer& out) const {
   c.was_sent = true;
-  auto* request = out.add_requests()->mutable_command();
-  request->set_session(session_.value());
-  request->set_sequence(c.sequence);
-  request->set_entry(c.entry);
+  out.add(net::command_request{session_.value(), c.sequence, c.entry});
 }
 
-void pending_calls::send(const query& q, wire::RequestBatch& out) const {
-  auto* request = out.add_requests()->mutable_query();
-  *request = q.request;
-  request->set_seen_index(seen_.value());
+void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& out) const {
+  out.add(net::query_request{
+      .session = session_.value(),
+      .id = id,
+      .seen_index = seen_.value(),
+      .after_sequence = q.after_sequence,
+      .consistency = consistency_to_wire(q.level),
+      .query = q.content});
 }
 
-void pending_calls::resend_all(std::uint64_t now, wire::RequestBatch& out) {
+void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {
   command_since_ms_ = query_since_ms_ = now;
   // Answered commands behind an unanswered one are sent too, as the server expects no gaps. It does
   // not propose them twice.
@@ -94,40 +97,41 @@ void pending_calls::resend_all(std::uint64_t now, wire::RequestBatch& out) {
   for (auto& c : commands_)
     if (c.sequence >= first) send(c, out);
   for (const auto& [id, q] : queries_)
-    send(q, out);
+    send(id, q, out);
 }
 
-bool pending_calls::resend_from(std::uint64_t sequence, wire::RequestBatch& out) {
+bool pending_calls::resend_from(std::uint64_t sequence, net::request_writer& out) {
   if (!commands_.empty() && sequence <= last_completed()) return false;
   for (auto& c : commands_)
     if (c.sequence >= sequence) send(c, out);
   return true;
 }
 
-void pending_calls::on_reply(wire::Reply& reply, std::uint64_t now) {
-  observe(index_t{reply.index()});
-  if (reply.sequence() <= last_completed() || reply.sequence() > last_sequence_) return;
-  const auto position = reply.sequence() - last_completed() - 1;
+void pending_calls::on_reply(const net::command_reply& reply, std::uint64_t now) {
+  observe(index_t{reply.index});
+  if (reply.sequence <= last_completed() || reply.sequence > last_sequence_) return;
+  const auto position = reply.sequence - last_completed() - 1;
   if (position > 0 && !commands_.front().result) sometimes(probe::reply_overtakes);
   command& c = commands_[position];
-  ATOMIX_CHECK(c.sequence == reply.sequence(), "pending commands have consecutive numbers");
+  ATOMIX_CHECK(c.sequence == reply.sequence, "pending commands have consecutive numbers");
   if (c.result) return sometimes(probe::reply_repeated);
   if (position == 0) command_since_ms_ = now;
   // The server answers a query only after the commands before it, so their replies are progress.
-  if (!queries_.empty() && c.sequence <= queries_.begin()->second.request.after_sequence())
+  if (!queries_.empty() && c.sequence <= queries_.begin()->second.after_sequence)
     query_since_ms_ = now;
-  c.index = index_t{reply.index()};
+  c.index = index_t{reply.index};
   c.result = take_outcome(reply);
 }
 
-std::optional<answered_query> pending_calls::on_reply(wire::QueryReply& reply, std::uint64_t now) {
-  const auto found = queries_.find(reply.id());
+std::optional<answered_query> pending_calls::on_reply(
+    const net::query_reply& reply, std::uint64_t now) {
+  const auto found = queries_.find(reply.id);
   if (found == queries_.end()) return std::nullopt;
   if (found == queries_.begin()) query_since_ms_ = now;
-  const index_t index{reply.index()};
-  if (reply.code() == 0) observe(index);
+  const index_t index{reply.index};
+  if (reply.code == 0) observe(index);
   const auto removed = queries_.extract(found);
-  release_bytes(removed.mapped().request.query().size());
+  release_bytes(removed.mapped().content.size());
   return answered_query{index, std::move(removed.mapped().done), take_outcome(reply)};
 }
 

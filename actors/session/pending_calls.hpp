@@ -6,6 +6,7 @@
 #include "actors/base/refusal.hpp"
 #include "actors/session/session_mailbox.hpp"
 
+#include "net/batch_writer.hpp"
 #include "net/wire.pb.h"
 
 #include <deque>
@@ -14,14 +15,15 @@
 
 namespace atomix::actors {
 
-/// Without the numbers of query and session.
-[[nodiscard]] wire::Query query_request(const session_call& call, index_t own_after = {});
+[[nodiscard]] wire::Consistency consistency_to_wire(consistency level);
+/// A `log::Query`.
+[[nodiscard]] std::string encode_query(const session_call& call, index_t own_after = {});
 
 template <class Reply>
-[[nodiscard]] absl::StatusOr<outcome> take_outcome(Reply& reply) {
-  if (reply.code() != 0)
-    return error_of_reply(status_from_wire(reply.code(), {}).code(), reply.error());
-  return outcome{index_t{reply.index()}, std::move(*reply.mutable_result())};
+[[nodiscard]] absl::StatusOr<outcome> take_outcome(const Reply& reply) {
+  if (reply.code != 0)
+    return error_of_reply(status_from_wire(reply.code, {}).code(), std::string{reply.error});
+  return outcome{index_t{reply.index}, std::string{reply.result}};
 }
 
 struct answered_query {
@@ -40,17 +42,18 @@ class pending_calls {
 
   /// Both also send the call, unless `out` is null.
   void add_command(
-      session_call&& call, std::uint64_t events_seen, std::uint64_t now, wire::RequestBatch* out);
-  void add_query(session_call&& call, std::uint64_t now, wire::RequestBatch* out);
+      session_call&& call, std::uint64_t events_seen, std::uint64_t now, net::request_writer* out);
+  void add_query(session_call&& call, std::uint64_t now, net::request_writer* out);
   /// Sends all calls again that have no answer, and restarts their timers.
-  void resend_all(std::uint64_t now, wire::RequestBatch& out);
+  void resend_all(std::uint64_t now, net::request_writer& out);
   /// Sends the commands from `sequence` on again. False if that one is completed already.
-  [[nodiscard]] bool resend_from(std::uint64_t sequence, wire::RequestBatch& out);
+  [[nodiscard]] bool resend_from(std::uint64_t sequence, net::request_writer& out);
 
   /// Keeps the reply for `complete_next`. Ignores repeated and unknown replies.
-  void on_reply(wire::Reply& reply, std::uint64_t now);
+  void on_reply(const net::command_reply& reply, std::uint64_t now);
   /// Removes the query. None if it is not pending.
-  [[nodiscard]] std::optional<answered_query> on_reply(wire::QueryReply& reply, std::uint64_t now);
+  [[nodiscard]] std::optional<answered_query> on_reply(
+      const net::query_reply& reply, std::uint64_t now);
   /// Queries that are sent from now on see this index or a later one.
   void observe(index_t index) { seen_ = std::max(seen_, index); }
 
@@ -83,12 +86,14 @@ class pending_calls {
     std::optional<absl::StatusOr<outcome>> result = {};
   };
   struct query {
-    wire::Query request;
+    std::uint64_t after_sequence = 0;
+    consistency level = consistency::atomic;
+    std::string content;
     completion done;
   };
 
-  void send(command& c, wire::RequestBatch& out) const;
-  void send(const query& q, wire::RequestBatch& out) const;
+  void send(command& c, net::request_writer& out) const;
+  void send(std::uint64_t id, const query& q, net::request_writer& out) const;
   void release_bytes(std::size_t bytes);
 
   session_id session_;

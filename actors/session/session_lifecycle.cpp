@@ -4,6 +4,7 @@
 #include "actors/base/parse.hpp"
 #include "actors/base/refusal.hpp"
 
+#include "net/batch_reader.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
@@ -64,7 +65,7 @@ void session_lifecycle::on_frames(
   for (const auto& frame : frames) {
     if (!link_.uses(connection)) return;
     if (frame.type == net::frame_type::responses) {
-      if (auto batch = parse<wire::ResponseBatch>(frame)) on_responses(connection, *batch, now);
+      on_responses(connection, frame.payload.view(), now);
     } else if (frame.type == net::frame_type::server_hello) {
       const auto hello = parse<wire::ServerHello>(frame);
       if (hello && link_.on_hello(*hello, now)) attach(now);
@@ -76,20 +77,29 @@ void session_lifecycle::on_frames(
 }
 
 void session_lifecycle::on_responses(
-    net::connection_id connection, wire::ResponseBatch& batch, std::uint64_t now) {
-  for (auto& r : *batch.mutable_responses()) {
-    // After a redirect, the rest would attach the session to a connection that is not open yet.
-    if (!link_.uses(connection)) break;
-    if (r.has_pong() || r.has_redirect()) {
-      const auto& reported = r.has_pong() ? r.pong().leadership() : r.redirect().leadership();
-      if (link_.on_leadership(reported, now)) attach(now);
-    } else if (!live_) {
-      if (r.has_session_opened()) on_session_opened(r.session_opened(), now);
-    } else if (!live_->on_response(r, now)) {
+    net::connection_id connection, std::string_view batch, std::uint64_t now) {
+  // After a redirect, the rest would attach the session to a connection that is not open yet.
+  for (net::response_reader r{batch}; link_.uses(connection) && r.next();) {
+    if (r.command() != nullptr) {
+      if (live_) live_->on_reply(*r.command(), now);
+    } else if (r.query() != nullptr) {
+      if (live_) live_->on_reply(*r.query(), now);
+    } else if (!on_response(r.other(), now)) {
       return expire(now);  // the rest does not concern the next session
     }
   }
   if (live_) live_->deliver(now, wake_);
+}
+
+bool session_lifecycle::on_response(wire::Response& r, std::uint64_t now) {
+  if (r.has_pong() || r.has_redirect()) {
+    const auto& reported = r.has_pong() ? r.pong().leadership() : r.redirect().leadership();
+    if (link_.on_leadership(reported, now)) attach(now);
+    return true;
+  }
+  if (live_) return live_->on_response(r, now);
+  if (r.has_session_opened()) on_session_opened(r.session_opened(), now);
+  return true;
 }
 
 void session_lifecycle::on_closed(
@@ -188,7 +198,7 @@ void session_lifecycle::request_session(std::uint64_t now) {
   log::Entry entry;
   entry.mutable_open_session()->set_token(token_);
   entry.mutable_open_session()->set_timeout_ms(timeout_ms);
-  auto* request = link_.out().add_requests()->mutable_open_session();
+  auto* request = link_.out().add().mutable_open_session();
   request->set_token(token_);
   request->set_entry(entry.SerializeAsString());
 }

@@ -43,7 +43,9 @@ class session_lifecycle {
   void attach(std::uint64_t now);
   void request_session(std::uint64_t now);
   void on_session_opened(const wire::SessionOpened& opened, std::uint64_t now);
-  void on_responses(net::connection_id connection, wire::ResponseBatch& batch, std::uint64_t now);
+  void on_responses(net::connection_id connection, std::string_view batch, std::uint64_t now);
+  /// False: the session is gone.
+  [[nodiscard]] bool on_response(wire::Response& r, std::uint64_t now);
   [[nodiscard]] bool expire_if_overdue(std::uint64_t now);
   void expire(std::uint64_t now);
   void end_calls(session_state how);

@@ -147,7 +147,10 @@ std::vector<session_call> session_mailbox::take_calls() {
   is_woken_ = false;
   calls_bytes_ = commands_ = 0;
   held_deadlines_ms_.clear();
-  return std::exchange(calls_, {});
+  constexpr std::size_t expected_max = 64;
+  std::vector<session_call> next;
+  next.reserve(std::min(2 * calls_.size(), expected_max));
+  return std::exchange(calls_, std::move(next));
 }
 
 session_mailbox::unsent_calls session_mailbox::take_unsent() {

@@ -24,6 +24,7 @@ atomix_compile_as(fuzz_replay test)
 
 atomix_fuzz_target(address DEPENDS atomix_net)
 atomix_fuzz_target(arguments DEPENDS atomix_command_line atomix_net)
+atomix_fuzz_target(batches DEPENDS atomix_net)
 atomix_fuzz_target(client PROFILE actors_test DEPENDS atomix_actors)
 atomix_fuzz_target(command DEPENDS atomix_actors)
 atomix_fuzz_target(etcd DEPENDS atomix_etcd atomix_resources)

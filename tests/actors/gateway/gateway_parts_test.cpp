@@ -49,12 +49,12 @@ TEST(read_queue_test, a_query_never_joins_a_read_that_has_started) {
   query_order query;
   query.connection = first_client;
   ASSERT_TRUE(reads.admit(query, 8, ten_bytes).value());
-  reads.await_index(query);
+  reads.await_index(query_order{query});
   ASSERT_EQ(reads.start_read(), 1U);
   query.id = 1;
   EXPECT_TRUE(absl::IsResourceExhausted(reads.admit(query, 3, ten_bytes).status()));
   ASSERT_TRUE(reads.admit(query, 2, ten_bytes).value());
-  reads.await_index(query);
+  reads.await_index(query_order{query});
   EXPECT_EQ(reads.finish_read(1).value().size(), 1U);
   ASSERT_EQ(reads.start_read(), 2U);
   reads.disconnect(first_client);
@@ -83,7 +83,7 @@ TEST(responses_test, each_open_connection_gets_one_frame) {
   responses out;
   for (const net::connection_id to : {first_client, second_client, first_client}) {
     out.connect(to);
-    out.add(to).mutable_pong();
+    out.to(to).add().mutable_pong();
   }
   out.disconnect(second_client);
   out.send(network, 1'000);

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/actors/session/written_requests.hpp"
+
 namespace atomix::actors::delivery_order_test {
 namespace {
 
@@ -13,7 +15,7 @@ struct session_calls : testing::Test {
   session_mailbox mailbox{{}};
   pending_calls calls{session_id{7}};
   delivery_order order;
-  wire::RequestBatch out;
+  net::request_writer out;
   strings log;
 
   session_calls() {
@@ -28,20 +30,13 @@ struct session_calls : testing::Test {
   /// Returns the index that the query must see.
   std::uint64_t query(const std::string& name) {
     calls.add_query(call(name), 1, &out);
-    return out.requests().rbegin()->query().seen_index();
+    return requests_in(out).requests().rbegin()->query().seen_index();
   }
   void reply(std::uint64_t sequence, std::uint64_t index, std::uint32_t code = 0) {
-    wire::Reply r;
-    r.set_sequence(sequence);
-    r.set_index(index);
-    r.set_code(code);
-    calls.on_reply(r, 2);
+    calls.on_reply(net::command_reply{.sequence = sequence, .index = index, .code = code}, 2);
   }
   void answer(std::uint64_t id, std::uint64_t index) {
-    wire::QueryReply r;
-    r.set_id(id);
-    r.set_index(index);
-    order.add(calls.on_reply(r, 2).value());
+    order.add(calls.on_reply(net::query_reply{.id = id, .index = index}, 2).value());
   }
   void event(std::uint64_t number, std::uint64_t index, std::uint64_t after_sequence) {
     wire::Event e;
@@ -72,10 +67,10 @@ TEST_F(session_calls, are_sent_again_from_the_first_without_a_reply) {
     command(name);
   reply(1, 10);
   reply(3, 12);
-  out.Clear();
+  out.clear();
   calls.resend_all(50, out);
-  ASSERT_EQ(out.requests_size(), 2);
-  EXPECT_EQ(out.requests(0).command().sequence(), 2U);
+  ASSERT_EQ(requests_in(out).requests_size(), 2);
+  EXPECT_EQ(requests_in(out).requests(0).command().sequence(), 2U);
   EXPECT_EQ(calls.waiting_since_ms(), 50U);
   EXPECT_EQ(deliver(), strings{"answered OK"});
   EXPECT_FALSE(calls.resend_from(1, out));

@@ -4,6 +4,7 @@
 #include "actors/session/session_lifecycle.hpp"
 
 #include "tests/actors/recording_network.hpp"
+#include "tests/actors/session/written_requests.hpp"
 
 namespace atomix::actors::session_parts_test {
 namespace {
@@ -64,7 +65,7 @@ TEST_F(lone_link, counts_silence_from_its_ping_and_not_from_the_last_answer) {
 TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_they_are_overdue) {
   live_session session{session_id{7}, session_lease{0, 60'000}, link, mailbox};
   const auto copies = [&] {
-    return std::ranges::count_if(link.out().requests(), &wire::Request::has_command);
+    return std::ranges::count_if(requests_in(link.out()).requests(), &wire::Request::has_command);
   };
   session.add(command(), 0);
   EXPECT_EQ(copies(), 0);

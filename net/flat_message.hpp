@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Protobuf messages of numbers and bytes, written and read in place. A flat message is a
+/// struct whose `fields(m)` ties the fields 1, 2, 3 and so on, at most 15. Bytes are string views.
+#pragma once
+
+#include "net/varint.hpp"
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+namespace atomix::net::protobuf_wire {
+
+template <class Number>
+constexpr std::size_t field_size(Number value) {
+  return number_size(static_cast<std::uint64_t>(value));
+}
+constexpr std::size_t field_size(std::string_view value) {
+  return value.empty() ? 0 : bytes_size(value.size());
+}
+
+template <class Number>
+void write_field(writer& to, unsigned field, Number value) {
+  to.number(field, static_cast<std::uint64_t>(value));
+}
+inline void write_field(writer& to, unsigned field, std::string_view value) {
+  if (!value.empty()) to.bytes(field, value);
+}
+
+/// Appends the bytes that Protobuf would write. `Outer` are the numbers of the fields that contain
+/// the message, the outermost first.
+template <unsigned... Outer, class Flat>
+[[gnu::flatten]] void append_flat(std::string& out, const Flat& message) {
+  constexpr std::array<unsigned, sizeof...(Outer)> outer{Outer...};
+  const auto fields = Flat::fields(message);
+  std::array<std::size_t, outer.size() + 1> sizes{};
+  sizes.back() = std::apply([](const auto&... each) { return (field_size(each) + ...); }, fields);
+  for (std::size_t i = outer.size(); i != 0; --i)
+    sizes[i - 1] = bytes_size(sizes[i]);
+  out.append(sizes.front(), '\0');
+  writer to{out.data() + out.size() - sizes.front()};
+  for (std::size_t i = 0; i != outer.size(); ++i)
+    to.bytes_header(outer[i], sizes[i + 1]);
+  unsigned field = 0;
+  std::apply([&](const auto&... each) { (write_field(to, ++field, each), ...); }, fields);
+}
+
+/// Takes fields in the order of their numbers. One that is not next, or not in its shortest
+/// encoding, counts as absent and is not taken.
+class ordered_fields {
+ public:
+  explicit ordered_fields(std::string_view message)
+      : at_(message.data()), end_(message.data() + message.size()) {}
+
+  template <class Number>
+  void take(unsigned field, Number& value) {
+    value = static_cast<Number>(head(tag(field, wire_type::varint)));
+  }
+  void take(unsigned field, std::string_view& value) {
+    const char* const before = at_;
+    const std::uint64_t size = head(tag(field, wire_type::bytes));
+    const bool is_whole = size <= static_cast<std::uint64_t>(end_ - at_);
+    value = {at_, is_whole ? size : 0};
+    at_ = is_whole ? at_ + size : before;
+  }
+  [[nodiscard]] bool took_all() const { return at_ == end_; }
+
+ private:
+  // The number behind the tag.
+  std::uint64_t head(std::uint64_t expected) {
+    if (end_ - at_ < 2 || *at_ != static_cast<char>(expected)) return 0;
+    auto byte = static_cast<std::uint8_t>(at_[1]);
+    std::uint64_t value = byte & 0x7fU;
+    const char* next = at_ + 2;
+    for (unsigned shift = 7; byte >= 0x80; shift += 7) {
+      if (next == end_) return 0;
+      byte = static_cast<std::uint8_t>(*next++);
+      if (byte == 0 || (shift == 63 && byte > 1)) return 0;
+      value |= std::uint64_t{byte & 0x7fU} << shift;
+    }
+    at_ = next;
+    return value;
+  }
+
+  const char* at_;
+  const char* end_;
+};
+
+/// False unless `bytes` are as `append_flat` writes them. Protobuf must decide what all other bytes
+/// mean, so that every release reads them alike.
+template <class Flat>
+[[nodiscard, gnu::flatten]] bool read_flat(std::string_view bytes, Flat& message) {
+  ordered_fields in{bytes};
+  unsigned field = 0;
+  std::apply([&](auto&... each) { (in.take(++field, each), ...); }, Flat::fields(message));
+  return in.took_all();
+}
+
+/// The same for a message that is not empty, and is the only field of `bytes`.
+template <unsigned Outer, class Flat>
+[[nodiscard, gnu::flatten]] bool read_flat_in(std::string_view bytes, Flat& message) {
+  ordered_fields in{bytes};
+  std::string_view body;
+  in.take(Outer, body);
+  return !body.empty() && in.took_all() && read_flat(body, message);
+}
+
+}  // namespace atomix::net::protobuf_wire
