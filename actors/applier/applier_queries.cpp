@@ -13,17 +13,20 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::actors {
 namespace {
+
+constexpr std::size_t usual_answers_max = 256;
 
 bool is_slice_used_up(caf::actor_clock::duration_type spent) {
   return spent >= work_slice && !planted(bug::queries_not_sliced);
 }
 
 // A client soon gives up a member that is silent, so only the leader lets a query wait.
-void add_answer(applier_self self, query_order& q, query_answer done, query_answers& out) {
+void add_answer(applier_self self, query_order& q, query_answer&& done, query_answers& out) {
   auto& s = self->state;
   if (s.world.observer != nullptr) s.world.observer->answered_query();
   if (done.result.has_thrown) report_failures(s, {{done.index, done.result.error}});
@@ -61,11 +64,13 @@ absl::Status check_at_member(applier_self self, const query_order& q) {
   return absl::NotFoundError("it does not know this session");
 }
 
-// Fills in `answer`. Returns the machine that must give its result; null if it has one.
+// Fills in the empty `answer`. Returns the machine that must give its result; null if it has one.
 std::shared_ptr<resources::machine_host> prepare_answer(
     applier_self self, const query_order& q, query_answer& answer) {
   auto& s = self->state;
-  answer = {q.connection, q.id, s.log.applied(), {}};
+  answer.connection = q.connection;
+  answer.id = q.id;
+  answer.index = s.log.applied();
   if (q.reader) {
     const absl::Status why = check_at_member(self, q);
     answer.result = {why.code(), std::string{why.message()}, {}};
@@ -155,6 +160,7 @@ void answer_queries(applier_self self) {
   if (!s.parked.empty()) s.parked.release(now_ms(self), s.turns);
   if (s.turns.empty() || is_slice_used_up(s.query_time)) return set_end_of_wait(self);
   query_answers out;
+  out.answers.reserve(std::min(s.turns.size(), usual_answers_max));
   const auto began = self->clock().now() - s.query_time;
   while (!s.turns.empty() && !is_slice_used_up(s.query_time) && s.phase.is_idle()) {
     answer_next(self, out);

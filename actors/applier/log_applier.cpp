@@ -22,21 +22,22 @@ namespace {
 
 /// The replies or events of all resources, each with the number of its resource.
 template <class Item>
-std::vector<std::pair<resource_number, Item>> in_log_order(
+std::vector<std::pair<resource_number, Item*>> in_log_order(
     std::vector<resource_results>& results,
     std::vector<Item> resources::batch_results::*items,
     node_id self) {
-  std::vector<std::pair<resource_number, Item>> all;
+  std::vector<std::pair<resource_number, Item*>> all;
+  if (!results.empty()) all.reserve((results.front().results.*items).size());
   for (resource_results& one : results) {
     for (Item& item : one.results.*items)
-      all.emplace_back(one.resource, std::move(item));
+      all.emplace_back(one.resource, &item);
   }
   if (results.size() < 2) return all;
   const auto key = [self](const auto& one) {
     // Planted: the order of a hash table, which differs between replicas.
     if (planted(bug::unordered_apply))
       return std::pair{index_t{}, (one.first * self.value()) >> 7U};
-    return std::pair{one.second.index, one.first};
+    return std::pair{one.second->index, one.first};
   };
   // Stable: the events of one entry on one resource keep their order.
   std::stable_sort(
@@ -301,13 +302,14 @@ void log_applier::complete_replies(const replica_role& role) {
   auto all = in_log_order(results_, &resources::batch_results::replies, role.self);
   output_.replies.reserve(output_.replies.size() + all.size());
   for (auto& [number, r] : all) {
-    output_.replies.push_back({r.session, cached(r)});
-    tables_->sessions.complete(r.session, output_.replies.back().reply);
+    output_.replies.push_back({r->session, cached(*r)});
+    tables_->sessions.complete(r->session, output_.replies.back().reply);
   }
 }
 
 void log_applier::publish_events(const replica_role& role) {
-  for (auto& [number, e] : in_log_order(results_, &resources::batch_results::events, role.self)) {
+  for (auto& [number, one] : in_log_order(results_, &resources::batch_results::events, role.self)) {
+    resources::task_event& e = *one;
     std::string name = name_of(number);
     // Machines publish shared bytes, unless a user has written their host.
     if (e.event == resources::deletion_mark) {

@@ -8,10 +8,15 @@
 
 namespace atomix::actors {
 
-void query_turns::add(query_order query) {
+void query_turns::add(query_order&& query) {
   const bool shares_line = planted(bug::queries_in_order_of_arrival);
   auto& line = lines_[shares_line ? net::connection_id{} : query.connection];
   line.push_back(std::move(query));
+  ++size_;
+}
+
+void query_turns::forget(net::connection_id connection) {
+  if (const auto line = lines_.extract(connection)) size_ -= line.mapped().size();
 }
 
 query_order query_turns::take() {
@@ -21,6 +26,7 @@ query_order query_turns::take() {
   served_ = line->first;
   query_order next = std::move(line->second.front());
   line->second.pop_front();
+  --size_;
   if (line->second.empty()) lines_.erase(line);
   return next;
 }

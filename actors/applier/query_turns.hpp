@@ -5,24 +5,29 @@
 
 #include "actors/messages/messages.hpp"
 
-#include <deque>
+#include <list>
 #include <map>
 
 namespace atomix::actors {
 
 class query_turns {
  public:
-  void add(query_order query);
+  void add(query_order&& query);
   /// The oldest query of the connection whose turn it is. Requires: there is one.
   [[nodiscard]] query_order take();
-  void forget(net::connection_id connection) { lines_.erase(connection); }
-  void clear() { lines_.clear(); }
+  void forget(net::connection_id connection);
+  void clear() {
+    lines_.clear();
+    size_ = 0;
+  }
 
   [[nodiscard]] bool empty() const { return lines_.empty(); }
+  [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
-  std::map<net::connection_id, std::deque<query_order>> lines_;  // none is empty
-  net::connection_id served_;                                    // last
+  std::map<net::connection_id, std::list<query_order>> lines_;  // none is empty
+  net::connection_id served_;                                   // last
+  std::size_t size_ = 0;                                        // of all lines
 };
 
 }  // namespace atomix::actors

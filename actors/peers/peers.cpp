@@ -172,10 +172,21 @@ void send_frames(peers_self self, peer_frames& out) {
   if (!to.is_none()) self->state.world.network->send(to, std::move(out.bytes));
 }
 
+// Entries with equal ids are equal, and so are all before them.
+bool is_same_append(const raft::message& one, const raft::message& other) {
+  const auto* const a = std::get_if<raft::append_request>(&one);
+  const auto* const b = std::get_if<raft::append_request>(&other);
+  if (a == nullptr || b == nullptr || a->entries.empty() || b->entries.empty()) return false;
+  return a->term == b->term && a->commit == b->commit && a->previous == b->previous
+         && a->entries.back().id == b->entries.back().id;
+}
+
 void on_outbox(peers_self self, const outbox& out) {
   const auto& s = self->state;
   using pending_write = std::pair<net::connection_id, std::string>;
   absl::InlinedVector<pending_write, 8> writes;  // one for each connection
+  const raft::message* encoded = nullptr;        // as `frame`; followers mostly get the same
+  std::string frame;
   for (const raft::outbound& m : out.messages) {
     const net::connection_id to = s.links.connection_to(m.to);
     if (to.is_none()) {
@@ -184,7 +195,16 @@ void on_outbox(peers_self self, const outbox& out) {
     }
     auto write = std::ranges::find(writes, to, &pending_write::first);
     if (write == writes.end()) write = writes.insert(write, {to, {}});
-    net::append_raft_frame(write->second, m.body);
+    if (encoded == nullptr || !is_same_append(*encoded, m.body)) {
+      encoded = &m.body;
+      frame.clear();
+      net::append_raft_frame(frame, m.body);
+    }
+    if (&m == &out.messages.back() && write->second.empty()) {
+      write->second.swap(frame);
+    } else {
+      write->second += frame;
+    }
   }
   for (auto& [connection, bytes] : writes)
     s.world.network->send(connection, std::move(bytes));

@@ -10,6 +10,7 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <coroutine>
@@ -74,10 +75,7 @@ class future {
     return shared_->value;
   }
   /// Whether the result is there, so that `get` does not wait. It may be an error.
-  [[nodiscard]] bool is_ready() const {
-    const std::lock_guard lock{shared_->mutex};
-    return shared_->value.has_value();
-  }
+  [[nodiscard]] bool is_ready() const { return shared_->is_set; }
   /// Calls `next` with the result, where callbacks run (`callback_queue`), or at once if the result
   /// is there. Several are called in the order given. What `next` throws is logged and goes no
   /// further, also if it is called at once: the caller cannot know which will happen.
@@ -133,7 +131,8 @@ class future {
     const std::shared_ptr<callback_queue> callbacks;  // null: on the thread that sets the value
     std::mutex mutex;
     std::condition_variable ready;
-    std::optional<result> value;  // never changes once set
+    std::optional<result> value;       // never changes once set
+    std::atomic<bool> is_set = false;  // may be read without the lock
     std::function<void(result)> at_once;
     std::function<void(result)> next;
     bool handing_out = false;  // `next` is being called: what comes now is called after it
@@ -158,13 +157,14 @@ class future {
       }
       call(added);
     }
-    void set(result r) {
+    void set(result&& r) {
       std::function<void(result)> now;
       bool is_awaited = false;
       {
         const std::lock_guard lock{mutex};
         if (value) return;
         value = std::move(r);
+        is_set.store(true, std::memory_order_release);
         now = std::move(at_once);
         is_awaited = handing_out = next != nullptr;
       }
@@ -240,7 +240,7 @@ class promise {
     holder(const holder&) = delete;
     holder& operator=(const holder&) = delete;
     ~holder() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-      if (const std::lock_guard lock{shared->mutex}; shared->value) return;
+      if (shared->is_set) return;
       shared->set(
           unknown_outcome(absl::CancelledError("The session ended before the answer came.")));
     }

@@ -135,8 +135,7 @@ class handle {
 
   template <class T, class Decode>
   static completion completing(const promise<T>& p, Decode decode) {
-    // `decode` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
-    return [p, decode = std::move(decode)](absl::StatusOr<outcome> reply) {
+    return [p, decode = std::move(decode)](absl::StatusOr<outcome>&& reply) {
       p.fail_if_throws("A decoder of replies", [&] { p.set(decode(std::move(reply))); });
     };
   }

@@ -39,12 +39,15 @@ bool closes_at(const task& t, index_t index) {
 batch_results run_batch(
     const batch& work, timers& clocks, type_version version, batch_target& target) {
   batch_results results;
+  results.replies.reserve(work.tasks.size());
   run_context context{clocks, results, version};
   if (work.shares_events) context.share_events();
   const auto& clock = *work.clock;
   auto unfired = clock.begin();
   for (auto i = work.tasks.begin(); i != work.tasks.end(); ++i) {
-    const auto at = std::ranges::lower_bound(clock, i->index, {}, &clock_mark::index);
+    const bool is_next = unfired != clock.end() && unfired->index == i->index;
+    const auto at =
+        is_next ? unfired : std::ranges::lower_bound(clock, i->index, {}, &clock_mark::index);
     ATOMIX_CHECK(
         at != clock.end() && at->index == i->index, "the clock of a batch has all its tasks");
     if (unfired <= at) fire_timers({unfired, std::next(at)}, clocks, context, target);

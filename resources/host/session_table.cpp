@@ -185,7 +185,8 @@ void session_table::complete(session_id id, cached_reply reply) {
   if (reply.sequence <= forgotten) return;
   reply_slot& slot = s->replies[reply.sequence - forgotten - 1];
   reply.index = slot.reply.index;
-  slot = {true, std::move(reply)};
+  slot.completed = true;
+  slot.reply = std::move(reply);
 }
 
 const session_event* session_table::last_event(session_id id) const {

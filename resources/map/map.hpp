@@ -47,8 +47,12 @@ class map : public map_base {
   }
   /// The key's value; absent if it has none. Errors: those of the codec, if the bytes are no `V`.
   [[nodiscard]] future<std::optional<V>> get(const K& key, freshness level = {}) const {
-    return resources::decoded<std::optional<V>>(
-        get_bytes(codec<K>::encode(key), level), resources::decode_optional<V>);
+    auto stored = get_bytes(codec<K>::encode(key), level);
+    if constexpr (std::is_same_v<V, std::string>) {
+      return stored;
+    } else {
+      return resources::decoded<std::optional<V>>(stored, resources::decode_optional<V>);
+    }
   }
   /// As `get`, but gives `otherwise` for an absent key. Writes nothing, and hides no error.
   [[nodiscard]] future<V> get_or_default(const K& key, V otherwise, freshness level = {}) const {
