@@ -84,7 +84,8 @@ TEST(callbacks, may_wait_for_futures) {
   const auto c = servers.connect();
   const auto n = c.get<counter>("n");
   const promise<std::int64_t> seen;
-  const auto ears = n.on_change([&](const counter_change&) { seen.set(n.get().get()); });
+  // By value: it may still be running for the increment when the test ends.
+  const auto ears = n.on_change([n, seen](const counter_change&) { seen.set(n.get().get()); });
   ASSERT_TRUE(await(ears.ready()).ok());
   ASSERT_TRUE(await(n.set(7)).ok());
   EXPECT_EQ(*await(seen.get_future()), 7);
