@@ -172,8 +172,17 @@ void core::state::append_proposals(const std::vector<proposal>& proposals) {
 
 void core::state::on(const raft::applied& in) {
   applied = std::max(applied, std::min(in.index, emitted));
-  if (!planted(bug::cache_never_trimmed)) log.trim(applied, options.cache_bytes_max);
   wanted = in.deadline;
+  if (planted(bug::cache_never_trimmed)) return;
+  log.trim(applied, options.cache_bytes_max);
+  // What no follower lacks is only of use after a change of leader.
+  constexpr std::size_t spare_bytes_max = 16U << 20U;
+  index_t unneeded = applied;
+  if (const leader* l = leading()) {
+    for (const auto& [id, p] : l->peers)
+      if (!p.is_reserve) unneeded = std::min(unneeded, p.match());
+  }
+  log.trim(unneeded, spare_bytes_max);
 }
 
 void core::state::on(const snapshot_kept& in) {

@@ -24,7 +24,7 @@ struct options {
   unsigned heartbeat_ticks = 8;                ///< pause between heartbeats
   std::size_t append_bytes_max = 1U << 20U;    ///< data in one append; at least one entry goes
   std::size_t inflight_bytes_max = 8U << 20U;  ///< unacknowledged data per follower
-  std::size_t cache_bytes_max = 16U << 20U;    ///< applied entries kept in memory for followers
+  std::size_t cache_bytes_max = 64U << 20U;    ///< applied entries kept in memory for followers
 };
 
 enum class role_name : std::uint8_t { follower, pre_candidate, candidate, leader, learner };

@@ -103,6 +103,22 @@ void elect(core& c) {
   }
 }
 
+TEST(cache, keeps_more_than_16_mib_only_while_a_follower_lacks_them) {
+  core c{of_three(one), {}};
+  elect(c);
+  const proposal large{entry_kind::command, shared_bytes{std::string(1U << 20U, 'x')}};
+  (void)c.step(propose{std::vector(40, large)});
+  const entry_id last = c.view().last;
+  (void)c.step(saved{last});
+  const auto kept_after_answer_of = [&](node_id follower) {
+    (void)hear(c, follower, append_reply{last.term, true, last.index, {}});
+    (void)c.step(applied{last.index, {}});
+    return last.index.next().value() - c.first_cached().value();
+  };
+  EXPECT_EQ(kept_after_answer_of(two), 41U);
+  EXPECT_EQ(kept_after_answer_of(node_id{3}), 15U);
+}
+
 TEST(snapshots, a_leader_says_where_its_log_begins) {
   recovered_state r;
   r.start = {id(3, 10), log_time{500}, index_t{4}, {}};
