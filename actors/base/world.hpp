@@ -23,11 +23,12 @@ class core_observer;
 
 enum class disk_lane : std::uint8_t {
   log,         ///< what promises wait for
-  background,  ///< reading for followers, filling segments ahead
+  background,  ///< reading for followers, and other short jobs
   snapshots,   ///< takes long, and nobody waits
   machines,    ///< calls of state machines, if they have a thread of their own
+  filling,     ///< zeros ahead of the log; always busy under load
 };
-inline constexpr std::size_t disk_lanes = 4;
+inline constexpr std::size_t disk_lanes = 5;
 
 /// Runs what blocks, away from the actors.
 class disk_worker {

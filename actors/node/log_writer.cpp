@@ -35,7 +35,7 @@ void prepare_ahead(log_writer_self self) {
   if (s.preparing || s.bytes_since_prepare < s.prepare_distance) return;
   s.preparing = true;
   s.bytes_since_prepare = 0;
-  on_disk(*s.disk, disk_lane::background, log_writer_actor{self}, [log = s.log] {
+  on_disk(*s.disk, disk_lane::filling, log_writer_actor{self}, [log = s.log] {
     return prepare_done{log->prepare()};
   });
 }

@@ -24,7 +24,8 @@ void yield_to_others() {
 }  // namespace
 
 disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
-  for (const disk_lane lane : {disk_lane::log, disk_lane::background, disk_lane::snapshots})
+  for (const disk_lane lane :
+       {disk_lane::log, disk_lane::background, disk_lane::snapshots, disk_lane::filling})
     start(lanes_[static_cast<std::size_t>(lane)]);
 }
 
