@@ -100,11 +100,9 @@ void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_
     }
     if (!batch.ok()) return on_failure(batch.status(), now);
     for (net::response_reader r{*batch}; r.next();) {
-      if (r.query() != nullptr) {
-        on_reply(*r.query(), now);
-      } else if (r.command() == nullptr && r.other().has_redirect()) {
-        repeat_all();
-      }
+      const bool is_reply = r.query() != nullptr || r.command() != nullptr;
+      if (r.query() != nullptr) on_reply(*r.query(), now);
+      if (!is_reply && r.other().has_redirect()) repeat_all();
     }
   }
 }
