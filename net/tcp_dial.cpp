@@ -6,12 +6,28 @@
 #include <asio/connect.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
+#include <unistd.h>
 
 #include <utility>
 
 namespace atomix::net {
 
 using asio::ip::tcp;
+
+namespace {
+
+/// After a connect, Asio goes on asking whether the socket is writable. Each later wait for input
+/// would then wake the loop once for nothing. Registering the socket again ends that.
+std::error_code watch_only_input(tcp::socket& socket, const tcp& protocol) {
+  std::error_code error;
+  const int descriptor = socket.release(error);
+  if (error) return error;
+  socket.assign(protocol, descriptor, error);
+  if (error) ::close(descriptor);
+  return error;
+}
+
+}  // namespace
 
 dial_attempt::dial_attempt(asio::io_context& loop, address remote, answer done)
     : socket_(loop), timer_(loop), remote_(std::move(remote)), done_(std::move(done)) {}
@@ -80,6 +96,7 @@ void dial_attempt::tried(const std::error_code& result) {
     const auto local = socket_.local_endpoint(local_error);
     if (!local_error && local == endpoints_[next_ - 1]) error = asio::error::connection_refused;
   }
+  if (!error) error = watch_only_input(socket_, endpoints_[next_ - 1].protocol());
   if (!error) return finish(absl::OkStatus());
   const bool time_is_up = std::chrono::steady_clock::now() >= deadline_;
   if (next_ < endpoints_.size() && !time_is_up) return try_next();

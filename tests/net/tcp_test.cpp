@@ -27,6 +27,14 @@ TEST_F(Tcp, EchoesOverIpv4) {
   expect_echo(listen());
 }
 
+TEST_F(Tcp, AFrameWakesTheDiallerOnlyOnce) {
+  expect_echo(listen());
+  net->send(server.opened_at.at(0), framed("more"));
+  while (client.received_frames.size() < 2)
+    ASSERT_GT(loop.run_one_for(std::chrono::seconds{10}), 0U);
+  EXPECT_EQ(loop.poll(), 0U);
+}
+
 TEST_F(Tcp, EchoesOverIpv6) {
   if (!has_ipv6_loopback(loop)) GTEST_SKIP() << "this machine has no [::1]";
   const auto bound = listen("::1");
