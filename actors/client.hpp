@@ -39,8 +39,8 @@ struct client_options {
   /// listeners go on in it. What the old one held, such as locks, is lost: `on_lost` of the handles
   /// tells of it. False: the end is final, and each later call fails.
   bool reopen_session = true;
-  /// False: callbacks run on the thread that keeps the session alive. That saves a change of
-  /// threads for each batch of answers, but they must not wait for anything, nor take long.
+  /// False: callbacks run on the thread that keeps the session alive. That saves two threads, but
+  /// little time. They must not wait for anything, nor take long.
   bool callback_threads = true;
   /// This client's certificate, and the authorities that it trusts. By default TLS is off.
   tls_options tls = {};

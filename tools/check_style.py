@@ -99,7 +99,8 @@ BANS = [
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
     Ban("sleep", EVERYWHERE, ("tools/", "sim/real/"), r"\bsleep_(for|until)\b|(?<![\w:.>])(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
-    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "net/tcp", "tools/", "sim/real/"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "actors/runtime/shared_loop", "actors/runtime/watchdog_timer",
+                              "net/tcp", "tools/", "sim/real/"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]

@@ -18,15 +18,8 @@ void callback_thread::post(std::function<void()> callback) {
     }};
   }
   if (!std::exchange(is_asleep_, false)) return;
-  if (later_ && deferring_ == std::this_thread::get_id()) return later_([this] { news_.post(); });
   lock.unlock();
-  news_.post();
-}
-
-void callback_thread::wake_through(deferral later) {
-  const std::lock_guard lock{mutex_};
-  deferring_ = std::this_thread::get_id();
-  later_ = std::move(later);
+  news_->post();
 }
 
 void callback_thread::run() {
@@ -36,7 +29,7 @@ void callback_thread::run() {
     auto taken = std::exchange(queued_, {});
     is_asleep_ = taken.empty();
     lock.unlock();
-    if (taken.empty()) news_.wait();
+    if (taken.empty()) news_->wait();
     for (auto& callback : taken)
       std::exchange(callback, nullptr)();
     lock.lock();
@@ -52,7 +45,7 @@ void callback_thread::finish() {
     finished_ = finished_ || !started_;
     ending.swap(thread_);
   }
-  news_.post();
+  news_->post();
   if (ending.joinable()) ending.join();
 }
 

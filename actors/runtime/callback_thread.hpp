@@ -7,8 +7,10 @@
 #include "resources/handle/callback_queue.hpp"
 
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace atomix::actors {
@@ -17,9 +19,9 @@ namespace atomix::actors {
 /// those who post may let go of this on that very thread.
 class callback_thread final : public callback_queue {
  public:
-  using deferral = std::function<void(std::function<void()>)>;
-
-  callback_thread() = default;
+  /// The thread waits for `news` whenever it has no callbacks.
+  explicit callback_thread(std::shared_ptr<wake_signal> news = std::make_shared<semaphore_signal>())
+      : news_(std::move(news)) {}
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
   /// Runs what is queued and ends the thread. Requires: not called by a callback.
@@ -27,14 +29,10 @@ class callback_thread final : public callback_queue {
   /// Whether the caller is a callback.
   [[nodiscard]] bool is_here() const;
 
-  /// From now on, what the calling thread posts is handed over in batches: `later` gets the wake-up
-  /// of this thread, and must call it soon. Null ends that.
-  void wake_through(deferral later);
-
  private:
   void run();
 
-  wake_signal news_;
+  const std::shared_ptr<wake_signal> news_;
   mutable std::mutex mutex_;  // guards all below
   std::vector<std::function<void()>> queued_;
   bool is_asleep_ = false;  // and nobody is about to wake it
@@ -42,8 +40,6 @@ class callback_thread final : public callback_queue {
   bool finishing_ = false;
   bool finished_ = false;
   std::thread::id runs_on_;
-  std::thread::id deferring_;
-  deferral later_;
   std::thread thread_;
 };
 

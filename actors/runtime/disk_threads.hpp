@@ -36,7 +36,7 @@ class disk_threads final : public disk_worker {
   };
   struct lane_thread {
     std::mutex mutex;
-    wake_signal wake;  // once for each job, and to stop
+    semaphore_signal wake;  // once for each job, and to stop
     std::condition_variable stop;
     std::deque<job> jobs;
     bool stopping = false;

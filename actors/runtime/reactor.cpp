@@ -59,7 +59,7 @@ void reactor::stop() {
 }
 
 void reactor::enqueue(caf::resumable* what) {
-  if (std::this_thread::get_id() == thread_) {
+  if (is_here()) {
     runnable_.push_back(what);
     return;
   }
@@ -139,7 +139,8 @@ void reactor::end_turn() {
 bool reactor::await_events() {
   constexpr unsigned quiet_after = 16;
   constexpr unsigned look_interval = 8;
-  const bool has_looked = runnable_.empty() && deferred_.empty() && (poll_for_jobs() || sleep());
+  const bool is_idle = runnable_.empty() && deferred_.empty() && !pausing_;
+  const bool has_looked = is_idle && (poll_for_jobs() || sleep());
   ++lone_turns_;
   const bool expects_more = lone_turns_ < quiet_after || lone_turns_ % look_interval == 0;
   // What has arrived comes before timers: they may take its absence for silence.
@@ -148,16 +149,22 @@ bool reactor::await_events() {
   return has_timers;
 }
 
-void reactor::run() {
+reactor::outcome reactor::run() {
   thread_ = std::this_thread::get_id();
   const auto work = asio::make_work_guard(loop_);
   loop_.restart();  // it stops if an exception has left it without work
+  run_actors();     // calls that were made during a pause
+  end_turn();
   while (!stopping_) {
     const bool has_timers = await_events();
     run_actors();
     end_turn();
     if (has_timers) clock_.trigger_expired_timeouts();
+    if (std::exchange(pausing_, false)) break;
   }
+  thread_ = std::thread::id{};
+  forget_caf_logger();  // the end of the actor system waits for every thread that holds it
+  return stopping_ ? outcome::stopped : outcome::paused;
 }
 
 void reactor::drain() {
@@ -169,6 +176,11 @@ void reactor::drain() {
     end_turn();
     if (handled == 0 && !has_deferred && runnable_.empty()) return;
   }
+}
+
+void reactor::request_pause() {
+  if (!is_here()) return asio::post(loop_, [this] { pausing_ = true; });
+  pausing_ = true;
 }
 
 void reactor::request_stop() {

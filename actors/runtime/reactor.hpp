@@ -55,10 +55,14 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   /// Calls `task` after the actors of this turn. Only for the actors' thread.
   void at_end_of_turn(std::function<void()> task) { deferred_.push_back(std::move(task)); }
 
-  /// Runs turns on the calling thread, which becomes the actors' thread, until `request_stop`.
-  void run();
-  /// From any thread.
+  enum class outcome { paused, stopped };
+  /// Runs turns on the calling thread, which is the actors' thread meanwhile. After a pause, any
+  /// thread may call it again.
+  outcome run();
+  /// These end `run` after a whole turn. From any thread.
+  void request_pause();
   void request_stop();
+  [[nodiscard]] bool is_here() const { return std::this_thread::get_id() == thread_; }
   /// Runs what is runnable now, without sleeping: for winding down after `run`.
   void drain();
   [[nodiscard]] const std::shared_ptr<actor_lock>& turn_lock() const { return lock_; }
@@ -99,6 +103,7 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   std::mutex mutex_;                      // guards `foreign_`
   std::vector<caf::resumable*> foreign_;  // made runnable by other threads
   std::atomic<bool> awake_{true};         // false: `enqueue` from outside must wake the loop
+  bool pausing_ = false;
   std::atomic<bool> stopping_{false};
   const std::atomic<int>* jobs_ = nullptr;
   const std::shared_ptr<actor_lock> lock_ = std::make_shared<actor_lock>();

@@ -5,6 +5,7 @@
 #include "actors/runtime/disk_threads.hpp"
 #include "actors/runtime/loop_log.hpp"
 #include "actors/runtime/reactor.hpp"
+#include "actors/runtime/shared_loop.hpp"
 
 #include "net/tcp.hpp"
 
@@ -21,6 +22,9 @@
 namespace atomix::actors {
 
 struct runtime::parts {
+  explicit parts(std::chrono::nanoseconds patience)
+      : sharing(std::make_shared<shared_loop>(patience)) {}
+
   asio::io_context loop{1};
   std::unique_ptr<net::transport> network;
   std::shared_ptr<raft::file_system> files;
@@ -33,7 +37,8 @@ struct runtime::parts {
   std::promise<void> ready;
   std::thread thread;
   // Shared with futures and handles, which may outlive this.
-  const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>();
+  const std::shared_ptr<shared_loop> sharing;
+  const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>(sharing);
   const std::shared_ptr<callback_thread> notices = std::make_shared<callback_thread>();
   const std::shared_ptr<loop_log> log = std::make_shared<loop_log>(loop, world.log);
 
@@ -45,6 +50,10 @@ struct runtime::parts {
 };
 
 namespace {
+
+// See `shared_loop`. Raft never waits for a user's callback.
+constexpr std::chrono::microseconds client_patience{2500};
+constexpr std::chrono::microseconds replica_patience{0};
 
 // The one seed of a process comes from the operating system and is logged, so that a run's draws
 // can be told later.
@@ -69,7 +78,7 @@ runtime::runtime(
     std::shared_ptr<net::tls_credentials> tls,
     std::shared_ptr<raft::file_system> files,
     log_sink log)
-    : parts_(std::make_unique<parts>()) {
+    : parts_(std::make_unique<parts>(files ? replica_patience : client_patience)) {
   auto& p = *parts_;
   net::tcp_options tcp;
   tcp.tls = std::move(tls);
@@ -116,10 +125,8 @@ void runtime::parts::live() {
   system = std::make_unique<caf::actor_system>(config);
   system->await_actors_before_shutdown(false);
   if (disk) scheduler->poll_while(disk->urgent_jobs());
-  callbacks->wake_through(std::bind_front(&reactor::at_end_of_turn, scheduler));
   ready.set_value();
-  run_to_end([this] { scheduler->run(); });
-  callbacks->wake_through(nullptr);
+  run_to_end([this] { sharing->run(*scheduler); });
   scheduler->turn_lock()->close();
   if (disk) disk->stop();                      // no completion comes after this
   run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect
@@ -153,7 +160,7 @@ void runtime::post(std::function<void()> task) {
 }
 
 bool runtime::is_here() const {
-  return parts_->thread.get_id() == std::this_thread::get_id();
+  return parts_->thread.get_id() == std::this_thread::get_id() || parts_->sharing->is_here();
 }
 
 bool runtime::is_within() const {

@@ -52,7 +52,8 @@ class runtime {
   void call(const std::function<void(caf::actor_system&, const world&)>& task);
   /// The same without waiting.
   void post(std::function<void()> task);
-  /// Whether the caller runs on the actors' thread.
+  /// Whether the caller runs on the actors' thread. In a client that may be the callback thread,
+  /// but never during a callback: see `shared_loop`.
   [[nodiscard]] bool is_here() const;
   /// Whether the caller runs on any of its threads: callbacks do.
   [[nodiscard]] bool is_within() const;
@@ -62,7 +63,7 @@ class runtime {
   /// Makes the queues of one user of this runtime.
   [[nodiscard]] user_queues queues() const;
   /// `listener` hears of exceptions of sockets, timers and disk work, on the actors' thread, which
-  /// goes on. Without one they end the process. Only on that thread.
+  /// goes on. Without one they end the process. Only on that thread, and only with `files`.
   void on_exception(std::function<void(const std::exception_ptr&)> listener);
   /// Keeps `thing`, which holds handles of actors, until the network is gone and the actors are
   /// not.

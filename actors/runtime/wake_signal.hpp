@@ -1,24 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Wakes a helper thread with one system call on each side. A condition variable needs a
-/// third for its mutex, and the standard semaphore spins and yields before it sleeps.
+/// \file How a helper thread waits for work.
 #pragma once
 
 #include <semaphore.h>
 
 namespace atomix::actors {
 
-/// Each `post` ends one `wait`, now or later. Thread-safe.
+/// A `post` from any thread ends the present or the next `wait`, which may also end without one.
 class wake_signal {
  public:
-  wake_signal() { sem_init(&count_, 0, 0); }
+  wake_signal() = default;
   wake_signal(const wake_signal&) = delete;
   wake_signal& operator=(const wake_signal&) = delete;
-  ~wake_signal() { sem_destroy(&count_); }
+  virtual ~wake_signal() = default;
 
-  void post() { sem_post(&count_); }
-  void wait() {
+  virtual void post() = 0;
+  virtual void wait() = 0;
+};
+
+/// Each `post` ends exactly one `wait`, with one system call on each side. A condition variable
+/// needs a third for its mutex, and the standard semaphore spins and yields before it sleeps.
+class semaphore_signal final : public wake_signal {
+ public:
+  semaphore_signal() { sem_init(&count_, 0, 0); }
+  ~semaphore_signal() override { sem_destroy(&count_); }
+
+  void post() override { sem_post(&count_); }
+  void wait() override {
     while (sem_wait(&count_) != 0) {  // a signal handler has run
     }
+  }
+  /// Whether `wait` would return at once.
+  [[nodiscard]] bool is_posted() {
+    int count = 0;
+    sem_getvalue(&count_, &count);
+    return count > 0;
   }
 
  private:

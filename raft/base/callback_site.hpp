@@ -48,7 +48,21 @@ class muted_callbacks {
 /// Sets whether this thread may wait for a future, and returns the earlier setting.
 bool allow_blocking(bool is_allowed);
 /// Throws std::logic_error on a thread that would have to complete the future itself.
+/// Also notifies the thread's `blocking_listener`.
 void check_blocking_is_allowed();
+
+/// Is notified before its thread waits for a future.
+class blocking_listener {
+ public:
+  blocking_listener() = default;
+  blocking_listener(const blocking_listener&) = delete;
+  blocking_listener& operator=(const blocking_listener&) = delete;
+  virtual ~blocking_listener() = default;
+  /// Runs under the lock of the future.
+  virtual void before_blocking() = 0;
+};
+/// Sets the listener of this thread; null: none.
+void listen_to_blocking(blocking_listener* listener);
 
 /// Writes `sentence` to the log of `site`. In a simulated run the listener gets it instead.
 void report_exception(const callback_site& site, const std::string& sentence);

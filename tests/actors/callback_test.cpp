@@ -26,22 +26,30 @@ TEST(callback_strand, runs_in_order_and_what_waits_before_finish_returns) {
   thread->finish();
 }
 
-TEST(callback_thread, is_woken_once_for_a_batch) {
-  actors::callback_thread thread;
-  std::vector<std::function<void()>> wakes;
-  thread.wake_through([&](std::function<void()> wake) { wakes.push_back(std::move(wake)); });
-  // Until a post finds it asleep.
-  while (wakes.empty()) {
-    const promise<void> ran;
-    thread.post([ran] { ran.set(absl::OkStatus()); });
-    EXPECT_TRUE(!wakes.empty() || await(ran.get_future()).ok());
-    std::this_thread::yield();
+class manual_signal final : public actors::wake_signal {
+ public:
+  void post() override { ++posts; }
+  void wait() override {
+    asleep.set(absl::OkStatus());
+    EXPECT_TRUE(await(woken.get_future()).ok());
   }
+
+  int posts = 0;
+  promise<void> asleep;
+  promise<void> woken;
+};
+
+TEST(callback_thread, is_woken_once_for_a_batch) {
+  const auto signal = std::make_shared<manual_signal>();
+  actors::callback_thread thread{signal};
+  thread.post([] {});
+  EXPECT_TRUE(await(signal->asleep.get_future()).ok());
   const promise<void> last;
+  thread.post([] {});
   thread.post([last] { last.set(absl::OkStatus()); });
-  EXPECT_EQ(wakes.size(), 1U);
+  EXPECT_EQ(signal->posts, 1);
   EXPECT_FALSE(last.get_future().is_ready());
-  wakes.front()();
+  signal->woken.set(absl::OkStatus());
   EXPECT_TRUE(await(last.get_future()).ok());
   thread.finish();
 }

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A timer that one thread waits for, and that others postpone without waking that thread.
+#pragma once
+
+#include <chrono>
+
+namespace atomix::actors {
+
+/// `wait` may run beside the other calls; those need a lock.
+class watchdog_timer {
+ public:
+  watchdog_timer() = default;
+  watchdog_timer(const watchdog_timer&) = delete;
+  watchdog_timer& operator=(const watchdog_timer&) = delete;
+  ~watchdog_timer();
+
+  /// Must succeed before any other call. False if the process has no file descriptor left.
+  [[nodiscard]] bool open();
+  /// Expires after `least` to twice that. The range saves most system calls.
+  void postpone(std::chrono::nanoseconds least);
+  void expire_now();
+  [[nodiscard]] bool is_due() const { return due_ <= std::chrono::steady_clock::now(); }
+  void wait() const;
+
+ private:
+  void expire_after(std::chrono::nanoseconds delay);
+
+  int descriptor_ = -1;
+  std::chrono::steady_clock::time_point due_;  // not later than the kernel's time
+};
+
+}  // namespace atomix::actors
