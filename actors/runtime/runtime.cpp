@@ -152,6 +152,7 @@ void runtime::call(const std::function<void(caf::actor_system&, const world&)>& 
     task(*parts_->system, parts_->world);
     done->set_value();
   });
+  if (parts_->callbacks->is_here()) parts_->sharing->before_blocking();
   done->get_future().wait();
 }
 

@@ -25,9 +25,9 @@ class reactor;
 ///
 /// Unless `sharing_policy` agrees, the own thread keeps the loop, and wakes the callback thread
 /// once after each such turn.
-class shared_loop final : public wake_signal, private blocking_listener {
+class shared_loop final : public wake_signal, public blocking_listener {
  public:
-  /// Callbacks hold up the loop for at most twice `patience`. Zero: the loop is never shared.
+  /// The own thread takes over after `patience` to twice that. Zero: the loop is never shared.
   explicit shared_loop(std::chrono::nanoseconds patience) : patience_(patience) {}
 
   /// For the loop's own thread. Returns when `loop` has stopped, and does not use it afterwards.
@@ -39,12 +39,13 @@ class shared_loop final : public wake_signal, private blocking_listener {
   void post() override;
   /// For the callback thread, which must keep this alive until it ends.
   void wait() override;
+  /// For a callback that is about to wait: the own thread takes over at once.
+  void before_blocking() override;
 
  private:
   using clock = std::chrono::steady_clock;
   enum class runner { own_thread, nobody, callback_thread };
 
-  void before_blocking() override;
   /// Wakes the callback thread. Returns when the own thread is to run the loop again.
   void hand_over();
   void stand_by();
