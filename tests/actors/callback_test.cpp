@@ -114,9 +114,10 @@ TEST(callbacks, that_work_for_longer_than_the_timeout_lose_no_session) {
   const auto e = c.get<election>("e");
   const promise<void> ends;
   ASSERT_TRUE(await(e.run("me", [&](index_t epoch) {
-                const atomix::stopwatch watch;
-                while (watch.elapsed() < milliseconds{1'500})
-                  EXPECT_EQ(*await(e.is_leader(epoch)), true);
+                const auto is_deposed = [&] {
+                  return !*await(e.is_leader(epoch));
+                };
+                EXPECT_FALSE(wait_until(is_deposed, milliseconds{1'500}));
                 ends.set(absl::OkStatus());
               })).ok());
   c.on_state_change([&](session_state s) { states.add(s); });

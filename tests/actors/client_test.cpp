@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients that find no cluster, or the wrong one.
 #include "tests/actors/running_cluster.hpp"
-#include "tests/actors/stopwatch.hpp"
+#include "tests/real_time.hpp"
 
 namespace atomix {
 namespace {

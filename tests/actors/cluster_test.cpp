@@ -2,7 +2,7 @@
 // Replicas and clients that are well: every handle, events, sessions.
 
 #include "tests/actors/running_cluster.hpp"
-#include "tests/actors/stopwatch.hpp"
+#include "tests/real_time.hpp"
 
 namespace atomix {
 namespace {

@@ -19,11 +19,10 @@ replica_options passive_in_memory(running_cluster& cluster) {
 
 /// Reads until the replica has answered by itself.
 bool reads_by_itself(const replica& member, const counter& number) {
-  for (const stopwatch watch; watch.elapsed() < long_enough;) {
+  return wait_until([&] {
     EXPECT_TRUE(await(number.get(consistency::sequential)).ok());
-    if (member.status(long_enough)->local.member_reads != 0) return true;
-  }
-  return false;
+    return member.status(long_enough)->local.member_reads != 0;
+  });
 }
 
 TEST(embedded, a_replica_has_the_calls_of_a_client) {
@@ -56,8 +55,7 @@ TEST(embedded, a_passive_member_reads_its_writes_also_without_a_leader) {
     if (expected % 2 == 0) written.get().IgnoreError();
     EXPECT_EQ(*await(number.get(consistency::sequential)), expected);
   }
-  for (const stopwatch watch; *await(number.get(consistency::local)) != 100;)
-    ASSERT_LT(watch.elapsed(), long_enough);
+  ASSERT_TRUE(wait_until([&] { return *await(number.get(consistency::local)) == 100; }));
   cluster.stop(0);
   EXPECT_EQ(*await(number.get(consistency::local)), 100);
   EXPECT_TRUE(absl::IsUnavailable(member->leave(milliseconds{200})));

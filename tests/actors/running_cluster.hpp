@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Replicas in this process, on free loopback ports and temporary directories. Everything is
-/// awaited with a deadline; nothing sleeps.
+/// awaited with a deadline.
 #pragma once
 
 #include "actors/client.hpp"
@@ -28,12 +28,11 @@
 #include <thread>
 #include <vector>
 
-#include "tests/actors/stopwatch.hpp"
+#include "tests/real_time.hpp"
 
 namespace atomix {
 
 using std::chrono::milliseconds;
-inline constexpr milliseconds long_enough{10'000};
 
 /// The result, or a failure of the test and an error.
 template <class T>
@@ -168,15 +167,16 @@ class running_cluster {
     EXPECT_TRUE(c.ok()) << c.status();
     return *std::move(c);
   }
-  /// Who leads; asks until somebody does.
+  /// The index of the leader; waits for one.
   [[nodiscard]] std::size_t leader() {
-    const atomix::stopwatch watch;
-    while (watch.elapsed() < long_enough) {
-      for (std::size_t i = 0; i < replicas_.size(); ++i)
-        if (replicas_[i] && replicas_[i]->is_leader()) return i;
-      std::this_thread::yield();
-    }
-    ADD_FAILURE() << "nobody leads";
+    std::size_t i = 0;
+    const auto has_leader = [&] {
+      for (i = 0; i < replicas_.size(); ++i)
+        if (replicas_[i] && replicas_[i]->is_leader()) return true;
+      return false;
+    };
+    if (wait_until(has_leader)) return i;
+    ADD_FAILURE() << "no replica is the leader";
     return 0;
   }
   [[nodiscard]] replica& at(std::size_t i) { return *replicas_[i]; }

@@ -23,17 +23,20 @@ struct type_upgrade : testing::Test {
     const auto is_it = [&](const pending_feature& f) {
       return f.name == feature && f.lacking.size() == count;
     };
-    for (const stopwatch watch; watch.elapsed() < long_enough;) {
+    const auto is_pending = [&] {
       const auto status = client::status_of(servers.server(servers.leader()), long_enough);
-      if (status.ok() && std::ranges::any_of(status->pending_features, is_it)) return;
-    }
-    ADD_FAILURE() << feature << " is not pending";
+      return status.ok() && std::ranges::any_of(status->pending_features, is_it);
+    };
+    EXPECT_TRUE(wait_until(is_pending)) << feature << " is not pending";
   }
   absl::StatusOr<std::vector<std::string>> finish() {
-    for (const stopwatch watch;;) {
-      auto outcome = client::finish_upgrade(servers.server(servers.leader()), long_enough);
-      if (!absl::IsUnavailable(outcome.status()) || watch.elapsed() > long_enough) return outcome;
-    }
+    absl::StatusOr<std::vector<std::string>> outcome;
+    const auto is_answered = [&] {
+      outcome = client::finish_upgrade(servers.server(servers.leader()), long_enough);
+      return !absl::IsUnavailable(outcome.status());
+    };
+    EXPECT_TRUE(wait_until(is_answered)) << outcome.status();
+    return outcome;
   }
 
   running_cluster servers{3};

@@ -40,10 +40,11 @@ TEST_F(workers, report_their_task_before_their_client_is_gone) {
   // The idle worker leaves when the client begins to close.
   const task_worker worker = theirs.work([&](const assigned_task<int>& task) {
     begun.add(task.content);
-    const atomix::stopwatch watch;
-    while (await(boss.get<tasks<int>>("idle").counts())->workers != 0)
-      if (watch.elapsed() > long_enough) return absl::DeadlineExceededError("it does not close");
-    return absl::OkStatus();
+    const auto is_closing = [&] {
+      return await(boss.get<tasks<int>>("idle").counts())->workers == 0;
+    };
+    return wait_until(is_closing) ? absl::OkStatus()
+                                  : absl::DeadlineExceededError("it does not close");
   });
   ASSERT_TRUE(begun.await(1));
   other.reset();

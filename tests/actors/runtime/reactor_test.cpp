@@ -18,7 +18,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/actors/stopwatch.hpp"
+#include "tests/real_time.hpp"
 
 namespace atomix::actors {
 namespace {
@@ -121,10 +121,8 @@ TEST(reactor, wakes_for_a_message_that_comes_as_it_falls_asleep) {
   const atomix::stopwatch watch;
   for (int i = 1; i <= rounds; ++i) {
     caf::anon_send(one, i);
-    while (seen != i) {
-      ASSERT_LT(watch.elapsed(), 10s) << "in round " << i;
-      std::this_thread::yield();
-    }
+    ASSERT_TRUE(wait_until([&] { return seen == i; })) << "in round " << i;
+    ASSERT_LT(watch.elapsed(), 10s) << "in round " << i;
   }
 }
 
@@ -207,9 +205,7 @@ TEST(disk_threads, keep_the_order_of_a_lane_and_complete_on_the_loop) {
     EXPECT_EQ(completed[static_cast<std::size_t>(i)], i);
   }
   // The last job counts until its thread has gone on.
-  const stopwatch watch;
-  while (disk.urgent_jobs() != 0)
-    ASSERT_LT(watch.elapsed(), 10s);
+  EXPECT_TRUE(wait_until([&] { return disk.urgent_jobs() == 0; }));
 }
 
 TEST(disk_threads, a_slow_lane_does_not_hold_up_the_other) {

@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "tests/real_time.hpp"
+
 namespace atomix::resources::loss_notifier_test {
 namespace {
 
@@ -92,11 +94,10 @@ TEST_F(loss_notifier_test, are_told_once_however_briefly_one_listens) {
   std::thread loser{[&] {
     for (int i = 1; i <= rounds; ++i) {
       lose(i);
-      while (told.load() < i)
-        std::this_thread::yield();
+      ASSERT_TRUE(wait_until([&] { return told.load() >= i; })) << "in round " << i;
     }
   }};
-  while (told.load() < rounds) {
+  while (told.load() < rounds && !HasFailure()) {
     const listening moment =
         all->listen([&](int what) { EXPECT_EQ(told.exchange(what), what - 1); });
   }
