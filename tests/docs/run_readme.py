@@ -3,7 +3,7 @@
 
 Usage: run_readme.py DOCUMENT BINARY
 Lines that start with `$ ` are typed; what follows is expected to the letter. The program that the document says is built
-is BINARY, and the documented ports 7001 to 7006 must be free.
+is BINARY. If the document starts servers, the ports 7001 to 7006 must be free.
 `...` stands for any text within a line, or alone for any lines. A command with the comment `# exit code N` must end so,
 and one with `# after a moment` is repeated until it prints what is expected.
 """
@@ -15,7 +15,9 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "tools"))
+from cluster import Failed, wait_until  # noqa: E402
 
 MARK = "--- end of command ---"
 MOMENT_SECONDS = 60
@@ -70,15 +72,17 @@ class Shell:
         """Whether the command does what the document says. Prints the difference."""
         print(f"$ {command}", flush=True)
         code = re.search(r"# exit code (\d+)", command)
-        deadline = time.monotonic() + (MOMENT_SECONDS if command.endswith("# after a moment") else 0)
-        while True:
-            printed = self.run(command)
-            if matches(printed, expected) and (code is None or int(code[1]) == self.exit_code):
-                return True
-            if time.monotonic() >= deadline:
-                print(f"  printed {printed} with exit code {self.exit_code}, but the document says {expected}")
-                return False
-            time.sleep(0.1)
+        printed = []
+
+        def is_as_documented():
+            printed[:] = self.run(command)
+            return matches(printed, expected) and (code is None or int(code[1]) == self.exit_code)
+
+        try:
+            return wait_until(is_as_documented, command, MOMENT_SECONDS if command.endswith("# after a moment") else 0)
+        except Failed:
+            print(f"  printed {printed} with exit code {self.exit_code}, but the document says {expected}")
+            return False
 
     def end(self):
         os.killpg(self.process.pid, signal.SIGTERM)
@@ -89,12 +93,12 @@ class Shell:
 
 def main():
     document, binary = sys.argv[1:3]
-    for port in range(7001, 7007):
+    with open(document, encoding="utf-8") as file:
+        text = file.read()
+    for port in range(7001, 7007) if ":7001" in text else ():
         with socket.socket() as probe:
             probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             probe.bind(("127.0.0.1", port))
-    with open(document, encoding="utf-8") as file:
-        text = file.read()
     failures = count = 0
     with tempfile.TemporaryDirectory(prefix="atomix-readme-") as folder:
         shell = Shell(folder, f"{os.path.dirname(os.path.abspath(binary))}:{os.environ['PATH']}")

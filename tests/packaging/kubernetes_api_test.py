@@ -15,7 +15,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/tools"))
-from cluster import PATIENCE, Process, free_ports, until  # noqa: E402
+from cluster import PATIENCE, Process, free_ports, wait_until  # noqa: E402
 
 MANIFESTS = (ROOT / "packaging/kubernetes/atomix.yaml").read_text()
 APPLY = ("apply", "--validate=strict", "--warnings-as-errors", "-f", "-")
@@ -36,7 +36,7 @@ class ApiServer(unittest.TestCase):
             "--service-cluster-ip-range=127.1.0.0/24", "--service-account-issuer=https://127.0.0.1",
             f"--service-account-key-file={folder}/key", f"--service-account-signing-key-file={folder}/key",
             f"--token-auth-file={folder}/tokens", "--authorization-mode=RBAC"))
-        until(lambda: self.kubectl("get", "--raw=/readyz", check=False).stdout == "ok", "the API server is ready", 120)
+        wait_until(lambda: self.kubectl("get", "--raw=/readyz", check=False).stdout == "ok", "the API server is ready", 120)
         self.enterContext(Process(
             "kube-controller-manager", f"--kubeconfig={folder}/config", "--secure-port=0", "--leader-elect=false",
             "--controllers=statefulset,disruption,serviceaccount"))
@@ -64,7 +64,7 @@ class ApiServer(unittest.TestCase):
 
     def wait_for_pods(self, count):
         pods = [f"atomix-{i}" for i in range(count)]
-        until(lambda: self.field("pods", ".items[*].metadata.name").split() == pods, f"{count} pods")
+        wait_until(lambda: self.field("pods", ".items[*].metadata.name").split() == pods, f"{count} pods")
         self.assertEqual(self.field("pvc", ".items[*].metadata.name").split(), [f"data-{pod}" for pod in pods])
         return pods
 
@@ -89,7 +89,7 @@ class ApiServer(unittest.TestCase):
         ready = json.dumps({"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}})
         for pod in pods:  # in place of the kubelet
             self.kubectl("patch", "pod", pod, "--subresource=status", "-p", ready)
-        until(lambda: self.field("pdb/atomix", ".status.disruptionsAllowed") == "1", "one eviction is allowed")
+        wait_until(lambda: self.field("pdb/atomix", ".status.disruptionsAllowed") == "1", "one eviction is allowed")
         self.assertEqual(self.evict(pods[0]).returncode, 0)
         self.assertIn("disruption budget", self.evict(pods[1]).stderr)
 

@@ -20,7 +20,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/tools"))
-from cluster import PATIENCE, PROGRAM, Process, environment, free_ports, until  # noqa: E402
+from cluster import PATIENCE, PROGRAM, Process, environment, free_ports, wait_until  # noqa: E402
 
 OBJECTS = {each["kind"]: each for each in yaml.safe_load_all((ROOT / "packaging/kubernetes/atomix.yaml").read_text())}
 SET = OBJECTS["StatefulSet"]
@@ -74,7 +74,7 @@ class Pods(unittest.TestCase):
         for pod in pods:
             (self.folder / pod / "lost+found").mkdir(parents=True, exist_ok=True)
             self.running[pod] = self.enterContext(Process(*CONTAINER["command"], env=self.variables(pod)))
-            until(lambda: self.probe(pod, "liveness") == 200, f"{pod} is live")
+            wait_until(lambda: self.probe(pod, "liveness") == 200, f"{pod} is live")
 
     def stop(self, *pods):
         for pod in pods:
@@ -89,7 +89,7 @@ class Pods(unittest.TestCase):
         return done
 
     def wait_until_ready(self):
-        until(lambda: all(self.probe(pod, "readiness") == 200 for pod in self.running), "all pods are ready")
+        wait_until(lambda: all(self.probe(pod, "readiness") == 200 for pod in self.running), "all pods are ready")
 
     def assert_healthy(self):
         def has_all_members():
@@ -97,7 +97,7 @@ class Pods(unittest.TestCase):
             return done.returncode == 0 and [m["health"] for m in json.loads(done.stdout)] == ["ok"] * len(self.running)
 
         self.wait_until_ready()
-        until(has_all_members, "the running pods are the members")
+        wait_until(has_all_members, "the running pods are the members")
         self.assertEqual(self.execute("value", "get", "greeting").stdout, b"hello\n")
 
     def bootstrap(self):
@@ -136,7 +136,7 @@ class Pods(unittest.TestCase):
     def test_a_lost_volume(self):
         self.bootstrap()
         self.running.pop(PODS[0]).process.kill()
-        until(lambda: self.probe(PODS[0], "liveness") is None, "the pod is gone")
+        wait_until(lambda: self.probe(PODS[0], "liveness") is None, "the pod is gone")
         shutil.rmtree(self.folder / PODS[0])
         self.start(PODS[0])
         self.assert_healthy()

@@ -5,7 +5,7 @@ import json
 import unittest
 from pathlib import Path
 
-from cluster import free_ports, until
+from cluster import free_ports, wait_until
 from raw_client import CLIENT_HELLO, REFUSAL, RESPONSES, RawClient, encode
 from secure_cluster import SecureCluster
 
@@ -73,7 +73,7 @@ class Access(unittest.TestCase):
         self.start()
         watcher = self.cluster.process("value", "watch", "app/v", by="bob")
         numbers = iter(range(10_000))
-        until(lambda: self.ok("alice", "value", "set", "app/v", f"seen{next(numbers)}") and "seen" in str(watcher.lines.queue),
+        wait_until(lambda: self.ok("alice", "value", "set", "app/v", f"seen{next(numbers)}") and "seen" in str(watcher.lines.queue),
               "an event")
         self.ok("root", "access", "revoke", "bob", "app/")
         self.ok("alice", "value", "set", "app/v", "secret")
@@ -94,7 +94,7 @@ class Access(unittest.TestCase):
         self.ok("root", "value", "set", "v", "x")
         waiter = self.cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--replace", "n1",
                                       "--join", self.cluster.servers, "--data", self.cluster.directory + "/n4", by="n4")
-        until(lambda: "n4 has to wait" in self.cluster.log("n1"), "it is connected")
+        wait_until(lambda: "n4 has to wait" in self.cluster.log("n1"), "it is connected")
         self.ok("root", "access", "allow", "root", "own", "")
         waiter.line_with("only administrators may join")
 
@@ -136,7 +136,7 @@ class Access(unittest.TestCase):
                                       self.cluster.servers.split(",")[0], "--data", self.cluster.directory + "/n4", by="n4")
         joiner.line_with("only administrators may join")
         self.ok("root", "access", "allow", "n4", "own", "")
-        until(lambda: self.cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
+        wait_until(lambda: self.cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
         self.ok("root", "access", "revoke", "n4", "")
         self.refused("may not write", "bob", "value", "set", "app/v", "x")
 
@@ -151,7 +151,7 @@ class Access(unittest.TestCase):
             self.cluster.start(name)
         for name in self.cluster.names:
             self.refused("may not write", "bob", "value", "set", "app/v", "x")
-            until(lambda: self.cluster.call("leader", "transfer", name).returncode == 0, f"{name} leads")
+            wait_until(lambda: self.cluster.call("leader", "transfer", name).returncode == 0, f"{name} leads")
         holder.close_input()
         self.assertEqual(holder.wait(), 0)
         self.assertEqual(self.cluster.call("lock", "state", "app/l").returncode, 1, "its session has released it")

@@ -5,21 +5,21 @@ import json
 import signal
 import unittest
 
-from cluster import call, free_ports, until
+from cluster import call, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 
 class Admin(unittest.TestCase):
     def test_only_readiness_depends_on_a_majority(self):
         cluster = SecureCluster(self.addCleanup, mode=None)
-        until(lambda: cluster.get("n1", "/readyz") == (200, "ok\n"), "n1 is ready")
+        wait_until(lambda: cluster.get("n1", "/readyz") == (200, "ok\n"), "n1 is ready")
         self.assertIn("[+]caught_up ok", cluster.get("n1", "/readyz?verbose")[1])
         self.assertIn(json.loads(cluster.get("n1", "/version")[1])["version"], call("--version").stdout)
         self.assertEqual(cluster.get("n1", "/other")[0], 404)
         self.assertEqual(cluster.get("n1", "/overview", "--header", "Host: other.invalid")[0], 403)
         cluster.kill("n2")
         cluster.kill("n3")
-        until(lambda: cluster.metrics("n1")["atomix_has_leader"] == 0, "n1 has no leader")
+        wait_until(lambda: cluster.metrics("n1")["atomix_has_leader"] == 0, "n1 has no leader")
         status, text = cluster.get("n1", "/readyz")
         self.assertEqual((status, "[-]leader failed" in text), (503, True))
         self.assertEqual(cluster.get("n1", "/livez"), (200, "ok\n"))
@@ -59,14 +59,14 @@ class Admin(unittest.TestCase):
             cluster.kill(slow, signal.SIGCONT)
             return [line for line in cluster.log(leader).splitlines() if f"until {slow} " in line and "write" in line]
 
-        line = json.loads(until(stall, "a slow write")[0])
+        line = json.loads(wait_until(stall, "a slow write")[0])
         self.assertEqual((line["level"], line["member"]), ("warning", leader))
         self.assertRegex(line["message"], r"took \d+ ms: \d+ ms waiting, .*local disk: .* ms to apply")
 
     def test_metrics_follow_the_cluster(self):
         cluster = SecureCluster(self.addCleanup, mode=None)
         old = cluster.leader()
-        until(lambda: all(m["leader"] for m in cluster.status()), "all know the leader")
+        wait_until(lambda: all(m["leader"] for m in cluster.status()), "all know the leader")
         cluster.kill(old)
         self.assertEqual(cluster.call("value", "set", "v", "x").returncode, 0)
         leader = cluster.leader()

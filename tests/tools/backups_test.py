@@ -14,7 +14,7 @@ import subprocess
 import types
 import unittest
 
-from cluster import PATIENCE, PROGRAM, Cluster, Process, call, environment, free_ports, until
+from cluster import PATIENCE, PROGRAM, Cluster, Process, call, environment, free_ports, wait_until
 from raw_client import CLIENT_HELLO, RawClient
 from slow_link import REQUESTS, RESPONSES, SNAPSHOT_PART, SNAPSHOT_REQUEST, SlowLink
 
@@ -121,12 +121,12 @@ class Targets(WithCluster):
                 link.open.clear()
                 saving = self.spawn("snapshot", "save", self.file, "--from", link.to(self.cluster.ports["n1"]),
                                     preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
-                until(lambda: link.carriers, "the first part")
+                wait_until(lambda: link.carriers, "the first part")
                 self.assertIn("Another backup", self.refusal("snapshot", "save", self.file))
                 self.assertTrue(self.open_snapshots())
                 saving.send_signal(number)
                 self.assertEqual(saving.wait(PATIENCE), -number)
-            until(lambda: not self.open_snapshots(), "the server closes the file")
+            wait_until(lambda: not self.open_snapshots(), "the server closes the file")
         full = self.spawn("snapshot", "save", self.file,
                           preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 20, 1 << 20)))
         self.assertIn(b"Cannot write to", full.communicate(timeout=PATIENCE)[1])
@@ -151,7 +151,7 @@ class Sources(WithCluster):
         self.start(members=3)
         for name in self.cluster.names:
             self.succeed("snapshot", "save", self.file, "--from", name)
-            until(lambda: re.search(r"took snapshot .*sent snapshot \d+ \(\d+ bytes\) to client", self.cluster.log(name), re.S),
+            wait_until(lambda: re.search(r"took snapshot .*sent snapshot \d+ \(\d+ bytes\) to client", self.cluster.log(name), re.S),
                   "its log says so")
         self.assertIn("These do: n", self.refusal("snapshot", "save", self.file, "--from", "n9"))
 
@@ -170,7 +170,7 @@ class Sources(WithCluster):
         left = self.cluster.leader()
         for name in set(self.cluster.names) - {left}:
             self.cluster.kill(name)
-        until(lambda: not any(m["leader"] for m in self.cluster.status()), "the leader steps down")
+        wait_until(lambda: not any(m["leader"] for m in self.cluster.status()), "the leader steps down")
         self.assertIn("add --stale", self.refusal("snapshot", "save", self.file))
         done = self.succeed("snapshot", "save", self.file, "--stale", "-o", "json")
         self.assertIn("Acknowledged writes may be missing", done.stderr)
@@ -189,7 +189,7 @@ class Sources(WithCluster):
                 client.request({11: {1: index if offset else 0, 2: offset}})
                 self.assertIn(expected.read(1 << 20), client.receive(RESPONSES))
                 client.close()
-        until(lambda: not self.open_snapshots(), "the server closes the file")
+        wait_until(lambda: not self.open_snapshots(), "the server closes the file")
 
 
 class Damage(WithCluster):
@@ -291,7 +291,7 @@ class Restore(WithCluster):
             join = join.replace(word, value)
         for command in (start, join):
             self.addCleanup(Process("sh", "-c", f"exec {shlex.quote(PROGRAM)} {command}").end)
-        until(lambda: call("leader", "transfer", "j", "--connect", self.address).returncode == 0, "j leads")
+        wait_until(lambda: call("leader", "transfer", "j", "--connect", self.address).returncode == 0, "j leads")
         self.assertEqual(self.succeed("value", "get", "v", "--connect", self.address).stdout, "saved\n")
         self.assertEqual(os.listdir(os.path.join(self.data, "lost+found")), [])
 

@@ -8,7 +8,7 @@ import ssl
 import threading
 import unittest
 
-from cluster import call, free_ports, until
+from cluster import call, free_ports, wait_until
 from secure_cluster import Authority, SecureCluster
 
 
@@ -21,7 +21,7 @@ class Certificates(unittest.TestCase):
         """Makes a change, and waits for a new line of n1 with these words."""
         before = len(cluster.log("n1"))
         change()
-        until(lambda: words in cluster.log("n1")[before:], words)
+        wait_until(lambda: words in cluster.log("n1")[before:], words)
 
     def test_the_certificate_of_a_client_makes_no_member(self):
         cluster = SecureCluster(self.addCleanup)
@@ -33,7 +33,7 @@ class Certificates(unittest.TestCase):
             self.assertIn(words, impostor.line_with("is not that of a member"))
             impostor.end()
         cluster.start("n3")
-        until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
+        wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
 
     def test_one_certificate_for_all_members(self):
         authority = Authority(self.addCleanup)
@@ -49,7 +49,7 @@ class Certificates(unittest.TestCase):
         self.assertEqual(cluster.call("access", "allow", "root", "own", "").stderr, "")
         cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join", cluster.servers, "--data",
                         cluster.directory + "/n4", "--tls-shared-name", shared, by="n4")
-        until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
+        wait_until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
 
     def test_names_without_a_common_name(self):
         cluster = SecureCluster(self.addCleanup, members=1)
@@ -105,11 +105,11 @@ class Certificates(unittest.TestCase):
         for name in cluster.names:
             (own.folder / f"{name}.crt").write_text("half a file")
         for name in cluster.names:
-            until(lambda name=name: "The old files stay in use" in cluster.log(name), "a warning")
-            until(lambda name=name: cluster.get(name, "/readyz")[0] == 200, "it is ready")
+            wait_until(lambda name=name: "The old files stay in use" in cluster.log(name), "a warning")
+            wait_until(lambda name=name: cluster.get(name, "/readyz")[0] == 200, "it is ready")
             self.assertIn("Healthy", cluster.get(name, "/overview", *root)[1])
         own.revoke("thief")
-        until(lambda: "revoked" in cluster.call("value", "get", "v", by="thief").stderr, "the list is in force")
+        wait_until(lambda: "revoked" in cluster.call("value", "get", "v", by="thief").stderr, "the list is in force")
 
     def test_revocation_never_fails_open(self):
         cluster = SecureCluster(self.addCleanup, members=1)
@@ -120,7 +120,7 @@ class Certificates(unittest.TestCase):
         own.revoke("thief")
         full, with_point = own.list(), own.list("-crlexts", "point")
         own.openssl("crl", "-in", "next.crl", "-outform", "DER", "-out", "binary.crl")
-        until(lambda: "TLS files have changed" in cluster.log("n1"), "the list is read")
+        wait_until(lambda: "TLS files have changed" in cluster.log("n1"), "the list is read")
         taken = "in use now"
         for lists, words in ((full + delta, taken), (with_point, taken), (empty + full + namesake.list(), taken),
                              ((own.folder / "binary.crl").read_bytes(), taken), (b"", "no revocation list"),
@@ -162,8 +162,8 @@ class Certificates(unittest.TestCase):
         watcher.line_with("watching")
         leader = cluster.leader()
         cluster.authority.revoke(leader)
-        until(lambda: "revoked" in cluster.log(leader), "the others refuse it")
-        until(lambda: cluster.call("value", "set", "v", "afterwards").returncode == 0, "another member leads")
+        wait_until(lambda: "revoked" in cluster.log(leader), "the others refuse it")
+        wait_until(lambda: cluster.call("value", "set", "v", "afterwards").returncode == 0, "another member leads")
         watcher.line_with("afterwards")
 
     def test_a_connection_ends_with_its_certificate(self):
@@ -177,7 +177,7 @@ class Certificates(unittest.TestCase):
         cluster.authority.issue("renewed")
         self.assertIn("expired", holders["lapsed"].line_with("refuses this client"))
         self.assertEqual(holders["lapsed"].wait(), 75)
-        until(lambda: cluster.call("lock", "state", "lapsed").returncode == 1, "the other session would have ended too")
+        wait_until(lambda: cluster.call("lock", "state", "lapsed").returncode == 1, "the other session would have ended too")
         holders["renewed"].close_input()
         self.assertEqual(holders["renewed"].wait(), 0)
 

@@ -10,7 +10,7 @@ import tomllib
 import unittest
 from pathlib import Path
 
-from cluster import PATIENCE, Cluster, call, until
+from cluster import PATIENCE, Cluster, call, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 NASTY = "a\nb\x1b[2J\u202e"
@@ -72,10 +72,11 @@ class Files(unittest.TestCase):
                 done = call("server", "--id", "a", "--cluster", "a=127.0.0.1:1", "--listen", "127.0.0.1:0", "--data", Path(folder, name))
                 self.assertEqual(done.returncode, 2, done.stderr)
                 self.assertIn("Correct the path", done.stderr)
-            for admin in ("7001", "localhost:7001"):
-                done = call("server", "--id", "a", "--cluster", "a=127.0.0.1:7001", "--data", Path(folder, "data"), "--admin", admin)
+            [port] = free_ports(1)
+            for admin in (port, f"localhost:{port}"):
+                done = call("server", "--id", "a", "--cluster", f"a=127.0.0.1:{port}", "--data", Path(folder, "data"), "--admin", admin)
                 self.assertEqual(done.returncode, 2, done.stderr)
-                self.assertIn("the member itself listens at port 7001", done.stderr)
+                self.assertIn(f"the member itself listens at port {port}", done.stderr)
 
 
 class Text(unittest.TestCase):
@@ -119,7 +120,7 @@ class AdminPort(unittest.TestCase):
             except OSError:
                 return True
 
-        until(is_closed, "a request that never ends is dropped")
+        wait_until(is_closed, "a request that never ends is dropped")
 
     def test_silent_clients_keep_nobody_out(self):
         for _ in range(200):

@@ -7,9 +7,15 @@ import threading
 import time
 import unittest
 
-from cluster import Cluster
+from cluster import Cluster, wait_until
 
-SECONDS = 20
+KILLS = 20
+
+
+def run_for(seconds):
+    """Lets the load run, so that the next fault comes at a random moment."""
+    end = time.monotonic() + seconds
+    wait_until(lambda: time.monotonic() > end, "time has passed")
 
 
 class Load(threading.Thread):
@@ -64,25 +70,22 @@ class Crashes(unittest.TestCase):
             loads = [Load(cluster, n, stop) for n in range(3)]
             for load in loads:
                 load.start()
-            kills = 0
-            end = time.monotonic() + SECONDS
             try:
-                while time.monotonic() < end:
-                    stop.wait(chance.uniform(0.1, 0.8))
+                for _ in range(KILLS):
+                    run_for(chance.uniform(0.1, 0.8))
                     # Mostly the leader: that is where it hurts.
                     victim = cluster.leader() if chance.random() < 0.7 else chance.choice(cluster.names)
                     cluster.kill(victim, signal.SIGKILL)
-                    stop.wait(chance.uniform(0.0, 0.5))
+                    run_for(chance.uniform(0.0, 0.5))
                     cluster.start(victim)
-                    kills += 1
             finally:
                 stop.set()
                 for load in loads:
                     load.join()
             cluster.leader()
             known, unknown = self.check(loads, cluster)
-            print(f"{kills} kills, {known} acknowledged calls, {unknown} of unknown outcome")
-            self.assertGreater(kills, 5)
+            print(f"{KILLS} kills, {known} acknowledged calls, {unknown} of unknown outcome")
+            self.assertGreater(known, KILLS)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import json
 import subprocess
 import tempfile
 
-from cluster import PATIENCE, Process, free_ports, until
+from cluster import PATIENCE, Process, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 EVERYTHING = {"key": "AA==", "range_end": "AA=="}
@@ -59,7 +59,7 @@ class EtcdCluster(SecureCluster):
         self.hosts = ",".join(f"127.0.0.1:{port}" for port in self.etcd.values())
         self.urls = ",".join(("https://" if mode else "http://") + host for host in self.hosts.split(","))
         for name in self.names:
-            until(self.gateway(name).is_healthy, f"{name} serves")
+            wait_until(self.gateway(name).is_healthy, f"{name} serves")
 
     def command(self, name):
         usual = [each for each in super().command(name) if not each.startswith("--admin")]
@@ -88,5 +88,5 @@ def start_etcd(test):
     test.enterContext(Process("etcd", "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url,
                               "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", f"default={peer}"))
     gateway = Gateway(test.addCleanup, port)
-    until(gateway.is_healthy, "etcd serves")
+    wait_until(gateway.is_healthy, "etcd serves")
     return gateway

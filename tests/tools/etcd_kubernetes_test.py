@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from cluster import Process, free_ports, until
+from cluster import Process, free_ports, wait_until
 from etcd_cluster import EtcdCluster, Gateway
 
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -21,7 +21,7 @@ class ApiServer(unittest.TestCase):
             "--service-account-issuer=https://127.0.0.1", "--service-account-key-file", certificate, "--service-account-signing-key-file", key,
             "--service-cluster-ip-range=127.1.0.0/24", *flags))
         self.api = Gateway(self.addCleanup, port, authority.context("root"))
-        until(lambda: self.create("first") == 201, "the API server stores an object", 120)
+        wait_until(lambda: self.create("first") == 201, "the API server stores an object", 120)
 
     def request(self, method, path, body=None):
         connection = self.api.connect()
@@ -35,16 +35,16 @@ class ApiServer(unittest.TestCase):
             return None
 
     def watch_through_failures(self):
-        until(lambda: self.request("GET", "/readyz").status == 200, "it is ready", 120)
+        wait_until(lambda: self.request("GET", "/readyz").status == 200, "it is ready", 120)
         events = (json.loads(line)["object"]["metadata"]["name"] for line in self.request("GET", MAPS + "?watch=1"))
         self.assertEqual(next(events), "first")
         for name in ("second", "third", "fourth"):
             leader = self.cluster.leader()
             self.cluster.kill(leader)
-            until(lambda: self.create(name) in (201, 409), "a write")
+            wait_until(lambda: self.create(name) in (201, 409), "a write")
             self.assertEqual(next(events), name)
             self.cluster.start(leader)
-            until(self.cluster.gateway(leader).is_healthy, "the member is back")
+            wait_until(self.cluster.gateway(leader).is_healthy, "the member is back")
         self.assertEqual(self.create("first"), 409)
         self.assertEqual(json.load(self.request("GET", MAPS + "?limit=1"))["metadata"]["remainingItemCount"], 3)
 

@@ -11,7 +11,7 @@ import time
 import unittest
 from pathlib import Path
 
-from cluster import Process, free_ports, until
+from cluster import Process, free_ports, wait_until
 from etcd_cluster import EtcdCluster, Gateway
 
 POSTGRES = max(glob.glob("/usr/lib/postgresql/*/bin"))
@@ -56,21 +56,21 @@ class Patroni(unittest.TestCase):
     def test_failures_of_our_leader_and_of_the_primary(self):
         cluster = EtcdCluster(self.addCleanup)
         first = Database(self, "first", cluster.hosts)
-        until(lambda: first.is_a("primary"), "a primary", 90)
+        wait_until(lambda: first.is_a("primary"), "a primary", 90)
         second = Database(self, "second", cluster.hosts)
-        until(lambda: second.is_a("replica"), "a replica", 90)
+        wait_until(lambda: second.is_a("replica"), "a replica", 90)
         holder = cluster.call("store", "get", "etcd", "/service/test/leader", "-o", "json").stdout
         self.assertIn('"first"', holder)
 
         cluster.kill(cluster.leader())
         lease_is_over = time.monotonic() + LEASE_SECONDS + 1
-        while time.monotonic() < lease_is_over:
-            first.patroni.line_with("the leader with the lock")
+        wait_until(lambda: first.patroni.line_with("the leader with the lock") and time.monotonic() > lease_is_over,
+                   "the primary outlives its lease", 90)
         self.assertEqual(cluster.call("store", "get", "etcd", "/service/test/leader", "-o", "json").stdout, holder)
         self.assertNotIn("demot", str(first.patroni.seen).lower())
 
         first.crash()
-        until(lambda: second.is_a("primary"), "the replica takes over", 90)
+        wait_until(lambda: second.is_a("primary"), "the replica takes over", 90)
 
 
 if __name__ == "__main__":

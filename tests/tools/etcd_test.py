@@ -9,7 +9,7 @@ import unittest
 
 import etcd3
 
-from cluster import PATIENCE, PROGRAM, Process, call, free_ports, until
+from cluster import PATIENCE, PROGRAM, Process, call, free_ports, wait_until
 from etcd_cluster import EVERYTHING, EtcdCluster, Gateway, b64, start_etcd
 
 WATCH_ALL = {"create_request": EVERYTHING}
@@ -112,11 +112,11 @@ class OneMember(unittest.TestCase):
     def test_a_full_cluster_takes_puts_after_the_usual_remedy(self):
         self.cluster.call("quota", "set", "10MiB")
         keys = map(str, itertools.count())
-        refusal = until(lambda: self.gateway.post("kv/put", {"key": b64(next(keys)), "value": "A" * 1_400_000})[1].get("error"), "it is full")
+        refusal = wait_until(lambda: self.gateway.post("kv/put", {"key": b64(next(keys)), "value": "A" * 1_400_000})[1].get("error"), "it is full")
         self.assertEqual(refusal, "etcdserver: mvcc: database space exceeded")
         self.gateway.post("kv/compaction", {"revision": self.gateway.post("kv/deleterange", EVERYTHING)[1]["header"]["revision"]})
         self.gateway.post("maintenance/defragment")
-        until(lambda: self.gateway.post("kv/put", {"key": "AA==", "value": "A" * 1_400_000})[0] == 200, "there is room")
+        wait_until(lambda: self.gateway.post("kv/put", {"key": "AA==", "value": "A" * 1_400_000})[0] == 200, "there is room")
 
     def test_many_cancelled_streams_keep_their_connection(self):
         def frame(kind, flags, stream, body=b""):
@@ -147,7 +147,7 @@ class OneMember(unittest.TestCase):
         self.enterContext(Process(PROGRAM, "server", "--id=n1", f"--address=127.0.0.1:{address}", "--join", self.cluster.servers,
                                   "--data", self.cluster.directory + "/second", "--etcd-listen", port)).line_with("etcd's API")
         self.cluster.call("store", "put", "etcd.members", "n1", "wrong")
-        until(lambda: published()["value"] == first["value"], "the member corrects it")
+        wait_until(lambda: published()["value"] == first["value"], "the member corrects it")
         self.assertEqual(published()["version"], first["version"] + 2)
 
     def test_streams_hear_of_a_shutdown(self):
@@ -169,7 +169,7 @@ class Security(unittest.TestCase):
         cluster.call("access", "allow", "root", "own", "")
         cluster.call("access", "allow", "bob", "write", "etcd:bob/")
         cluster.restart("n1")
-        until(cluster.gateway().is_healthy, "a member needs no rule")
+        wait_until(cluster.gateway().is_healthy, "a member needs no rule")
         self.assertEqual(cluster.etcdctl("put", "bob/1", "x", by="bob"), "OK")
         for by, command in (("bob", "put other x"), ("bob", "get --prefix b"), ("bob", "get other --consistency s"), ("bob", "compaction 2"),
                             ("eve", "get bob/1"), ("n1", "put bob/1 x")):
@@ -181,14 +181,14 @@ class Security(unittest.TestCase):
         follower = next(each for each in bob.post("cluster/member/list")[1]["members"] if each["name"] != leader)
         self.assertEqual(bob.post("maintenance/transfer-leadership", {"targetID": follower["ID"]})[0], 403)
         self.assertEqual(cluster.gateway().post("maintenance/transfer-leadership", {"targetID": follower["ID"]})[0], 200)
-        until(lambda: cluster.leader() == follower["name"], "the new leader")
+        wait_until(lambda: cluster.leader() == follower["name"], "the new leader")
 
         watch = bob.watch(WATCH_ALL, {"create_request": {"key": b64("bob/1")}})
         self.assertEqual([next(watch).get("cancel_reason") for _ in range(2)], ["etcdserver: permission denied", None])
         cluster.call("access", "revoke", "bob", "etcd:bob/")
         self.assertEqual(next(watch)["cancel_reason"], "etcdserver: permission denied")
         cluster.authority.revoke("bob")
-        until(lambda: not bob.is_healthy(), "the connection of a revoked certificate ends")
+        wait_until(lambda: not bob.is_healthy(), "the connection of a revoked certificate ends")
 
 
 if __name__ == "__main__":

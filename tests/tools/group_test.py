@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from cluster import Cluster, until
+from cluster import Cluster, wait_until
 
 
 class Groups(unittest.TestCase):
@@ -18,7 +18,7 @@ class Groups(unittest.TestCase):
     def join(self, member, data):
         one = self.cluster.process("group", "join", "web", "--member", member, "--data", data, "--", "sleep", "100")
         self.addCleanup(one.end)
-        until(lambda: member in (self.members() or {}), f"{member} has joined")
+        wait_until(lambda: member in (self.members() or {}), f"{member} has joined")
         return one
 
     def test_members_are_listed_and_watched(self):
@@ -38,7 +38,7 @@ class Groups(unittest.TestCase):
         self.join("a", "host-1:80")
         leader = self.cluster.leader()
         self.cluster.kill(leader)
-        until(lambda: self.members() == {"a": "host-1:80"}, "the member after a fail-over")
+        wait_until(lambda: self.members() == {"a": "host-1:80"}, "the member after a fail-over")
         self.cluster.start(leader)
         # So long that the client gives its session up.
         for name in self.cluster.names:
@@ -47,7 +47,7 @@ class Groups(unittest.TestCase):
         watch.wait()  # it ends with an error once nobody has answered for its timeout
         for name in self.cluster.names:
             self.cluster.start(name)
-        until(lambda: self.members() == {"a": "host-1:80"}, "the member after an outage")
+        wait_until(lambda: self.members() == {"a": "host-1:80"}, "the member after an outage")
 
     def test_wrong_use_is_explained(self):
         self.join("a", "host-1:80")

@@ -12,7 +12,7 @@ import threading
 import unittest
 from pathlib import Path
 
-from cluster import PROGRAM, Process, call, free_ports, until
+from cluster import PROGRAM, Process, call, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 
@@ -20,7 +20,8 @@ class Link:
     """Forwards connections to a port. Once it is cut, it loses all data."""
 
     def __init__(self, target):
-        self.target, self.is_cut, self.is_closed = target, False, False
+        self.target, self.is_cut = target, False
+        self.closer, self.closed = socket.socketpair()
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
         self.thread = threading.Thread(target=self.forward)
@@ -28,8 +29,8 @@ class Link:
 
     def forward(self):
         other_end = {}
-        while not self.is_closed:
-            for one in select.select([self.listener, *other_end], [], [], 0.05)[0]:
+        while self.closed not in (ready := select.select([self.closed, self.listener, *other_end], [], [])[0]):
+            for one in ready:
                 if one is self.listener:
                     caller = one.accept()[0]
                     try:
@@ -41,7 +42,7 @@ class Link:
                     other = other_end.pop(one)
                     other_end.pop(other).close()
                     other.close()
-        for one in (self.listener, *other_end):
+        for one in (self.closed, self.listener, *other_end):
             one.close()
 
     def pass_on(self, source, sink):
@@ -53,7 +54,7 @@ class Link:
         return False
 
     def close(self):
-        self.is_closed = True
+        self.closer.close()
         self.thread.join()
 
 
@@ -71,13 +72,13 @@ class LinkedCluster(SecureCluster):
 class Health(unittest.TestCase):
     def healthy_cluster(self, kind=SecureCluster, **options):
         cluster = kind(self.addCleanup, mode=None, **options)
-        until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
-        until(lambda: "Healthy. The cluster survives 1 more failure." in cluster.call("status").stderr, "all is well")
+        wait_until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
+        wait_until(lambda: "Healthy. The cluster survives 1 more failure." in cluster.call("status").stderr, "all is well")
         return cluster
 
     def failing_status(self, cluster, words, *flags):
         """The health column by name, and the promise, once `status` says `words`."""
-        done = until(lambda: (d := cluster.call("status", "-o", "json", *flags)) and words in d.stderr and d, words)
+        done = wait_until(lambda: (d := cluster.call("status", "-o", "json", *flags)) and words in d.stderr and d, words)
         self.assertEqual(done.returncode, 1)
         rows = json.loads(done.stdout)
         return sorted((row["name"], row["health"]) for row in rows if row["health"] != "ok"), rows[0]["survives"]
@@ -101,7 +102,7 @@ class Health(unittest.TestCase):
         self.assertEqual((done.returncode, len(done.stdout.splitlines())), (0, 4))
         self.assertIn(f"Its UUID is {uuid}.", done.stderr)
         self.assertEqual(cluster.metrics("n2")[f'atomix_cluster_info{{uuid="{uuid}"}}'], 1)
-        until(lambda: cluster.metrics("n1").get("atomix_failures_survived") == 1, "the metric promises one failure")
+        wait_until(lambda: cluster.metrics("n1").get("atomix_failures_survived") == 1, "the metric promises one failure")
         port = cluster.ports["n1"]
         self.assertEqual(len(json.loads(call("status", "-o", "json", "--connect", f"localhost:{port},127.0.0.1:{port}").stdout)), 3)
         cluster.kill("n3")
@@ -127,15 +128,15 @@ class Health(unittest.TestCase):
         cluster.metrics("n1")
         status, text = cluster.get("n3", "/readyz")
         self.assertEqual((status, "[-]advancing failed" in text), (503, True))
-        until(lambda: 'atomix_problem{problem="takes_no_entries",member="n3"}' in cluster.metrics("n1"), "the metric")
+        wait_until(lambda: 'atomix_problem{problem="takes_no_entries",member="n3"}' in cluster.metrics("n1"), "the metric")
         tracer.end()
-        until(lambda: cluster.call("status").returncode == 0 and cluster.get("n3", "/readyz")[0] == 200, "n3 is well again")
+        wait_until(lambda: cluster.call("status").returncode == 0 and cluster.get("n3", "/readyz")[0] == 200, "n3 is well again")
 
     def test_load_and_slow_disks_are_no_problem(self):
         # A long election timeout: the leader stays, although its disk is slow.
         cluster = self.healthy_cluster(flags=["--election-timeout=2s"])
         cluster.process("bench", "write", "--time", "60s")
-        until(lambda: cluster.status()[0]["commit"] > 1000, "the load has begun")
+        wait_until(lambda: cluster.status()[0]["commit"] > 1000, "the load has begun")
         for delay in (None, "700ms"):
             for name in cluster.names if delay else ():
                 self.delay_syncs(cluster, name, delay)

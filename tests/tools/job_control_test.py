@@ -8,7 +8,7 @@ import signal
 import time
 import unittest
 
-from cluster import PATIENCE, PROGRAM, Cluster, environment, until
+from cluster import PATIENCE, PROGRAM, Cluster, environment, wait_until
 
 CTRL_C, CTRL_Z, CTRL_BACKSLASH = "\x03", "\x1a", "\x1c"
 PROMPT = "ready>"
@@ -50,7 +50,7 @@ class Terminal:
     def continue_job(self):
         """Types `fg`. The shell prints the command before it hands over the terminal, and with it Ctrl-C."""
         self.type("fg\n")
-        until(lambda: os.tcgetpgrp(self.file) != self.pid, "the job has the terminal")
+        wait_until(lambda: os.tcgetpgrp(self.file) != self.pid, "the job has the terminal")
 
     def exit_code(self):
         return int(self.run("echo $?").split()[0])
@@ -84,7 +84,7 @@ class JobControl(unittest.TestCase):
     def test_a_background_job_leaves_the_terminal_to_the_shell(self):
         shell = self.shell()
         shell.run(self.run_under + "sleep 600 &")
-        until(self.is_held, "the lock is held")
+        wait_until(self.is_held, "the lock is held")
         self.assertIn("the shell lives", shell.run("echo the shell lives"))
         self.assertIn("Running", shell.run("jobs"))
         shell.run("kill %1; wait %1")
@@ -98,7 +98,7 @@ class JobControl(unittest.TestCase):
         self.assertIn("Stopped", shell.wait_for(PROMPT))
         # Longer than the session of a process that is stopped would last.
         deadline = time.monotonic() + 3
-        until(lambda: time.monotonic() > deadline or not self.is_held(), "time has passed")
+        wait_until(lambda: time.monotonic() > deadline or not self.is_held(), "time has passed")
         self.assertTrue(self.is_held())
         shell.type("fg\n")
         shell.wait_for("lock run")
@@ -121,17 +121,17 @@ class JobControl(unittest.TestCase):
         self.assertIn("Stopped", shell.wait_for(PROMPT))
         for name in cluster.names:
             cluster.kill(name, signal.SIGSTOP)
-        until(lambda: not os.path.exists(f"/proc/{pid}"), "the command is gone")
+        wait_until(lambda: not os.path.exists(f"/proc/{pid}"), "the command is gone")
         self.assertNotIn("working", shell.run("fg"))
         self.assertEqual(shell.exit_code(), 75)
 
     def test_a_job_that_the_shell_stops_from_outside_goes_on(self):
         shell = self.shell()
         shell.run(self.run_under + "sh -c 'while [ ! -e /proc/self/nothing ]; do sleep 0.1; done' &")
-        until(self.is_held, "the lock is held")
+        wait_until(self.is_held, "the lock is held")
         shell.run("kill -STOP %1")
         deadline = time.monotonic() + 3
-        until(lambda: time.monotonic() > deadline or not self.is_held(), "time has passed")
+        wait_until(lambda: time.monotonic() > deadline or not self.is_held(), "time has passed")
         self.assertTrue(self.is_held())
         shell.run("bg %1")
         self.assertIn("Running", shell.run("jobs"))
@@ -142,7 +142,7 @@ class JobControl(unittest.TestCase):
     def test_a_background_job_that_reads_the_terminal_waits_for_its_turn(self):
         shell = self.shell()
         shell.run(self.run_under + "sh -c 'read line; echo got $line' &")
-        until(lambda: "Stopped" in shell.run("jobs"), "the job is stopped")
+        wait_until(lambda: "Stopped" in shell.run("jobs"), "the job is stopped")
         shell.type("fg\n")
         shell.wait_for("lock run")
         shell.type("a line\n")
@@ -186,9 +186,9 @@ class JobControl(unittest.TestCase):
     def test_the_wait_for_the_lock_can_be_stopped_and_ended(self):
         shell = self.shell()
         shell.run(self.run_under + "sleep 600 &")
-        until(self.is_held, "the lock is held")
+        wait_until(self.is_held, "the lock is held")
         shell.type(self.run_under + "echo never\n")
-        until(lambda: self.cluster.call("lock", "state", self.lock).stdout.split()[-1] == "1", "one waits")
+        wait_until(lambda: self.cluster.call("lock", "state", self.lock).stdout.split()[-1] == "1", "one waits")
         shell.type(CTRL_Z)
         self.assertIn("Stopped", shell.wait_for(PROMPT))
         shell.continue_job()
@@ -212,12 +212,12 @@ class JobControl(unittest.TestCase):
         self.assertTrue(self.is_held())
         os.close(terminal.file)
         os.waitpid(terminal.pid, 0)
-        until(lambda: not self.is_held(), "the lock is free")
+        wait_until(lambda: not self.is_held(), "the lock is free")
 
     def test_a_lock_held_in_the_background_ignores_what_is_typed(self):
         shell = self.shell()
         shell.run(f'"$ATOMIX" lock acquire {self.lock} &')
-        until(self.is_held, "the lock is held")
+        wait_until(self.is_held, "the lock is held")
         for _ in range(20):
             shell.run("echo typed")
         self.assertTrue(self.is_held())
@@ -225,7 +225,7 @@ class JobControl(unittest.TestCase):
         shell.wait_for("lock acquire")
         shell.type("\n")
         shell.wait_for(PROMPT)
-        until(lambda: not self.is_held(), "the lock is free")
+        wait_until(lambda: not self.is_held(), "the lock is free")
 
 
 if __name__ == "__main__":

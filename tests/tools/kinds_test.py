@@ -5,7 +5,7 @@ import json
 import signal
 import unittest
 
-from cluster import PROGRAM, Cluster, call, until
+from cluster import PROGRAM, Cluster, call, wait_until
 
 
 class InMemory(Cluster):
@@ -19,7 +19,7 @@ def kinds(cluster):
 
 
 def await_health(cluster):
-    until(lambda: cluster.call("status").returncode == 0, "a healthy cluster")
+    wait_until(lambda: cluster.call("status").returncode == 0, "a healthy cluster")
 
 
 class Kinds(unittest.TestCase):
@@ -46,7 +46,7 @@ class Kinds(unittest.TestCase):
 
     def test_voters_that_stop_in_order_are_replaced_at_once(self):
         cluster = self.enterContext(Cluster(5, ["--quorum-hint", "3"]))
-        until(lambda: list(kinds(cluster).values()).count("reserve") == 2, "two reserves")
+        wait_until(lambda: list(kinds(cluster).values()).count("reserve") == 2, "two reserves")
         for _ in range(2):
             leader = cluster.leader()
             cluster.kill(leader, signal.SIGTERM)

@@ -6,7 +6,7 @@ import re
 import signal
 import unittest
 
-from cluster import Cluster, until
+from cluster import Cluster, wait_until
 
 
 class Leadership(unittest.TestCase):
@@ -45,7 +45,7 @@ class Leadership(unittest.TestCase):
         gone = self.others()[0]
         self.cluster.kill(gone)
         self.addCleanup(self.cluster.start, gone)
-        done = until(lambda: self.refusal_of(gone), "the leader knows that it is gone")
+        done = wait_until(lambda: self.refusal_of(gone), "the leader knows that it is gone")
         self.assertIn(f"{gone} cannot take over: it is not connected", done.stderr)
 
     def refusal_of(self, name):

@@ -6,7 +6,7 @@ import signal
 import unittest
 from pathlib import Path
 
-from cluster import Cluster, until
+from cluster import Cluster, wait_until
 
 
 class Limits(unittest.TestCase):
@@ -35,14 +35,14 @@ class Limits(unittest.TestCase):
         self.cluster.start(leader)
         self.assertIn("would exceed the quota", self.put("more").stderr)
         self.expect("resource delete data", "ok")
-        until(lambda: self.put("again").returncode == 0, "data is accepted")
+        wait_until(lambda: self.put("again").returncode == 0, "data is accepted")
         self.expect("quota set none", "ok")
         self.assertIsNone(self.quota()["quota_bytes"])
 
     def test_status_reports_a_state_above_its_quota(self):
         self.put("one")
         self.expect("quota set 64KiB", "ok")
-        until(lambda: "would exceed the quota" in self.cluster.call("status").stderr, "status reports it")
+        wait_until(lambda: "would exceed the quota" in self.cluster.call("status").stderr, "status reports it")
         self.assertFalse(self.quota()["takes_data"])
         self.expect("queue offer q element", code=1)
 
@@ -53,7 +53,7 @@ class Limits(unittest.TestCase):
         self.assertEqual(sorted(row["name"] for row in json.loads(taken.stdout)), self.cluster.names, taken.stderr)
         for name in self.cluster.names:
             folder = Path(self.cluster.directory, name)
-            until(lambda: len([*folder.glob("*.snapshot")]) == 1 and len([*folder.glob("*.log")]) <= 2, "old files are removed")
+            wait_until(lambda: len([*folder.glob("*.snapshot")]) == 1 and len([*folder.glob("*.log")]) <= 2, "old files are removed")
 
     def test_prune_removes_only_what_nobody_uses(self):
         for name in ("job/1", "job/2", "other"):
@@ -67,7 +67,7 @@ class Limits(unittest.TestCase):
         for number in (signal.SIGINT, signal.SIGKILL):
             name = f"q{number}"
             taker = self.enterContext(self.cluster.process("queue", "take", name, "--wait", "1m"))
-            until(lambda: name in self.cluster.call("resource", "list").stdout, "it waits")
+            wait_until(lambda: name in self.cluster.call("resource", "list").stdout, "it waits")
             taker.signal(number)
             self.assertIn(taker.wait(), (128 + number, -number))
             self.expect(f"queue offer {name} element", "ok")

@@ -6,7 +6,7 @@ import signal
 import time
 import unittest
 
-from cluster import PROGRAM, Cluster, Process, until
+from cluster import PROGRAM, Cluster, Process, wait_until
 
 LOST = 75
 
@@ -125,7 +125,7 @@ class LockRun(unittest.TestCase):
         run, pid = self.start_under("l", "exec 3<&0; " + script)
         run.line_with("worker ready")
         run.signal(signal.SIGTERM)
-        until(lambda: not is_alive(pid), "the command is gone")
+        wait_until(lambda: not is_alive(pid), "the command is gone")
         self.assertEqual(self.run_under("l", "true", flags=("--wait", "0s")).returncode, 1, "still held")
         run.line_with("the lock is held until that ends")
         run.close_input()
@@ -148,19 +148,19 @@ class LockRun(unittest.TestCase):
     def test_the_command_dies_with_its_guardian(self):
         run, pid = self.start_under("l", "exec sleep 600")
         run.signal(signal.SIGKILL)
-        until(lambda: not is_alive(pid), "the command is gone")
+        wait_until(lambda: not is_alive(pid), "the command is gone")
 
     def test_the_group_dies_with_its_guardian(self):
         run, pid = self.start_under("l", "sleep 600 & echo background=$!; wait")
         background = int(run.line_with("background=").split("=")[1])
         run.signal(signal.SIGKILL)
-        until(lambda: not is_alive(pid) and not is_alive(background), "both are gone")
+        wait_until(lambda: not is_alive(pid) and not is_alive(background), "both are gone")
 
     def test_the_command_is_killed_when_its_guardian_is_stopped(self):
         run, pid = self.start_under("l", "exec sleep 600", flags=("--session-timeout", "2s"))
         run.signal(signal.SIGSTOP)
         began = time.monotonic()
-        until(lambda: not is_alive(pid), "the command is gone")
+        wait_until(lambda: not is_alive(pid), "the command is gone")
         self.assertLess(time.monotonic() - began, 2)
         run.signal(signal.SIGCONT)
         self.assertEqual(run.wait(), LOST)
@@ -193,7 +193,7 @@ class LockRun(unittest.TestCase):
         for name in self.cluster.names:
             self.cluster.kill(name, signal.SIGSTOP)
         began = time.monotonic()
-        until(lambda: not is_alive(pid), "the command is gone")
+        wait_until(lambda: not is_alive(pid), "the command is gone")
         took = time.monotonic() - began
         self.assertEqual(run.wait(), LOST)
         return took
@@ -224,7 +224,7 @@ class LockAcquire(unittest.TestCase):
         first, second = self.acquire(), None
         first.line_with("held")
         second = self.acquire()
-        until(lambda: self.cluster.call("lock", "state", "l").stdout.split()[-1] == "1", "one waits")
+        wait_until(lambda: self.cluster.call("lock", "state", "l").stdout.split()[-1] == "1", "one waits")
         second.close_input()
         first.close_input()
         self.assertEqual(first.wait(), 0)

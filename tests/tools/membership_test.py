@@ -8,7 +8,7 @@ import signal
 import subprocess
 import unittest
 
-from cluster import PROGRAM, Cluster, environment, free_ports, until
+from cluster import PROGRAM, Cluster, environment, free_ports, wait_until
 
 
 class Membership(unittest.TestCase):
@@ -41,7 +41,7 @@ class Membership(unittest.TestCase):
             done = self.cluster.call("member", "list", "-o", "json", "--timeout", "2s")
             rows = json.loads(done.stdout or "[]")
             return [m["name"] for m in rows] == sorted(names) and {m["role"] for m in rows} <= {"leader", "follower"}
-        until(are_there, f"the members are {names}")
+        wait_until(are_there, f"the members are {names}")
 
     def stop(self, name):
         self.cluster.kill(name, signal.SIGTERM)
@@ -78,7 +78,7 @@ class Membership(unittest.TestCase):
         shutil.rmtree(self.folder("n2"))
         before = len(self.cluster.log("n2"))
         self.cluster.start("n2")
-        until(lambda: "leader is n" in self.cluster.log("n2")[before:], "it is back")
+        wait_until(lambda: "leader is n" in self.cluster.log("n2")[before:], "it is back")
         self.wait_for("n1", "n2", "n3")
         self.stop("n1")
         done = self.cluster.call("map", "get", "m", "k")
@@ -95,7 +95,7 @@ class Membership(unittest.TestCase):
             shutil.rmtree(self.folder(name))
         for name in ("n2", "n3"):
             self.cluster.start(name)
-        until(lambda: "lost the data directory" in self.cluster.log("n1"), "n1 says what is missing")
+        wait_until(lambda: "lost the data directory" in self.cluster.log("n1"), "n1 says what is missing")
         self.assertEqual(self.members(), {})
 
     def test_all_members_move_at_once(self):
@@ -113,7 +113,7 @@ class Membership(unittest.TestCase):
     def test_another_list_of_members_is_explained_and_changes_nothing(self):
         self.stop("n3")
         self.run_server("n3", "--cluster", self.cluster.members + ",n4=127.0.0.1:1")
-        until(lambda: "the list names n1, n2, n3, n4, which changes nothing" in self.cluster.log("n3"), "it is explained")
+        wait_until(lambda: "the list names n1, n2, n3, n4, which changes nothing" in self.cluster.log("n3"), "it is explained")
         self.wait_for("n1", "n2", "n3")
 
     def test_refusals_say_why(self):
@@ -128,10 +128,10 @@ class Membership(unittest.TestCase):
         gone = next(n for n in self.cluster.names if n != self.cluster.leader())
         self.cluster.kill(gone)
         alive = next(n for n in self.cluster.names if n not in (gone, self.cluster.leader()))
-        until(lambda: self.members().get(gone) == "unreachable", "the leader knows that it is gone")
+        wait_until(lambda: self.members().get(gone) == "unreachable", "the leader knows that it is gone")
         self.assertIn("must be running and up to date", refused("member", "remove", alive))
         self.run_server("n8", "--listen", "127.0.0.1:0", "--cluster", f"n8=127.0.0.1:1,{self.cluster.members}")
-        until(lambda: "start it with --join to add it" in self.cluster.log("n8"), "the newcomer is told what to do")
+        wait_until(lambda: "start it with --join to add it" in self.cluster.log("n8"), "the newcomer is told what to do")
 
 
 if __name__ == "__main__":

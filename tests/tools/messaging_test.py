@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from cluster import Cluster, until
+from cluster import Cluster, wait_until
 
 
 class Messaging(unittest.TestCase):
@@ -35,18 +35,18 @@ class Messaging(unittest.TestCase):
     def test_tasks_outlive_their_workers_and_the_leader(self):
         lost = self.start("tasks", "work", "jobs", "--", "sleep", "100", ready="waiting")
         waits = self.enterContext(self.cluster.process("tasks", "submit", "jobs", "build", "--wait"))
-        until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is submitted")
+        wait_until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is submitted")
         self.change_leader()
-        until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
+        wait_until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
         lost.signal(9)
         self.start("tasks", "work", "jobs", "--", "sh", "-c", "echo try $ATOMIX_TRY: $(cat)", ready="try 2: build")
-        until(lambda: "0        0         0" in self.cluster.call("tasks", "status", "jobs").stdout, "no task is left")
+        wait_until(lambda: "0        0         0" in self.cluster.call("tasks", "status", "jobs").stdout, "no task is left")
         self.assertEqual(waits.wait(), 0)
 
     def test_a_worker_that_is_asked_to_end_gives_its_task_back(self):
         worker = self.start("tasks", "work", "jobs", "--grace", "10ms", "--", "sleep", "100", ready="waiting")
         self.cluster.call("tasks", "submit", "jobs", "build")
-        until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
+        wait_until(lambda: "0        1" in self.cluster.call("tasks", "status", "jobs").stdout, "the task is being done")
         worker.signal(15)
         self.assertEqual(worker.wait(), 0)
         self.assertIn("1        0", self.cluster.call("tasks", "status", "jobs").stdout)
@@ -61,7 +61,7 @@ class Messaging(unittest.TestCase):
 
     def test_an_element_is_not_lost_to_a_client_that_was_interrupted(self):
         waits = self.enterContext(self.cluster.process("queue", "take", "orders"))
-        until(lambda: "queue" in self.cluster.call("resource", "list").stdout, "it waits")
+        wait_until(lambda: "queue" in self.cluster.call("resource", "list").stdout, "it waits")
         waits.signal(2)
         self.assertEqual(waits.wait(), 128 + 2)
         self.expect("queue offer orders pears", "ok")

@@ -12,7 +12,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from cluster import PATIENCE, PROGRAM, Process, call, environment, free_ports, until
+from cluster import PATIENCE, PROGRAM, Process, call, environment, free_ports, wait_until
 from slow_link import SNAPSHOT_PART, SNAPSHOT_REQUEST, SlowLink
 
 
@@ -47,20 +47,20 @@ class Mistakes(unittest.TestCase):
         return (self.directory / f"{data}.log").read_text()
 
     def logs(self, data, words):
-        until(lambda: words in self.log(data), f"{data} logs {words!r}")
+        wait_until(lambda: words in self.log(data), f"{data} logs {words!r}")
 
     def call(self, *arguments, to=(1, 2, 3)):
         return call(*arguments, env={"ATOMIX_CONNECT": self.at(*to)})
 
     def succeed(self, *arguments, **options):
-        return until(lambda: (done := self.call(*arguments, **options)).returncode == 0 and done, arguments).stdout
+        return wait_until(lambda: (done := self.call(*arguments, **options)).returncode == 0 and done, arguments).stdout
 
     def members(self):
         done = self.call("member", "list", "-o", "json", "--timeout", "2s")
         return sorted((m["name"], m["role"]) for m in json.loads(done.stdout or "[]"))
 
     def survives_one(self, **options):
-        until(lambda: "Healthy. The cluster survives 1" in self.call("status", **options).stderr, "all is well")
+        wait_until(lambda: "Healthy. The cluster survives 1" in self.call("status", **options).stderr, "all is well")
 
     def three(self, *flags):
         for name in ("n1", "n2", "n3"):
@@ -136,7 +136,7 @@ class Mistakes(unittest.TestCase):
         self.three()
         for i in (4, 5):
             self.serve(f"n{i}", "--address", self.at(i), "--join", self.at(1))
-        until(lambda: "survives 2" in self.call("status").stderr, "there are five")
+        wait_until(lambda: "survives 2" in self.call("status").stderr, "there are five")
         self.kill("n1", "n2", "n3", "n4", "n5")
         for name in ("n1", "n2", "n3"):
             shutil.rmtree(self.directory / name)
@@ -155,7 +155,7 @@ class Mistakes(unittest.TestCase):
         self.three()
         for name in ("n1", "n2", "n3"):
             shutil.rmtree(self.directory / name)
-        until(lambda: self.call("status").stdout.count("directory_gone") == 3, "status reports it")
+        wait_until(lambda: self.call("status").stdout.count("directory_gone") == 3, "status reports it")
         self.logs("n1", "is no data directory any more")
         for name in ("n1", "n2", "n3"):
             (self.directory / name).mkdir()
@@ -218,11 +218,11 @@ class Mistakes(unittest.TestCase):
         link = self.enterContext(SlowLink(0, SNAPSHOT_REQUEST, SNAPSHOT_PART, bytes_per_second=400_000))
         self.serve("n4", "--address", link.to(self.ports[4]), "--listen", self.at(4), "--join", self.at(1),
                    "--replace", "n3")
-        until(lambda: "n4" in dict(self.members()), "it is taken in")
+        wait_until(lambda: "n4" in dict(self.members()), "it is taken in")
         roles = dict(self.members())
         self.assertEqual(roles["n3"], "unreachable")
         self.assertNotEqual(roles["n4"], "follower")
-        until(lambda: self.members() == [("n1", "leader"), ("n2", "follower"), ("n4", "follower")], "it has the place")
+        wait_until(lambda: self.members() == [("n1", "leader"), ("n2", "follower"), ("n4", "follower")], "it has the place")
 
     def test_a_newcomer_with_a_wrong_address_changes_nothing(self):
         self.three()
@@ -231,7 +231,7 @@ class Mistakes(unittest.TestCase):
         self.assertEqual([name for name, _ in self.members()], ["n1", "n2", "n3"])
         self.kill("n4")
         self.serve("n4", "--address", self.at(4), "--join", self.at(1))
-        until(lambda: ("n4", "follower") in self.members(), "it is taken in at the right address")
+        wait_until(lambda: ("n4", "follower") in self.members(), "it is taken in at the right address")
 
     def test_a_learner_without_entries_can_be_removed(self):
         self.three()
@@ -239,7 +239,7 @@ class Mistakes(unittest.TestCase):
         (self.directory / "large").write_bytes(os.urandom(900_000))
         self.succeed("value", "set", "large", "--file", self.directory / "large")
         learner = self.serve("n4", "--address", link.to(self.ports[4]), "--listen", self.at(4), "--join", self.at(1))
-        until(lambda: "n4" in dict(self.members()), "it is taken in")
+        wait_until(lambda: "n4" in dict(self.members()), "it is taken in")
         self.assertEqual(self.call("member", "remove", "n4").stdout, "n4\n")
         self.assertEqual(learner.wait(PATIENCE), 2)
         self.assertIn("removed from the cluster", self.log("n4"))
@@ -263,7 +263,7 @@ class Mistakes(unittest.TestCase):
         self.succeed("value", "set", "y", "slow")
         for name, seen in before.items():
             self.assertNotIn("handed over", self.log(name)[seen:])
-        self.kill(next(name for name, role in until(self.members, "a leader") if role == "leader"))
+        self.kill(next(name for name, role in wait_until(self.members, "a leader") if role == "leader"))
         self.succeed("value", "set", "y", "written")
 
     def test_a_restore_ends_old_sessions_and_clients_come_back(self):
@@ -285,7 +285,7 @@ class Mistakes(unittest.TestCase):
         self.serve("n2", "--cluster", self.listed())
         self.logs("restored", "belongs to another cluster")
         self.assertEqual(self.call("lock", "run", "L", "--wait", "0s", "--", "true", to=[1]).returncode, 0)
-        until(lambda: self.succeed("value", "set", "x", "after", to=[1]) and any("after" in line for line in watcher.lines.queue),
+        wait_until(lambda: self.succeed("value", "set", "x", "after", to=[1]) and any("after" in line for line in watcher.lines.queue),
               "the watcher is back")
 
     def test_a_server_without_memory_ends_and_says_why(self):

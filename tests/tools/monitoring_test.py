@@ -12,7 +12,7 @@ import unittest
 import urllib.parse
 from pathlib import Path
 
-from cluster import Process, free_ports, until
+from cluster import Process, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -37,7 +37,7 @@ class Monitoring(unittest.TestCase):
 
     def test_rules_dashboard_and_manual_match_the_metrics(self):
         cluster = SecureCluster(self.addCleanup)
-        text = until(lambda: "atomix_healthy" in (t := cluster.get(cluster.leader(), "/metrics")[1]) and t, "all metrics")
+        text = wait_until(lambda: "atomix_healthy" in (t := cluster.get(cluster.leader(), "/metrics")[1]) and t, "all metrics")
         self.promtool("check", "rules", FILES / "alerts.yml")
         self.promtool("check", "metrics", text=text)
         manual = (ROOT / "docs/operate/monitoring.md").read_text()
@@ -52,33 +52,33 @@ class Monitoring(unittest.TestCase):
                              f"--storage.tsdb.path={cluster.directory}/tsdb")
         self.addCleanup(prometheus.end)
         prometheus.line_with("ready to receive")
-        until(lambda: len(query(port, "atomix_info")) == 3, "all members are scraped")
+        wait_until(lambda: len(query(port, "atomix_info")) == 3, "all members are scraped")
         cluster.call("value", "set", "v", "x")
         panels = json.loads((FILES / "dashboard.json").read_text())["panels"]
         expressions = [target["expr"] for panel in panels for target in panel["targets"]]
         expressions += re.findall(r"\b(?:atomix|process)_\w+", (FILES / "alerts.yml").read_text())
-        until(lambda: query(port, "atomix_failures_survived == 1"), "all is well")
+        wait_until(lambda: query(port, "atomix_failures_survived == 1"), "all is well")
         first, second = (name for name in cluster.names if name != cluster.leader())
         cluster.kill(first)
         for alert in ('"AtomixSurvivesNoFailure"', f'"AtomixUnhealthy",member="{first}",problem="silent"'):
-            until(lambda: query(port, f"ALERTS{{alertname={alert}}}"), alert)
+            wait_until(lambda: query(port, f"ALERTS{{alertname={alert}}}"), alert)
         for expression in expressions:
-            until(lambda: query(port, expression.replace("$job", "test").replace("$__rate_interval", "1m")), expression)
+            wait_until(lambda: query(port, expression.replace("$job", "test").replace("$__rate_interval", "1m")), expression)
         cluster.kill(second)
         for alert in ("AtomixNoLeader", "AtomixServerDown"):
-            until(lambda: query(port, f'ALERTS{{alertname="{alert}"}}'), alert)
+            wait_until(lambda: query(port, f'ALERTS{{alertname="{alert}"}}'), alert)
         self.assertEqual(query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), [])
         cluster.members = f"{first}=127.0.0.1:{free_ports(1)[0]}"
         shutil.rmtree(Path(cluster.directory, first))
         cluster.start(first)
-        until(lambda: query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), "a second cluster is noticed")
+        wait_until(lambda: query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), "a second cluster is noticed")
 
     def test_the_page_follows_the_cluster(self):
         cluster, browser = SecureCluster(self.addCleanup), Browser()
         self.addCleanup(browser.close)
 
         def shows(element, text):
-            until(lambda: text in browser.script("return document.getElementById(arguments[0]).textContent", element), text)
+            wait_until(lambda: text in browser.script("return document.getElementById(arguments[0]).textContent", element), text)
 
         browser.open(f"http://127.0.0.1:{cluster.admin['n1']}/")
         shows("summary", "3 of 3")

@@ -10,7 +10,7 @@ import signal
 import tempfile
 import unittest
 
-from cluster import PROGRAM, Cluster, Process, call, free_ports, until
+from cluster import PROGRAM, Cluster, Process, call, free_ports, wait_until
 
 FORMATS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "formats")
 
@@ -24,7 +24,7 @@ class Recover(unittest.TestCase):
     def test_the_survivor_becomes_a_new_cluster(self):
         with Cluster() as cluster:
             data = os.path.join(cluster.directory, "n1")
-            until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
+            wait_until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
             cluster.call("value", "set", "v", "kept")
             self.assertIn("in use", self.refusal(data, "--accept-data-loss"))
             cluster.kill("n1")
@@ -45,12 +45,12 @@ class Recover(unittest.TestCase):
             self.assertGreater(int(token), json.loads(done.stdout)["index"])
 
             cluster.start("n2")
-            until(lambda: "another cluster" in cluster.log("n1"), "a member of the old cluster is refused")
+            wait_until(lambda: "another cluster" in cluster.log("n1"), "a member of the old cluster is refused")
             cluster.kill("n2")
             joiner = Process(PROGRAM, "server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join",
                              cluster.servers, "--data", os.path.join(cluster.directory, "n4"))
             self.addCleanup(joiner.end)
-            until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
+            wait_until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
             self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
 
     def test_a_copy_gets_its_own_identity_while_the_original_runs(self):

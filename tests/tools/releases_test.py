@@ -7,7 +7,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from cluster import call, until
+from cluster import call, wait_until
 from raw_client import CLIENT_HELLO, RESPONSES, RawClient
 from secure_cluster import SecureCluster
 
@@ -73,7 +73,7 @@ class Releases(unittest.TestCase):
     def check_timers_fire(self, parts):
         for p in parts:
             self.assertIn((f"{p}.brief",), self.rows("resource list", "name"))
-            until(lambda: self.cluster.call("value", "get", f"{p}.brief").returncode == 1, "the value expires")
+            wait_until(lambda: self.cluster.call("value", "get", f"{p}.brief").returncode == 1, "the value expires")
 
     def check_map_is_followed(self, p):
         session = int((RELEASES / "21483d5" / f"{p}.session").read_text(encoding="utf-8"))

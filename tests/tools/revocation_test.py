@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from cluster import PROGRAM, Process, call, free_ports, until
+from cluster import PROGRAM, Process, call, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 HOLD = ("--", "sh", "-c", "echo held; cat")
@@ -39,8 +39,8 @@ class Revocation(unittest.TestCase):
                    (self.started("candidate", "election", "run", "app/election"), 1),
                    (self.started("waiting for tasks", "tasks", "work", "app/tasks", "--", "true"), 1),
                    (self.started("serving", "bus", "serve", "app/bus", "topic", "--", "cat"), 1)]
-        until(lambda: self.field("waiting", "lock", "state", "app/lock") == 1, "bob waits for the lock")
-        until(lambda: "app/queue" in self.ok("resource", "list"), "bob waits for an element")
+        wait_until(lambda: self.field("waiting", "lock", "state", "app/lock") == 1, "bob waits for the lock")
+        wait_until(lambda: "app/queue" in self.ok("resource", "list"), "bob waits for an element")
         return waiting
 
     def assert_ends(self, process, code, words):
@@ -122,7 +122,7 @@ class Revocation(unittest.TestCase):
         self.cluster.authority.issue("thief")
         self.cluster.authority.revoke("thief")
         self.cluster.kill(self.cluster.leader())
-        until(lambda: "revoked" in self.cluster.call("value", "get", "v", by="thief").stderr, "the list is read")
+        wait_until(lambda: "revoked" in self.cluster.call("value", "get", "v", by="thief").stderr, "the list is read")
         for by, words in (("thief", "revoked"), ("stranger", "has no access rule")):
             done = self.cluster.call("value", "get", "v", "--timeout", "1h", by=by)
             self.assertIn(words, done.stderr)

@@ -103,10 +103,10 @@ class SecureCluster(Cluster):
         cleanup(self.close)
 
     def command(self, name):
-        taken = {*self.ports.values(), *self.admin.values()}  # perhaps not bound yet
-        port = self.admin.setdefault(name, min(set(free_ports(len(taken) + 1)) - taken))
+        if name not in self.admin:
+            [self.admin[name]] = free_ports(1)
         tls = [*self.authority.flags(name), f"--tls-crl={self.authority.folder}/ca.crl", f"--tls={self.mode}"]
-        return [*super().command(name), f"--admin={self.admin_prefix}{port}", *(tls if self.mode else [])]
+        return [*super().command(name), f"--admin={self.admin_prefix}{self.admin[name]}", *(tls if self.mode else [])]
 
     def env(self, by):
         migrating = {"ATOMIX_TLS": "allow"} if by and self.mode != "require" else {}

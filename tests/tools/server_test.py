@@ -9,7 +9,7 @@ import tempfile
 import time
 import unittest
 
-from cluster import PROGRAM, Cluster, Process, call, environment, free_ports, until
+from cluster import PROGRAM, Cluster, Process, call, environment, free_ports, wait_until
 
 
 class Start(unittest.TestCase):
@@ -208,7 +208,7 @@ class Members(unittest.TestCase):
             cluster.kill("n3")
             every, cluster.members = cluster.members, f"n3=127.0.0.1:{cluster.ports['n3']}"
             cluster.start("n3")
-            until(lambda: all(m["lag"] == 0 for m in cluster.status()), "all in sync")
+            wait_until(lambda: all(m["lag"] == 0 for m in cluster.status()), "all in sync")
             self.assertIn("has the members n1, n2, n3; the list names n3, which changes nothing", cluster.log("n3"))
             self.assertEqual(len(cluster.status()), 3)
             cluster.members = every
@@ -222,9 +222,9 @@ class Stop(unittest.TestCase):
             cluster.processes[leader].send_signal(signal.SIGTERM)
             self.assertEqual(cluster.processes[leader].wait(10), 0, cluster.log(leader))
             self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
-            until(lambda: cluster.leader() != leader, "another leader")
+            wait_until(lambda: cluster.leader() != leader, "another leader")
             cluster.start(leader)
-            until(lambda: all(m["lag"] == 0 for m in cluster.status()), "all in sync")
+            wait_until(lambda: all(m["lag"] == 0 for m in cluster.status()), "all in sync")
 
     def test_all_members_start_again_with_their_data(self):
         with Cluster() as cluster:

@@ -7,10 +7,9 @@ import os
 import signal
 import subprocess
 import tempfile
-import time
 import unittest
 
-from cluster import PATIENCE, PROGRAM, Cluster, Process, call, environment, free_ports
+from cluster import PATIENCE, PROGRAM, Cluster, Process, call, environment, free_ports, wait_until
 
 NO, USAGE, NO_ANSWER = 1, 2, 3
 ANY_BYTES = bytes(range(256)) + b"\n"
@@ -126,9 +125,7 @@ class WithoutCluster(unittest.TestCase):
             self.addCleanup(process.end)
             # It has started threads, so that it takes signals as input.
             tasks = f"/proc/{process.pid}/task"
-            deadline = time.monotonic() + PATIENCE
-            while len(os.listdir(tasks)) < 2:
-                self.assertLess(time.monotonic(), deadline)
+            wait_until(lambda: len(os.listdir(tasks)) >= 2, "a second thread")
             process.signal(signal.SIGINT)
             self.assertEqual(process.wait(), -signal.SIGINT, command)
 
@@ -137,9 +134,7 @@ class WithoutCluster(unittest.TestCase):
         self.addCleanup(process.end)
         # The process that asks for the lock has been started: signals are passed on to it.
         children = f"/proc/{process.pid}/task/{process.pid}/children"
-        deadline = time.monotonic() + PATIENCE
-        while not read(children):
-            self.assertLess(time.monotonic(), deadline)
+        wait_until(lambda: read(children), "a child process")
         process.signal(signal.SIGINT)
         self.assertEqual(process.wait(), 128 + signal.SIGINT)
 

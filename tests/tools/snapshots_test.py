@@ -6,9 +6,10 @@ import random
 import resource
 import signal
 import threading
+import time
 import unittest
 
-from cluster import Cluster, Process, PROGRAM, call, free_ports, until
+from cluster import Cluster, Process, PROGRAM, call, free_ports, wait_until
 
 SMALL = ("--segment-size", "1MiB")  # a snapshot is due that often
 KILLS = int(os.environ.get("ATOMIX_TEST_KILLS", "12"))
@@ -43,10 +44,11 @@ class Snapshots(unittest.TestCase):
                 for _ in range(KILLS):
                     victim = chance.choice(cluster.names)
                     cluster.kill(victim, signal.SIGKILL)
-                    writer.over.wait(chance.uniform(0, 1.5))
+                    back = time.monotonic() + chance.uniform(0, 1.5)
+                    wait_until(lambda: time.monotonic() > back, "a random time has passed")
                     cluster.start(victim)
                     cluster.leader()
-                until(lambda: all(self.snapshot_of(cluster, n) for n in cluster.names), "a snapshot on each member")
+                wait_until(lambda: all(self.snapshot_of(cluster, n) for n in cluster.names), "a snapshot on each member")
             finally:
                 writer.over.set()
                 writer.join()
@@ -63,9 +65,9 @@ class Snapshots(unittest.TestCase):
                                    "--connect", cluster.servers)
             self.assertEqual(written.returncode, 0, written.stderr)
             cluster.call("value", "set", "last", "word")
-            until(lambda: self.snapshot_of(cluster, cluster.leader()), "the leader's log is cut")
+            wait_until(lambda: self.snapshot_of(cluster, cluster.leader()), "the leader's log is cut")
             cluster.start(away)
-            until(lambda: all(m["lag"] is not None and m["lag"] < 5 for m in cluster.status()), "in sync")
+            wait_until(lambda: all(m["lag"] is not None and m["lag"] < 5 for m in cluster.status()), "in sync")
             self.assertGreater(self.snapshot_of(cluster, away), 0)
 
     def test_a_snapshot_without_room_is_tried_again(self):
@@ -75,13 +77,13 @@ class Snapshots(unittest.TestCase):
                                     "--outstanding", "4")
                 self.assertNotIn("session", done.stderr)
                 return condition()
-            until(attempt, what)
+            wait_until(attempt, what)
 
         with Cluster(members=1, flags=SMALL) as cluster:
             server, unlimited = cluster.processes["n1"].pid, resource.RLIM_INFINITY
             resource.prlimit(server, resource.RLIMIT_FSIZE, (6 << 20, unlimited))
             write_until(lambda: "a snapshot could not be written" in cluster.log("n1"), "a warning")
-            until(lambda: not os.path.exists(os.path.join(cluster.directory, "n1", "taken.snapshot.new")), "no draft is left")
+            wait_until(lambda: not os.path.exists(os.path.join(cluster.directory, "n1", "taken.snapshot.new")), "no draft is left")
             before = self.snapshot_of(cluster, "n1")
             resource.prlimit(server, resource.RLIMIT_FSIZE, (unlimited, unlimited))
             write_until(lambda: self.snapshot_of(cluster, "n1") > before, "a snapshot")

@@ -6,7 +6,7 @@ import signal
 import unittest
 from pathlib import Path
 
-from cluster import PROGRAM, Cluster, Process, call, free_ports, until
+from cluster import PROGRAM, Cluster, Process, call, free_ports, wait_until
 from secure_cluster import SecureCluster
 
 
@@ -30,7 +30,7 @@ class Store(unittest.TestCase):
         self.ok("put", "s", "k/3", "c")
         watch.line_with("k/3")
         watch.signal(signal.SIGSTOP)
-        until(lambda: self.cluster.call("store", "get", "s", "k/2").returncode == 1, "the lease ends, after the session")
+        wait_until(lambda: self.cluster.call("store", "get", "s", "k/2").returncode == 1, "the lease ends, after the session")
         self.ok("put", "s", "other", "d")
         self.ok("remove", "s", "k/1")
         watch.signal(signal.SIGCONT)

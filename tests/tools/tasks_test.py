@@ -7,7 +7,7 @@ import signal
 import unittest
 from pathlib import Path
 
-from cluster import Cluster, Process, until
+from cluster import Cluster, Process, wait_until
 
 # Prints the id of a process that outlives its shell, unless it is signalled too.
 LEAVES_A_CHILD = "sleep 100 & echo child $!; wait"
@@ -66,12 +66,12 @@ class Tasks(unittest.TestCase):
         for number in (signal.SIGKILL, signal.SIGSTOP):
             worker, child = self.busy_worker("--session-timeout", "2s")
             worker.signal(number)
-            until(lambda pid=child: not runs(pid), "the child is killed")
+            wait_until(lambda pid=child: not runs(pid), "the child is killed")
 
     def test_the_time_limit_ends_a_command_that_ignores_sigterm(self) -> None:
         self.tasks("configure", "--tries", "1", "--time-limit", "300ms")
         _, child = self.busy_worker(script="trap '' TERM; " + LEAVES_A_CHILD)
-        until(lambda: self.listed("stage", "reason") == [("failed", "The try exceeded its time limit.")], "it fails")
+        wait_until(lambda: self.listed("stage", "reason") == [("failed", "The try exceeded its time limit.")], "it fails")
         self.assertFalse(runs(child))
 
     def test_cancel_ends_one_of_several_commands(self) -> None:
@@ -88,7 +88,7 @@ class Tasks(unittest.TestCase):
         self.start("work", "--count", "1", "--", "sh", "-c", "sleep 1.5; exit 7")
         self.assertEqual(self.start("submit", "slow", "--wait", "--timeout", "1s").wait(), 1)
         waits = self.start("submit", "never", "--wait")
-        until(lambda: len(self.listed("stage")) == 2, "it is submitted")
+        wait_until(lambda: len(self.listed("stage")) == 2, "it is submitted")
         self.cluster.kill("n1")
         self.assertEqual(waits.wait(), 3)
         self.tasks("cancel", "1", "--timeout", "100ms", code=3)

@@ -7,7 +7,7 @@ import ssl
 import threading
 import unittest
 
-from cluster import Cluster, call, free_ports, until
+from cluster import Cluster, call, free_ports, wait_until
 from raw_client import CLIENT_HELLO, PEER_HELLO, REFUSAL, RESPONSES, RawClient
 from secure_cluster import Authority, SecureCluster
 
@@ -29,20 +29,20 @@ class Tls(unittest.TestCase):
         own.issue("old", "-startdate", "20200101000000Z", "-enddate", "20200102000000Z")
         own.issue("thief")
         own.revoke("thief")
-        until(lambda: "TLS files have changed" in cluster.log("n1"), "the list is read")
+        wait_until(lambda: "TLS files have changed" in cluster.log("n1"), "the list is read")
         foreign = {**Authority(self.addCleanup).env("root"), "ATOMIX_TLS_CA": own.files("root")[2]}
         for env, told, logged in (({}, "requires TLS", "does not use TLS"), (foreign, "unknown ca", "issuer"),
                                   (own.env("old"), "expired", "expired"), (own.env("thief"), "revoked", "revoked")):
             before = len(cluster.log("n1"))
             self.refused(cluster.call("value", "set", "v", "x", by=None, env=env), told)
-            [line] = until(lambda: cluster.log("n1")[before:], "a line").splitlines()
+            [line] = wait_until(lambda: cluster.log("n1")[before:], "a line").splitlines()
             self.assertIn(logged, line)
         before = len(cluster.log("n1"))
         anonymous = RawClient(cluster.ports["n1"], own.context(None))
         self.addCleanup(anonymous.close)
         with self.assertRaisesRegex(ssl.SSLError, "certificate required"):
             anonymous.receive(REFUSAL)
-        [line] = until(lambda: cluster.log("n1")[before:], "a line").splitlines()
+        [line] = wait_until(lambda: cluster.log("n1")[before:], "a line").splitlines()
         self.assertIn("did not return a certificate", line)
         self.assertEqual(cluster.call("value", "get", "v").returncode, 1)
 
@@ -54,7 +54,7 @@ class Tls(unittest.TestCase):
             self.refused(plain.call("value", "get", "v", "--tls", "require"), "needs a certificate")
         cluster.authority.issue("n1", host="DNS:elsewhere.invalid")
         cluster.restart("n1")
-        until(lambda: "mismatch" in cluster.call("value", "get", "v").stderr, "the address is checked")
+        wait_until(lambda: "mismatch" in cluster.call("value", "get", "v").stderr, "the address is checked")
         self.assertIn("it lacks the subject alternative name 127.0.0.1", cluster.log("n1"))
 
     def test_versions(self):
@@ -76,7 +76,8 @@ class Tls(unittest.TestCase):
         value.write_text("".join(map(str, range(150_000))))
         self.assertEqual(cluster.call("value", "set", "v", "--file", value).stderr, "")
         self.assertEqual(cluster.call("value", "get", "v").stdout, value.read_text() + "\n")
-        figures = json.loads(cluster.call("bench", "type", "bus", "--time", "500ms", "--warmup", "0s", "-o", "json").stdout)
+        # The time includes a handshake between each two clients.
+        figures = json.loads(cluster.call("bench", "type", "bus", "--clients", 2, "--time", "2s", "--warmup", "0s", "-o", "json").stdout)
         self.assertTrue(figures["ops"] > 0 and figures["errors"] == 0, figures)
 
     def test_a_member_needs_its_own_certificate(self):
@@ -90,7 +91,7 @@ class Tls(unittest.TestCase):
         cluster.kill("n3")
         cluster.process("server", "--id", "alice", "--cluster", f"alice=127.0.0.1:{cluster.ports['n3']}", "--data",
                         cluster.directory + "/alice", by="alice")
-        until(lambda: "the certificate there is that of 'alice'" in cluster.log("n1"), "n1 does not take it for n3")
+        wait_until(lambda: "the certificate there is that of 'alice'" in cluster.log("n1"), "n1 does not take it for n3")
 
     def test_an_emptied_disk_takes_its_old_place(self):
         cluster = SecureCluster(self.addCleanup)
@@ -98,7 +99,7 @@ class Tls(unittest.TestCase):
         cluster.kill("n3")
         shutil.rmtree(cluster.directory + "/n3")
         cluster.start("n3")
-        until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
+        wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
         self.assertEqual(cluster.call("access", "list", "--no-header").stdout, "root\town\t\n")
 
     def test_certificates_and_ca_change_without_a_lost_session(self):
@@ -106,16 +107,16 @@ class Tls(unittest.TestCase):
         folder, successor = cluster.authority.folder, Authority(self.addCleanup, days=365)
         holder = self.hold_lock(cluster)
         (folder / "n1.crt").write_text("half a file")
-        until(lambda: "The old files stay in use" in cluster.log("n1"), "a warning")
+        wait_until(lambda: "The old files stay in use" in cluster.log("n1"), "a warning")
         self.assertEqual(cluster.metrics("n1")["atomix_tls_reload_failed"], 1)
         self.assertEqual(cluster.call("lock", "state", "l").returncode, 0)
         successor.issue("n1", "-days", "90")
         for file in (*successor.files("n1"), *successor.files("root")):
             shutil.copy(file, folder)
-        until(lambda: cluster.call("lock", "state", "l").returncode == 0, "the new CA is in use")
+        wait_until(lambda: cluster.call("lock", "state", "l").returncode == 0, "the new CA is in use")
         self.assertAlmostEqual(cluster.metrics("n1")['atomix_certificate_expiry_seconds{certificate="own"}'] / 86400, 90, 1)
         cluster.restart("n1")  # the holder connects again, with its own new files
-        until(lambda: cluster.metrics("n1").get("atomix_client_connections"), "the holder is back")
+        wait_until(lambda: cluster.metrics("n1").get("atomix_client_connections"), "the holder is back")
         holder.close_input()
         self.assertEqual(holder.wait(), 0)
 
@@ -123,7 +124,7 @@ class Tls(unittest.TestCase):
         cluster = SecureCluster(self.addCleanup, members=1)
         self.hold_lock(cluster, by="alice")
         cluster.authority.revoke("alice")
-        until(lambda: "the certificate of 'alice' was revoked" in cluster.log("n1"), "the connection is closed")
+        wait_until(lambda: "the certificate of 'alice' was revoked" in cluster.log("n1"), "the connection is closed")
         self.assertEqual(cluster.metrics("n1")["atomix_client_connections"], 0)
 
     def test_is_turned_on_member_by_member(self):
@@ -140,7 +141,7 @@ class Tls(unittest.TestCase):
         for cluster.mode in ("allow", "require"):
             for name in cluster.names:
                 cluster.restart(name)
-                until(lambda: cluster.get(name, "/readyz")[0] == 200, "it is ready")
+                wait_until(lambda: cluster.get(name, "/readyz")[0] == 200, "it is ready")
             self.assertEqual(cluster.call("lock", "state", "l", by=None).returncode, 0 if cluster.mode == "allow" else 3)
         over.set()
         writer.join()

@@ -6,7 +6,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from cluster import until
+from cluster import wait_until
 from secure_cluster import SecureCluster
 
 DATA = Path(__file__).resolve().parent / "releases/a8c318c/three_members"
@@ -34,17 +34,17 @@ class Upgraded(SecureCluster):
 class Upgrade(unittest.TestCase):
     def setUp(self):
         self.cluster = Upgraded(self.addCleanup)
-        until(lambda: set(self.cluster.pending().values()) == {"ready"}, "all members have the new features")
+        wait_until(lambda: set(self.cluster.pending().values()) == {"ready"}, "all members have the new features")
         self.assertEqual(self.cluster.call("counter", "increment", "c").stdout, "8\n")
         self.assertEqual(self.cluster.formats(), {"format 1"})
 
     def await_later_format(self):
-        until(lambda: self.cluster.formats() == {"later"}, "all members leave format 1")
+        wait_until(lambda: self.cluster.formats() == {"later"}, "all members leave format 1")
 
     def test_finish_turns_all_features_on(self):
         cluster, leader, pending = self.cluster, self.cluster.leader(), self.cluster.pending()
         self.assertLessEqual({"format 2", "snapshots", "type set"}, set(pending))
-        status = until(lambda: (done := cluster.call("status")).returncode == 0 and done, "it is healthy")
+        status = wait_until(lambda: (done := cluster.call("status")).returncode == 0 and done, "it is healthy")
         self.assertIn("use: atomix upgrade finish", status.stderr)
         self.assertIn("use: atomix upgrade finish", cluster.log(leader))
         self.assertEqual(cluster.metrics(leader)["atomix_pending_features"], len(pending))
@@ -57,14 +57,14 @@ class Upgrade(unittest.TestCase):
         again = cluster.call("upgrade", "finish", "--no-header")
         self.assertEqual((again.returncode, again.stdout), (0, ""))
         for name in cluster.names:
-            until(lambda: cluster.metrics(name)["atomix_pending_features"] == 0, "no feature is pending")
+            wait_until(lambda: cluster.metrics(name)["atomix_pending_features"] == 0, "no feature is pending")
             metrics = cluster.metrics(name)
             self.assertEqual((metrics["atomix_machine_exceptions_total"], metrics["atomix_state_differences"]), (0, 0))
 
     def test_in_format_1_all_members_must_run(self):
         away = next(name for name in self.cluster.names if name != self.cluster.leader())
         self.cluster.kill(away)
-        until(lambda: "waiting" in self.cluster.pending().values(), "the leader misses a member")
+        wait_until(lambda: "waiting" in self.cluster.pending().values(), "the leader misses a member")
         refused = self.cluster.call("upgrade", "finish")
         self.assertEqual((refused.returncode, refused.stdout), (1, ""))
         self.assertIn(away, refused.stderr)

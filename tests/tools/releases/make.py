@@ -11,7 +11,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from cluster import Cluster, call, until  # noqa: E402
+from cluster import Cluster, call, wait_until  # noqa: E402
 from raw_client import CLIENT_HELLO, RESPONSES, RawClient, decode, encode  # noqa: E402
 from secure_cluster import SecureCluster  # noqa: E402
 
@@ -26,7 +26,7 @@ def run(cluster: Cluster, command: str) -> None:
 
 def hold(cluster: Cluster, ends: contextlib.ExitStack, command: str, check: str) -> None:
     ends.callback(cluster.process(*command.split()).end)
-    until(lambda: cluster.call(*check.split()).returncode == 0, command)
+    wait_until(lambda: cluster.call(*check.split()).returncode == 0, command)
 
 
 def write_first_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> None:
