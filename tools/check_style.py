@@ -4,10 +4,12 @@
 
 Usage: tools/check_style.py [--verbose] [--root DIR]
 Prints `file:line: rule: what, use X instead`; exits with 1 if anything was found.
-The tables below are the rules. EXCEPTIONS may only get shorter: one that no longer applies is an error.
+The tables below are the rules. If correct code breaks a rule, mend the rule. An entry of EXCEPTIONS is for code that is still to
+be corrected, and is an error once it no longer applies.
 """
 
 import argparse
+import ast
 import fnmatch
 import os
 import re
@@ -22,7 +24,7 @@ Ban = namedtuple("Ban", "rule where allowed pattern instead")
 # --- The tables -------------------------------------------------------------------------------------------
 
 # Who may include whom: folder -> (folders of this project, other libraries). `std` is the C++ library,
-# `posix` the C headers of the system. The longest folder that matches counts.
+# `posix` the C headers of the system. The longest path that matches counts.
 ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
@@ -31,6 +33,7 @@ SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk
              "real/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
+    "raft/base/crc32c.cpp": (("raft/base/",), ("std", "absl/", "isa-l/", "nmmintrin.h")),
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),
     "raft/storage/": (("raft/base/", "raft/core/", "raft/storage/"), ("std", "absl/", "posix", "zstd.h")),
     "net/": (
@@ -82,28 +85,41 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
 # Headers of the public face, and what they reach, must not need CAF.
 PUBLIC_HEADERS = ("actors/client.hpp", "actors/replica.hpp", "resources/*.hpp", "resources/*/*.hpp")
 
-PURE = ("raft/core/", "resources/")
+# Places are the beginnings of paths; `*` stands for any text.
 EVERYWHERE = ("",)
+PURE = ("raft/core/", "resources/")
+# What one actor owns; this also covers the files that a machine includes from its folder.
+# Handles are not here: the threads of the user, of the session and of callbacks share them.
+ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/machine/", "resources/*/machine")
+# Code that has the real world as its job, and hands time and chance to the rest.
+REAL_WORLD = ("actors/runtime/", "net/tcp", "tools/", "sim/real/")
+TEST_TIME = "tests/real_time.hpp"
 BANS = [
-    Ban("random", EVERYWHERE, (),
-        r"std::random_device|(?<![\w:])s?rand\(|std::rand\b|std::uniform_|std::mt19937|std::default_random_engine",
+    Ban("random", EVERYWHERE, (), r"(?<![\w:])s?rand\(|std::rand\b|std::uniform_|std::mt19937|std::default_random_engine",
         "raft/base/prng.hpp, seeded from outside"),
+    Ban("random", EVERYWHERE, ("actors/runtime/runtime.cpp",), r"std::random_device", "the seed of the process, which is logged"),
     Ban("time", PURE, (), r"_clock::now\b|(?<![\w:.>])time\(|clock_gettime|gettimeofday|std::time\b",
         "the time that the input carries"),
-    Ban("threads", PURE, (),
+    Ban("threads", ONE_THREAD, (),
         r"std::(recursive_|shared_|timed_)*mutex|std::j?thread\b|std::atomic|std::condition_variable"
         r"|std::(unique|shared|scoped)_lock|std::lock_guard|\bthread_local\b|absl::Mutex",
         "plain members: state belongs to one actor"),
     Ban("unordered", PURE, (), r"\bunordered_(multi)?(map|set)\b|absl::(flat|node)_hash_(map|set)",
         "std::map, std::set or a sorted vector: order must not depend on a hash"),
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
-    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/"), r"\bsleep_(for|until)\b|(?<![\w:.>])(u|nano)?sleep\(\s*[^)\s]",
+    # `task<> sleep(...)` declares a coroutine, which waits for a timer.
+    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/", TEST_TIME),
+        r"\bsleep_(for|until)\b|absl::SleepFor|(?<![\w.>])(?<!\w::)(?<!task<> )(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
-    Ban("clock", EVERYWHERE, ("actors/runtime/reactor", "actors/runtime/shared_loop", "actors/runtime/watchdog_timer",
-                              "net/tcp", "tools/", "sim/real/"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("poll", ("tests/",), (TEST_TIME,),
+        r"this_thread::yield\b|\bsched_yield\b|\b(while|for) \(.*(\bstopwatch\b|\.elapsed\(\))",
+        f"an event, or wait_until of {TEST_TIME}"),
+    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
+# The functions of the Python tests that may sleep: the one that polls, and the proxy whose job is to delay frames.
+MAY_SLEEP = {"tests/tools/cluster.py": "wait_until", "tests/tools/slow_link.py": "_write"}
 
 # Lines: (warn, fail) by kind of file; functions separately; documents only warn.
 SIZES = {".cpp": (300, 400), ".hpp": (200, 300)}
@@ -118,24 +134,7 @@ README_OF_PARENT = ("actors/*", "resources/*", "tools/*", "sim/*", "tests/*", "e
 
 # (file, rule) -> reason; for the rules `size` and `function-size` the reason starts with the allowed number.
 EXCEPTIONS = {
-    ("actors/program/context.hpp", "sleep"): "a coroutine of that name, which waits for a timer",
-    ("actors/runtime/runtime.cpp", "random"): "the one seed of a process comes from the operating system, and is logged",
-    ("actors/runtime/disk_threads.cpp", "clock"): "slow work leaves the disk to others for as long as it took",
-    ("raft/base/crc32c.cpp", "layers"): "ISA-L computes the checksum; no other file needs to know",
-    ("tests/actors/stopwatch.hpp", "clock"): "tests against the real world must end in real time",
-    ("resources/handle/future.hpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/handle/call_control.hpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/handle/subscription.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/queue/takes.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/handle/loss_notifier.hpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/handle/port_registry.hpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/handle/port_registry.cpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/bus/bus.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/store/store_mirror.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/map/map_copy.hpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/map/map_copy.cpp", "threads"): "shared by the thread of the user and that of the session",
-    ("resources/tasks/worker_slot.hpp", "threads"): "shared by the thread of the user and that of callbacks",
-    ("resources/tasks/worker_slot.cpp", "threads"): "shared by the thread of the user and that of callbacks",
+    ("tests/sim/report/webdriver.py", "sleep"): "polls for chromedriver with a loop of its own",
 }
 
 # --- Reading C++ ------------------------------------------------------------------------------------------
@@ -287,14 +286,69 @@ def check_public(t):
                     todo.append(name)
 
 
+def is_in(path: str, places: tuple[str, ...]) -> bool:
+    return any(fnmatch.fnmatch(path, f"{place}*") for place in places)
+
+
+def parts_of_machines(t: "tree") -> set[str]:
+    """The headers of its own folder that a machine includes, directly or not, and their sources."""
+    parts, todo = set(), fnmatch.filter(t.cpp(), "resources/*/machine*")
+    while todo:
+        path = todo.pop()
+        for _, _, name in includes(t.text(path)):
+            if os.path.dirname(name) == os.path.dirname(path) and name not in parts:
+                found = [f for f in (name, name.removesuffix(".hpp") + ".cpp") if f in t.files]
+                parts.update(found)
+                todo += found
+    return parts
+
+
 def check_bans(t):
+    parts = parts_of_machines(t)
     for path in t.cpp():
-        bans = [b for b in BANS if path.startswith(b.where) and not (b.allowed and path.startswith(b.allowed))]
+        bans = [b for b in BANS if (is_in(path, b.where) or b.where is ONE_THREAD and path in parts) and not is_in(path, b.allowed)]
         for number, line in enumerate(without_texts(t.text(path)).split("\n"), 1):
             for ban in bans:
                 match = re.search(ban.pattern, line)
                 if match:
                     yield Finding(path, number, ban.rule, f"{match.group(0)} is banned here, use {ban.instead} instead")
+
+
+def python_waits(module: ast.Module) -> Iterator[tuple[int, str]]:
+    """The lines that sleep or poll, each with a description."""
+    events = {last_name(name) for node in ast.walk(module) if isinstance(node, ast.Assign) and "Event()" in ast.unparse(node.value)
+              for target in node.targets for name in (target.elts if isinstance(target, ast.Tuple) else [target])}
+    for node in ast.walk(module):
+        if isinstance(node, (ast.Attribute, ast.Name, ast.alias)) and last_name(node) in ("sleep", "sched_yield"):
+            yield node.lineno, last_name(node)
+        elif isinstance(node, ast.Attribute) and node.attr == "wait" and ast.unparse(node.value).endswith("Event()"):
+            yield node.lineno, "a wait for an event that nothing can set"
+        elif isinstance(node, ast.Expr) and (wait := re.match(r"[\w.]*?(\w+)\.wait\([^)]", ast.unparse(node))) and wait[1] in events:
+            yield node.lineno, "a timed wait whose result is ignored"
+        elif isinstance(node, ast.Call) and ast.unparse(node).startswith("select.select([], [], []"):
+            yield node.lineno, "a select on no file"
+        elif isinstance(node, ast.While) and any(map(compares_time, ast.walk(node))):
+            yield node.lineno, "a loop that watches the clock"
+
+
+def last_name(node: ast.AST) -> str:
+    """`c` for `a.b.c`, and for `c as d` in an import."""
+    return node.name if isinstance(node, ast.alias) else ast.unparse(node).rpartition(".")[2]
+
+
+def compares_time(node: ast.AST) -> bool:
+    is_comparison = isinstance(node, ast.Compare) or isinstance(node, ast.Call) and last_name(node.func).startswith("assert")
+    return is_comparison and re.search(r"\btime\.(monotonic|time|perf_counter)\(", ast.unparse(node)) is not None
+
+
+def check_python_waits(t: "tree") -> Iterator[Finding]:
+    for path in (p for p in t.files if p.startswith("tests/") and p.endswith(".py")):
+        module = ast.parse(t.text(path), path)
+        allowed = [range(f.lineno, f.end_lineno + 1) for f in ast.walk(module)
+                   if isinstance(f, ast.FunctionDef) and f.name == MAY_SLEEP.get(path)]
+        for line, what in python_waits(module):
+            if not any(line in lines for lines in allowed):
+                yield Finding(path, line, "sleep", f"{what} is banned here, use an event, or wait_until of tests/tools/cluster.py instead")
 
 
 def check_sizes(t, exceptions):
@@ -372,7 +426,7 @@ def check_document(t, path):
 
 def check_tables(files):
     """Entries of the tables above that match no file any more."""
-    entries = [*PUBLIC_HEADERS, *(f"{folder}*" for folder in LAYERS), *SOFT_SIZES]
+    entries = [*PUBLIC_HEADERS, *(f"{folder}*" for folder in LAYERS), *SOFT_SIZES, *MAY_SLEEP]
     entries += [f"{place}*" for ban in BANS for place in (*ban.where, *ban.allowed)]
     for entry in entries:
         if not any(fnmatch.fnmatch(path, entry) for path in files):
@@ -385,7 +439,7 @@ def check_tables(files):
 def check(root, files, exceptions):
     """All findings; those that only warn have a rule that starts with `warn-`."""
     t = tree(root, files)
-    checks = (check_layers, check_subfolders, check_public, check_bans, check_words, check_docs)
+    checks = (check_layers, check_subfolders, check_public, check_bans, check_python_waits, check_words, check_docs)
     findings = [f for c in checks for f in c(t)]
     findings += check_sizes(t, exceptions)
     used = {(f.path, f.rule) for f in findings}

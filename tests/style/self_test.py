@@ -40,13 +40,25 @@ PLANTED = [
     ("raft/core/a.cpp", "auto r = std::random_device{}();\n", {"random"}),
     ("sim/engine/a.cpp", "std::uniform_int_distribution<int> d;\n", {"random"}),
     ("raft/core/a.cpp", "auto t = std::chrono::steady_clock::now();\n", {"time", "clock"}),
-    ("resources/a.cpp", "std::mutex m;\n", {"threads"}),
-    ("resources/a.cpp", "std::atomic<int> n;\n", {"threads"}),
+    ("actors/runtime/runtime.cpp", "std::mt19937 numbers;\n", {"random"}),
+    ("raft/base/a.cpp", "#include <isa-l/crc.h>\n", {"layers"}),
+    ("raft/core/a.cpp", "std::thread t;\n", {"threads"}),
+    ("resources/lock/machine.cpp", "std::mutex m;\n", {"threads"}),
+    ("resources/store/machine_leases.cpp", "std::atomic<int> n;\n", {"threads"}),
+    ("resources/machine/a.cpp", "thread_local int n;\n", {"threads"}),
+    ("resources/host/a.cpp", "std::mutex m;\n", {"threads"}),
+    ("resources/state/a.cpp", "std::atomic<int> n;\n", {"threads"}),
     ("raft/core/a.cpp", "std::unordered_map<int, int> m;\n", {"unordered"}),
     ("raft/core/a.cpp", "absl::flat_hash_map<int, int> m;\n", {"unordered"}),
     ("resources/map/a.cpp", "double x = 1;\n", {"floating-point"}),
     ("tests/net/a.cpp", "std::this_thread::sleep_for(1s);\n", {"sleep"}),
     ("tests/net/a.cpp", "usleep(100);\n", {"sleep"}),
+    ("tests/net/a.cpp", "::sleep(1);\n", {"sleep"}),
+    ("tests/net/a.cpp", "absl::SleepFor(absl::Seconds(1));\n", {"sleep"}),
+    ("tests/net/a.cpp", "while (!done)\n  std::this_thread::yield();\n", {"poll"}),
+    ("tests/net/a.cpp", "while (!done)\n  sched_yield();\n", {"poll"}),
+    ("tests/net/a.cpp", "while (watch.elapsed() < 1s && !done) {\n}\n", {"poll"}),
+    ("tests/net/a.cpp", "for (const stopwatch watch; !done;)\n  ask();\n", {"poll"}),
     ("actors/a.cpp", "auto t = caf::actor_clock::clock_type::now(); auto u = steady_clock::now();\n", {"clock"}),
     ("actors/a.cpp", "std::cout << 1;\n", {"cout"}),
     ("net/a.cpp", "\n" * 401, {"size"}),
@@ -70,10 +82,35 @@ INNOCENT = [
     ("resources/lock/a.cpp", '#include "resources/lock/lock.pb.h"\n#include <google/protobuf/message_lite.h>\n'),
     ("examples/a.cpp", "#include <atomix/client.hpp>\nint main() { std::cout << 1; }\n"),
     ("actors/a.cpp", "void own::sleep() {}\nvoid f() { sleep(); }\n"),
+    ("actors/a.cpp", "task<> sleep(duration d);\ntask<> context::sleep(duration d) { co_await c.sleep(d); }\n"),
+    ("resources/handle/a.cpp", "std::mutex m;\n"),
+    ("resources/map/map_copy.cpp", "std::atomic<int> n;\n"),
+    ("raft/base/crc32c.cpp", "#include <isa-l/crc.h>\n"),
+    ("tests/real_time.hpp", "#pragma once\nvoid f() { std::this_thread::yield(); std::this_thread::sleep_for(1ms); }\n"),
+    ("tests/net/a.cpp", "EXPECT_LT(watch.elapsed(), 3s);\n"),
     ("net/tcp_clock.cpp", "auto t = std::chrono::steady_clock::now();\n"),
     ("tools/a.cpp", "std::this_thread::sleep_for(1s); std::cout << 1;\n"),
     ("net/a.cpp", "namespace a {\nstruct b {\n" + "  int x;\n" * 90 + "};\n}\n"),
     ("net/a.cpp", "const std::map<int, int> table = {\n" + "  {1, f(2)},\n" * 90 + "};\n"),
+]
+
+PYTHON_THAT_SLEEPS = [
+    "time.sleep(0.1)",
+    "from time import sleep as rest",
+    "threading.Event().wait(0.02)",
+    "self.over, n = threading.Event(), 0\nself.over.wait(0.5)",
+    "select.select([], [], [], 0.1)",
+    "while not done():\n    os.sched_yield()",
+    "while time.monotonic() < deadline:\n    ask()",
+    "while not done():\n    self.assertLess(time.monotonic(), deadline)",
+    "def wait_until():\n    time.sleep(0.1)",
+]
+PYTHON_THAT_WAITS_FOR_EVENTS = [
+    "run('sleep 600; time.sleep(1)')  # time.sleep(1)",
+    "process.wait(10)",
+    "over = threading.Event()\nover.wait()\nself.assertTrue(over.wait(10))",
+    "while more():\n    lines.get(timeout=deadline - time.monotonic())",
+    "self.assertLess(time.monotonic() - began, 2)",
 ]
 
 
@@ -112,6 +149,21 @@ class SelfTest(unittest.TestCase):
             with self.subTest(path=path, text=text[:60]):
                 self.assertEqual(Project({path: SPDX + text}).check(), [])
 
+    def test_what_a_machine_includes_may_not_use_threads(self):
+        files = {"resources/map/machine.cpp": SPDX + '#include "resources/map/index.hpp"\n',
+                 "resources/map/index.hpp": SPDX + "#pragma once\n", "resources/map/index.cpp": SPDX + "std::mutex m;\n"}
+        self.assertEqual([(f.path, f.rule) for f in Project(files).check()], [("resources/map/index.cpp", "threads")])
+
+    def test_python_tests_may_not_sleep_or_poll(self):
+        for texts, rules in ((PYTHON_THAT_SLEEPS, ["sleep"]), (PYTHON_THAT_WAITS_FOR_EVENTS, [])):
+            for text in texts:
+                with self.subTest(text=text):
+                    self.assertEqual([f.rule for f in Project({"tests/tools/a_test.py": text}).check()], rules)
+
+    def test_only_wait_until_may_sleep_in_its_file(self):
+        text = "def wait_until():\n    time.sleep(1)\ndef other():\n    time.sleep(1)\n"
+        self.assertEqual([f.line for f in Project({"tests/tools/cluster.py": text}).check()], [4])
+
     def test_findings_name_the_line_and_the_remedy(self):
         found = Project({"raft/core/a.cpp": SPDX + "\nstd::mutex m;\n"}).check()
         self.assertEqual([(f.path, f.line) for f in found], [("raft/core/a.cpp", 3)])
@@ -143,8 +195,8 @@ class SelfTest(unittest.TestCase):
         self.assertEqual([f.rule for f in project.check()], ["readme"])
 
     def test_exceptions_hold_and_expire(self):
-        guilty, clean = {"resources/a.cpp": SPDX + "std::mutex m;\n"}, {"resources/a.cpp": SPDX}
-        exception = {("resources/a.cpp", "threads"): "because"}
+        guilty, clean = {"raft/core/a.cpp": SPDX + "std::mutex m;\n"}, {"raft/core/a.cpp": SPDX}
+        exception = {("raft/core/a.cpp", "threads"): "because"}
         self.assertEqual(Project(guilty).check(exception), [])
         self.assertEqual([f.rule for f in Project(clean).check(exception)], ["exception"])
         self.assertEqual([f.rule for f in Project({"net/a.cpp": SPDX}).check(exception)], ["exception"])
