@@ -6,103 +6,66 @@ The link is a proxy on loopback that delays all bytes. It has no limit of bandwi
 
 from __future__ import annotations
 
-import contextlib
 import os
-import queue
-import socket
-import subprocess
-import tempfile
-import threading
-import time
-from collections.abc import Callable
+import sys
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests/tools"))
+from cluster import Cluster, free_ports, wait_until  # noqa: E402
+from slow_link import SNAPSHOT_PART, SNAPSHOT_REQUEST, SlowLink  # noqa: E402
 
 HEADER = ["snapshot", "to a client", "to a member"]
 ROUND_TRIP = 0.15  # seconds
 
 
-class Link:
-    def __init__(self) -> None:
-        self.parts: list[float] = []  # when large pieces arrived
+class DistantMembers(Cluster):
+    """n1, and later n2, which reach each other through the link. Calls go to n1 directly."""
 
-    def to(self, port: int) -> str:
-        """The address of a new port that leads to `port`."""
-        listener = socket.create_server(("127.0.0.1", 0))
-        in_background(self.accept, listener, port)
-        return f"127.0.0.1:{listener.getsockname()[1]}"
+    def __init__(self, program: str, link: SlowLink) -> None:
+        self.link = link
+        self.addresses: dict[str, str] = {}  # behind the link
+        super().__init__(members=1, program=program)
 
-    def accept(self, listener: socket.socket, port: int) -> None:
-        while True:
-            near = listener.accept()[0]
-            with contextlib.suppress(ConnectionRefusedError):
-                far = socket.create_connection(("127.0.0.1", port))
-                in_background(self.carry, near, far)
-                in_background(self.carry, far, near)
+    def command(self, name: str) -> list[str]:
+        self.addresses[name] = self.link.to(self.ports[name])
+        first = self.addresses["n1"]
+        return [self.program, "server", "--id", name, "--data", os.path.join(self.directory, name), "--segment-size", "1MiB",
+                "--listen", f"127.0.0.1:{self.ports[name]}", "--address", self.addresses[name],
+                *(("--cluster", f"n1={first}") if name == "n1" else ("--join", first))]
 
-    def carry(self, source: socket.socket, target: socket.socket) -> None:
-        delayed: queue.SimpleQueue[tuple[float, bytes]] = queue.SimpleQueue()
-        in_background(self.deliver, delayed, target)
-        while data := source.recv(1 << 20):
-            delayed.put((time.monotonic() + ROUND_TRIP / 2, data))
+    def join(self, name: str) -> None:
+        """Returns when the new member has the snapshot."""
 
-    def deliver(self, delayed: queue.SimpleQueue[tuple[float, bytes]], target: socket.socket) -> None:
-        target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        while True:
-            due, data = delayed.get()
-            time.sleep(max(0.0, due - time.monotonic()))
-            target.sendall(data)
-            if len(data) > 10_000:
-                self.parts.append(time.monotonic())
+        def has_snapshot() -> bool:
+            self.check_runs(name)
+            return "received snapshot" in self.log(name)
 
-    def rate(self, megabytes: int) -> str:
-        """From the request for the first part to the last byte, since the last call."""
-        parts, self.parts = self.parts, []
-        seconds = parts[-1] - parts[0] + ROUND_TRIP
-        return f"{seconds:.1f} s, {megabytes / seconds:.0f} MB/s"
+        [self.ports[name]] = free_ports(1)
+        self.start(name)
+        wait_until(has_snapshot, f"{name} receives the snapshot", 120)
 
 
-def in_background(work: Callable[..., None], *arguments: object) -> None:
-    def until_closed() -> None:
-        with contextlib.suppress(OSError):
-            work(*arguments)
-    threading.Thread(target=until_closed, daemon=True).start()
+def rate(link: SlowLink, megabytes: int) -> str:
+    """From the request for the first part to the last byte, since the last call."""
+    parts, link.arrivals = link.arrivals, []
+    seconds = parts[-1] - parts[0] + ROUND_TRIP
+    return f"{seconds:.1f} s, {megabytes / seconds:.0f} MB/s"
 
 
-def row(program: str, folder: Path, megabytes: int, servers: contextlib.ExitStack) -> list[str]:
-    link = Link()
-
-    def serve(name: str, awaited: str, *flags: str) -> tuple[str, str]:
-        """Its address, and that behind the link. Returns when it has logged `awaited`."""
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        near, far = f"127.0.0.1:{port}", link.to(port)
-        command = [program, "server", "--id", name, "--data", str(folder / name), "--listen", near, "--address", far]
-        server = servers.enter_context(subprocess.Popen(
-            [*command, *(flags or ("--cluster", f"{name}={far}")), "--segment-size", "1MiB"], stderr=subprocess.PIPE, text=True))
-        servers.callback(server.kill)
-        if not any(awaited in line for line in server.stderr or ()):
-            raise RuntimeError(f"{name} has ended before it logged '{awaited}'")
-        return near, far
-
-    def call(*arguments: str) -> None:
-        subprocess.run([program, *arguments, "--connect", near], stdout=subprocess.DEVNULL, check=True)
-
-    near, far = serve("n1", "leader")
-    (folder / "megabyte").write_bytes(os.urandom(1_000_000))
-    for key in range(megabytes):
-        call("map", "put", "m", str(key), "--file", str(folder / "megabyte"))
-    for _ in range(2):  # then the log is cut, and a new member needs the snapshot
-        call("value", "set", "v", "later")
-        call("snapshot", "save", str(folder / "backup"))
-    call("snapshot", "save", str(folder / "backup"), "--from", far)
-    to_client = link.rate(megabytes)
-    serve("n2", "received snapshot", "--join", far)
-    return [f"{megabytes} MB", to_client, link.rate(megabytes)]
+def row(program: str, megabytes: int) -> list[str]:
+    with SlowLink(ROUND_TRIP, SNAPSHOT_REQUEST, SNAPSHOT_PART) as link, DistantMembers(program, link) as cluster:
+        megabyte, backup = Path(cluster.directory, "megabyte"), Path(cluster.directory, "backup")
+        megabyte.write_bytes(os.urandom(1_000_000))
+        for key in range(megabytes):
+            cluster.output("map", "put", "m", key, "--file", megabyte)
+        for _ in range(2):  # then the log is cut, and a new member needs the snapshot
+            cluster.output("value", "set", "v", "later")
+            cluster.output("snapshot", "save", backup)
+        cluster.output("snapshot", "save", backup, "--from", cluster.addresses["n1"])
+        to_client = rate(link, megabytes)
+        cluster.join("n2")
+        return [f"{megabytes} MB", to_client, rate(link, megabytes)]
 
 
 def rows(program: str) -> list[list[str]]:
-    found = []
-    for megabytes in (8, 32, 128):
-        with tempfile.TemporaryDirectory(prefix="atomix-transfer-") as folder, contextlib.ExitStack() as servers:
-            found.append(row(program, Path(folder), megabytes, servers))
-    return found
+    return [row(program, megabytes) for megabytes in (8, 32, 128)]

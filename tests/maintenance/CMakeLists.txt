@@ -1,0 +1,26 @@
+# Smoke tests of the scripts in tools/. Further arguments choose a class of the test file.
+function(atomix_smoke_test name file)
+  add_test(NAME maintenance.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py" ${ARGN})
+  set_tests_properties(maintenance.${name} PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+endfunction()
+
+# Only for `tools/test --full`: these compile the project again, or keep two cores busy.
+function(atomix_slow_smoke_test name file)
+  add_test(NAME maintenance.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py" ${ARGN} CONFIGURATIONS Full)
+  set_tests_properties(maintenance.${name} PROPERTIES LABELS "e2e;scripts" TIMEOUT 7200 PROCESSORS 2
+                                                      ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+endfunction()
+
+atomix_smoke_test(bench_tables bench_tables Rows)
+atomix_smoke_test(build_for_campaigns build_for_campaigns TinyProject)
+atomix_smoke_test(check_upgrade check_upgrade)
+atomix_smoke_test(compare_peers compare_peers)
+atomix_smoke_test(fuzz fuzz TinyProject)
+atomix_smoke_test(launcher launcher)
+atomix_smoke_test(screenshots screenshots)
+
+atomix_slow_smoke_test(full.bench_tables bench_tables RowsUnderFullLoad)
+atomix_slow_smoke_test(full.build_for_campaigns build_for_campaigns ThisProject)
+atomix_slow_smoke_test(full.count_costs count_costs)
+atomix_slow_smoke_test(full.fuzz fuzz ThisProject)
+atomix_slow_smoke_test(full.sim_coverage sim_coverage)
