@@ -15,8 +15,9 @@ elseif(ATOMIX_PROFILE STREQUAL "use")
   # What was not seen to run is compiled as ever, not for size.
   add_compile_options(-fprofile-use -fprofile-partial-training -fno-plt -Wno-missing-profile)
 elseif(ATOMIX_PROFILE STREQUAL "lines")
-  # Counters for the product's own functions only, wherever their templates are instantiated.
-  add_compile_options(--coverage -fprofile-update=single "-fprofile-filter-files=/raft/\;/actors/\;/resources/"
+  # Counters for the product's own functions only, wherever their templates are instantiated. Tests have threads.
+  add_compile_options(--coverage -fprofile-update=atomic
+                      "-fprofile-filter-files=/raft/\;/net/\;/resources/\;/actors/\;/tools/etcd/"
                       "-fprofile-exclude-files=/sim/resources/\;\\.pb\\.")
   add_link_options(--coverage)
 endif()

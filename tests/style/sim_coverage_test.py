@@ -1,66 +1,78 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What tools/sim_coverage makes of the reports of gcov."""
+"""tools/sim_coverage on a tiny project, with the real compiler options, g++ and gcov."""
 
-import runpy
+import sys
 import unittest
 from pathlib import Path
 
-TOOL = runpy.run_path(str(Path(__file__).resolve().parents[2] / "tools/sim_coverage"))
-Coverage, Rule = TOOL["Coverage"], TOOL["Rule"]
-# The text of each file: `listen` begins in line 19.
-TEXT = "void step() {\n" + "  call();\n" * 16 + "}\nvoid listen() {\n  call();\n"
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "maintenance"))
+from scratch_project import cmake_project, output_of, run_script  # noqa: E402
+
+TARGETS = """include_directories(.)
+add_library(product raft/core.cpp net/tcp.cpp tools/etcd/kv.cpp empty.cpp)
+link_libraries(product)
+add_executable(atomix-sim sim/main.cpp)
+add_executable(testing_test tests/etcd.cpp)
+add_executable(unit tests/unit.cpp)
+set_target_properties(atomix-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY tools)
+set_target_properties(testing_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY tests/sim/testing)
+enable_testing()
+add_test(NAME unit COMMAND unit)
+"""
+SOURCES = {
+    "raft/core.cpp": """volatile int term;
+void step(char seed) {
+  if (seed == '2') {
+    term = 2;
+    // A line without code does not end a range.
+    term = 3;
+  }
+  if (seed == 't')
+    term = 4;
+}
+""",
+    "resources/map.hpp": """inline int get(int key) {
+  if (key == 0)
+    return 7;
+  return key;
+}
+""",
+    "net/tcp.cpp": "int dial() { return 1; }\n",  # no program contains it
+    "tools/etcd/kv.cpp": '#include "resources/map.hpp"\nint range() { return get(0); }\n',
+    "empty.cpp": "",
+    "actors/forgotten.cpp": "int in_no_target() { return 1; }\n",
+    # Its arguments are: sim --seeds A..B
+    "sim/main.cpp": '#include "resources/map.hpp"\nvoid step(char);\nint main(int n, char** a) { step(a[3][0]); return get(n) - n; }\n',
+    "tests/etcd.cpp": 'extern "C" int puts(const char*);\nint range();\nint main() { range(); puts("[       OK ]"); }\n',
+    "tests/unit.cpp": "void step(char);\nint main() { step('t'); }\n",
+}
 
 
-def source(path, counts):
-    return {"file": path, "lines": [{"line_number": number, "count": count} for number, count in counts.items()]}
-
-
-def sample():
-    coverage = Coverage(Path("/project"))
-    for files in (
-        [source("/project/raft/core/core.cpp", {10: 4, 11: 0, 14: 0, 15: 4, 20: 0}),
-         source("../../resources/map/map.hpp", {5: 0, 6: 0}),
-         source("/project/sim/resources/map.cpp", {1: 0}),
-         source("/usr/include/vector", {1: 0})],
-        [source("/project/resources/map/map.hpp", {5: 1, 6: 0})],
-    ):
-        coverage.add({"current_working_directory": "/project/build/coverage", "files": files})
-    return coverage
+def rows(text):
+    return [" ".join(row.split()) for row in text.splitlines()]
 
 
 class SimCoverage(unittest.TestCase):
-    def test_a_line_has_run_if_it_ran_in_any_object_file(self):
-        self.assertEqual(sample().missed(), {"raft/core/core.cpp": [(11, 14), (20, 20)], "resources/map/map.hpp": [(6, 6)]})
+    def test_random_runs_then_all_tests_then_more_seeds(self):
+        root = cmake_project(self, "sim_coverage", TARGETS, SOURCES)
+        self.assertEqual(rows(output_of("sim_coverage", "--seeds=1..1", root=root)), [
+            "Not reached by random runs:", "net/tcp.cpp: 1", "raft/core.cpp: 4-6 9", "",
+            "Sources without counters:", "actors/forgotten.cpp", "",
+            "FOLDER LINES RANDOM RUNS", "net 1 0 0.0 %", "raft 6 3 50.0 %", "resources 3 3 100.0 %", "tools/etcd 1 1 100.0 %",
+            "all 11 7 63.6 %"])
 
-    def test_the_listing_has_ranges_by_file_and_totals_by_folder(self):
-        rows = [" ".join(row.split()) for row in sample().listing().splitlines()]
-        self.assertEqual(rows, ["raft/core/core.cpp: 11-14 20", "resources/map/map.hpp: 6", "", "FOLDER LINES NEVER RAN RAN",
-                                "raft/core 5 3 40.0 %", "resources/map 2 1 50.0 %", "all 7 4 42.9 %"])
+        both = rows(output_of("sim_coverage", "--seeds=1..1", "--tests", root=root))
+        self.assertEqual(both[4:7], ["Not reached by all tests:", "net/tcp.cpp: 1", "raft/core.cpp: 4-6"])
+        self.assertEqual(both[-1], "all 11 7 63.6 % 4 36.4 %")
 
-    def test_code_of_the_real_world_is_left_out(self):
-        coverage = sample()
-        self.assertEqual(coverage.leave_out([Rule("raft/*", "listen", "sockets"), Rule("*/map.hpp", "", "threads")], lambda file: TEXT), [])
-        self.assertEqual(coverage.missed(), {"raft/core/core.cpp": [(11, 14)]})
-        self.assertEqual(coverage.totals()["all"], (5, 2))
+        more = rows(output_of("sim_coverage", "--seeds=2..2", "--add", root=root))
+        self.assertIn("raft/core.cpp: 9", more, "what the tests reached is not added")
+        self.assertEqual(more[-1], "all 11 9 81.8 %")
 
-    def test_lines_with_only_closing_braces_are_left_out(self):
-        coverage = sample()
-        coverage.leave_out([], lambda file: "call();\n" * 19 + "  });\n")
-        self.assertEqual(coverage.missed()["raft/core/core.cpp"], [(11, 14)])
-
-    def test_rules_that_match_nothing_are_returned(self):
-        rules = [Rule("raft/gone.cpp", "", "files"), Rule("raft/*", "accept", "sockets")]
-        self.assertEqual(sample().leave_out(rules, lambda file: TEXT), rules)
-
-    def test_a_rule_selects_a_line_and_the_deeper_ones_after_it(self):
-        text = ["void f() {", "  if (a) {", "    b();", "", "    c();", "  } else {", "    d();", "  }", "}"]
-        self.assertEqual(Rule("*", r"if \(a", "").select(text), {2, 3, 4, 5})
-
-    def test_real_code_beside_a_planted_bug_is_not_left_out(self):
-        rule = next(rule for rule in TOOL["LEFT_OUT"] if "planted" in rule.start)
-        for condition, is_planted in {"planted(bug::a)": True, "b && planted(bug::a)": True, "!planted(bug::a)": False,
-                                      "b || planted(bug::a)": False, "!(b && planted(bug::a))": False}.items():
-            self.assertEqual(bool(rule.select([f"  if ({condition})", "    call();"])), is_planted, condition)
+        (root / "tests/etcd.cpp").write_text("int main() {}\n", encoding="utf-8")
+        done = run_script("sim_coverage", "--seeds=1..1", root=root)
+        self.assertEqual(done.returncode, 1, "an experiment that runs no test is an error")
+        self.assertIn("did not pass", done.stderr)
 
 
 if __name__ == "__main__":
