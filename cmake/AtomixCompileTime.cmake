@@ -25,7 +25,7 @@ if(PROJECT_IS_TOP_LEVEL AND ATOMIX_UNITY AND NOT ATOMIX_SANITIZER)
 endif()
 # g++ collects its garbage from 128 MB on, and spends a tenth of its time on that. It may use a third of what each
 # job has (Ninja runs up to two more jobs than there are cores), and at most 2 GB, before it begins.
-if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND ATOMIX_UNITY)
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
   cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
   math(EXPR kilobytes "${megabytes} / (${cores} + 2) / 3 / 128 * 128 * 1024")

@@ -39,13 +39,7 @@ else()
   target_compile_options(atomix_options INTERFACE -Wnull-dereference)
 endif()
 
-find_program(ATOMIX_CCACHE ccache)
-if(ATOMIX_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # Sloppiness: or ccache does not cache what uses a precompiled header. Depend mode: a miss does not run the
-  # preprocessor a second time. Huge pages: compilers use much memory in random order.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 CCACHE_INODECACHE=1
-                                  GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${ATOMIX_CCACHE}")
-endif()
+include(AtomixLauncher)
 find_program(ATOMIX_MOLD mold)
 if(ATOMIX_MOLD)
   add_link_options(-fuse-ld=mold)

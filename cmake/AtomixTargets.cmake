@@ -1,5 +1,8 @@
 # Static libraries and tests. Generated Protobuf code has libraries of its own: it does not follow our warnings.
 
+# All that protoc generates: tools/lint needs the headers before anything else is built.
+add_custom_target(atomix_generated_code)
+
 function(atomix_protos name)
   # Generates FOLDER/NAME.pb.h below one include root, as `#include "FOLDER/NAME.pb.h"`.
   set(root "${PROJECT_BINARY_DIR}/generated")
@@ -22,6 +25,7 @@ function(atomix_protos name)
   target_include_directories(${name} SYSTEM PUBLIC $<BUILD_INTERFACE:${root}>)
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
   atomix_use_precompiled(${name} library)
+  add_dependencies(atomix_generated_code ${name})
   set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES ${name})
 endfunction()
 
@@ -102,6 +106,9 @@ function(atomix_test name)
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gtest_main atomix_options rapidcheck)
   target_compile_definitions(${name} PRIVATE ATOMIX_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   atomix_compile_as(${name} ${ATOMIX_TEST_PROFILE})
+  if(sim IN_LIST arg_LABELS)
+    atomix_fast_allocator(${name})  # these tests compute
+  endif()
   include(GoogleTest)
   gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_MODE PRE_TEST
                        PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}")

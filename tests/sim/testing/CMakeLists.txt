@@ -8,6 +8,7 @@ add_library(example_bank_protos STATIC ${bank_code})
 target_include_directories(example_bank_protos SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(example_bank_protos PUBLIC protobuf::libprotobuf)
 atomix_compile_as(example_bank_protos test)
+add_dependencies(atomix_generated_code example_bank_protos)
 
 atomix_test(
   testing_test

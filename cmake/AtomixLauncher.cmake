@@ -1,0 +1,29 @@
+# CMAKE_CXX_COMPILER_LAUNCHER, unless it is set: the compiler runs behind ccache, and with faster memory.
+if(CMAKE_CXX_COMPILER_LAUNCHER)
+  return()
+endif()
+
+# Compilers use much memory in random order. Huge pages and jemalloc save up to a tenth of their time, and change no output.
+# Each of these settings is only a wish to the kernel.
+block(PROPAGATE CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
+  find_library(ATOMIX_JEMALLOC jemalloc)
+  set(huge_pages "${PROJECT_BINARY_DIR}/huge_pages.so")
+  # LD_PRELOAD cannot name a path with a space or a colon.
+  if(ATOMIX_JEMALLOC MATCHES "\\.so$" AND NOT CMAKE_CROSSCOMPILING AND CMAKE_SIZEOF_VOID_P EQUAL 8 AND NOT huge_pages MATCHES "[ :]")
+    if(NOT EXISTS "${huge_pages}")
+      execute_process(COMMAND "${CMAKE_CXX_COMPILER}" -x c -O2 -shared -fPIC "${CMAKE_CURRENT_LIST_DIR}/huge_pages.c" -o "${huge_pages}"
+                      OUTPUT_QUIET ERROR_QUIET)
+    endif()
+    if(EXISTS "${huge_pages}")
+      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "LD_PRELOAD=${huge_pages}:${ATOMIX_JEMALLOC}" MALLOC_CONF=thp:always)
+    endif()
+  endif()
+endblock()
+
+find_program(ATOMIX_CCACHE ccache)
+if(ATOMIX_CCACHE)
+  # Sloppiness: or ccache does not cache what uses a precompiled header. Depend mode: a miss does not run the
+  # preprocessor a second time.
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 CCACHE_INODECACHE=1 "${ATOMIX_CCACHE}")
+endif()
