@@ -133,9 +133,7 @@ WORD_BANNED = "FIX" + "ME"
 README_OF_PARENT = ("actors/*", "resources/*", "tools/*", "sim/*", "tests/*", "examples/*")
 
 # (file, rule) -> reason; for the rules `size` and `function-size` the reason starts with the allowed number.
-EXCEPTIONS = {
-    ("tests/sim/report/webdriver.py", "sleep"): "polls for chromedriver with a loop of its own",
-}
+EXCEPTIONS: dict[tuple[str, str], str] = {}
 
 # --- Reading C++ ------------------------------------------------------------------------------------------
 

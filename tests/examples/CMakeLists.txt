@@ -8,8 +8,6 @@ foreach(way installed subproject headers mistakes)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
   set_tests_properties(
     examples.${way}
-    PROPERTIES LABELS e2e TIMEOUT 1200
+    PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
                ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 endforeach()
-set_tests_properties(examples.installed PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
-set_tests_properties(examples.headers PROPERTIES TIMEOUT 3600)  # tools/test runs it at the lowest priority

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from cluster import Process, call, free_ports, until
+from cluster import Process, call, free_ports, wait_until
 
 
 class Embedded(unittest.TestCase):
@@ -50,12 +50,12 @@ class Embedded(unittest.TestCase):
     def test_three_voters_die_in_turn_and_nothing_is_lost(self):
         self.start_nine()
         for role in ("leader", "follower", "leader"):
-            victim = next(m["name"] for m in until(self.balanced_members, "balance") if m["role"] == role)
+            victim = next(m["name"] for m in wait_until(self.balanced_members, "balance") if m["role"] == role)
             self.send_orders()
             self.await_orders(20)
             self.running.pop(victim).end()
             self.await_orders(180)
-        until(self.balanced_members, "balance")
+        wait_until(self.balanced_members, "balance")
         self.assertGreater(len(self.acknowledged), 9000)
         self.assertEqual(self.acknowledged - {row["value"] for row in self.rows("set", "values", "orders")}, set())
 

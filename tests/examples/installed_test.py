@@ -5,7 +5,6 @@ Named by the environment: ATOMIX_BUILD (the project's build directory), ATOMIX_S
 ATOMIX_WORK (a folder of our own, kept between runs so that a second run is short).
 """
 
-import concurrent.futures
 import contextlib
 import os
 import random
@@ -15,32 +14,22 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from pathlib import Path
 
 from commands import run
 
 BUILD, SOURCE, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "SOURCE", "CXX", "WORK"))
 PREFIX = os.path.join(WORK, "prefix")
-EXAMPLES = os.path.join(WORK, "examples")
-DOCUMENTED = os.path.join(WORK, "documented")
-USER_PROJECT = os.path.join(WORK, "user_project")
-SCHEDULER = os.path.join(WORK, "scheduler")
-TUTORIAL = os.path.join(WORK, "tutorial")
+BUILT = os.path.join(WORK, "built")
+EXAMPLES, DOCUMENTED, USER_PROJECT, SCHEDULER, TUTORIAL = (
+    os.path.join(BUILT, name) for name in ("examples", "documented", "user_project", "scheduler", "tutorial"))
 ROUNDS = 3
 
 os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
-from cluster import Cluster, Process, call, free_ports, until  # noqa: E402
+from cluster import Cluster, Process, call, free_ports, wait_until  # noqa: E402
 import embedded_cases  # noqa: E402
 import semaphore_cases  # noqa: E402
-
-
-def build_with_package(sources, build, *targets):
-    # One project keeps the default linker, for which the order of libraries matters.
-    linker = ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold"] if build in (EXAMPLES, SCHEDULER, f"{TUTORIAL}/build", semaphore_cases.BUILT) and shutil.which("mold") else []
-    run("cmake", "-S", sources, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}",
-        f"-DCMAKE_PREFIX_PATH={PREFIX}", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
-        f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}", *linker)
-    run("cmake", "--build", build, "--target", *targets)
 
 
 def setUpModule():
@@ -48,27 +37,10 @@ def setUpModule():
     run("cmake", "--install", BUILD, "--prefix", PREFIX)
     write_documented_project()
     write_tutorial_project()
-    # All of examples/ but bank_test: that is built as the document says.
-    builds = [(os.path.join(SOURCE, "examples"), EXAMPLES, "leader_election", "distributed_value", "distributed_lock",
-               "distributed_map", "distributed_group", "task_producer", "task_consumer", "bank", "embedded_replica"),
-              (os.path.join(SOURCE, "examples", "semaphore"), semaphore_cases.BUILT, "all"),
-              (os.path.join(SOURCE, "examples", "scheduler"), SCHEDULER, "all"),
-              (TUTORIAL, f"{TUTORIAL}/build", "all"),
-              (DOCUMENTED, os.path.join(DOCUMENTED, "build"), "all"),
-              (os.path.join(SOURCE, "tests", "examples", "user_project"), USER_PROJECT, "app")]
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lambda build: build_with_package(*build), builds))
-
-
-def write_documented_project():
-    """The CMakeLists.txt of docs/learn/testing_resources.md, beside the files of examples/ that it names."""
-    with open(os.path.join(SOURCE, "docs", "learn", "testing_resources.md"), encoding="utf-8") as file:
-        (shown,) = re.findall(r"^```cmake\n(.*?)^```$", file.read(), re.S | re.M)
-    os.makedirs(DOCUMENTED, exist_ok=True)
-    for name in ("bank.hpp", "bank.proto", "bank_test.cpp"):
-        shutil.copy2(os.path.join(SOURCE, "examples", name), DOCUMENTED)
-    with open(os.path.join(DOCUMENTED, "CMakeLists.txt"), "w", encoding="utf-8") as file:
-        file.write(shown)
+    run("cmake", "-S", os.path.join(SOURCE, "tests", "examples", "all_examples"), "-B", BUILT, "-G", "Ninja",
+        f"-DCMAKE_CXX_COMPILER={CXX}", f"-DCMAKE_PREFIX_PATH={PREFIX}", f"-DFROM_DOCUMENTS={WORK}", "-DCMAKE_BUILD_TYPE=Release",
+        "-DCMAKE_CXX_FLAGS_RELEASE=-O0", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
+    run("cmake", "--build", BUILT, "--parallel", str(os.cpu_count()))
 
 
 def only_block(document, language):
@@ -77,15 +49,29 @@ def only_block(document, language):
     return shown
 
 
+def write_project(name, texts):
+    """Leaves unchanged files alone, so that they are not compiled again."""
+    Path(WORK, name).mkdir(exist_ok=True)
+    for file, text in texts.items():
+        path = Path(WORK, name, file)
+        if not path.exists() or path.read_text(encoding="utf-8") != text:
+            path.write_text(text, encoding="utf-8")
+
+
+def write_documented_project():
+    """The CMakeLists.txt of docs/learn/testing_resources.md, beside the files of examples/ that it names."""
+    # examples/ has a target bank_test too.
+    renamed = only_block("docs/learn/testing_resources.md", "cmake").replace("bank_test ", "documented ").replace("bank_test)", "documented)")
+    sources = {name: Path(SOURCE, "examples", name).read_text(encoding="utf-8") for name in ("bank.hpp", "bank.proto", "bank_test.cpp")}
+    write_project("documented", {"CMakeLists.txt": f"{renamed}set_target_properties(documented PROPERTIES OUTPUT_NAME bank_test)\n", **sources})
+
+
 def write_tutorial_project():
     """The files of the tutorial, with the README's program as a second target."""
     page = "docs/learn/tutorial.md"
     second = "add_executable(readme readme.cpp)\ntarget_link_libraries(readme PRIVATE atomix::client)\n"
-    os.makedirs(TUTORIAL, exist_ok=True)
-    for name, text in (("CMakeLists.txt", only_block(page, "cmake") + second), ("main.cpp", only_block(page, "cpp")),
-                       ("readme.cpp", only_block("README.md", "cpp"))):
-        with open(os.path.join(TUTORIAL, name), "w", encoding="utf-8") as file:
-            file.write(text)
+    write_project("tutorial", {"CMakeLists.txt": only_block(page, "cmake") + second, "main.cpp": only_block(page, "cpp"),
+                               "readme.cpp": only_block("README.md", "cpp")})
 
 
 class Candidates(contextlib.AbstractContextManager):
@@ -115,7 +101,7 @@ class Candidates(contextlib.AbstractContextManager):
                         return member
             return None
 
-        return until(heard, "Elected leader!")
+        return wait_until(heard, "Elected leader!")
 
     def __exit__(self, *_):
         for process in self.running.values():
@@ -161,7 +147,7 @@ class Examples(unittest.TestCase):
             for one in (first, second):
                 self.addCleanup(one.end)
                 one.line_with("Client started!")
-            until(lambda: not first.lines.empty() or not second.lines.empty(), "Lock acquired!")
+            wait_until(lambda: not first.lines.empty() or not second.lines.empty(), "Lock acquired!")
             holder, waiter = (first, second) if not first.lines.empty() else (second, first)
             token = int(holder.line_with("Lock acquired!").split()[-1])
             self.assertTrue(waiter.lines.empty(), "one at a time")
@@ -216,11 +202,11 @@ class Examples(unittest.TestCase):
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             said = subprocess.run(
                 [sys.executable, "-B", os.path.join(SOURCE, "tests", "docs", "run_readme.py"), document,
-                 os.path.join(DOCUMENTED, "build", "bank_test")], cwd=folder, capture_output=True, text=True, check=False)
+                 os.path.join(DOCUMENTED, "bank_test")], cwd=folder, capture_output=True, text=True, check=False)
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
 
     def test_a_failure_prints_the_command_that_repeats_it(self):
-        command = [os.path.join(DOCUMENTED, "build", "bank_test"), "--gtest_also_run_disabled_tests", "--gtest_filter=*impatient*"]
+        command = [os.path.join(DOCUMENTED, "bank_test"), "--gtest_also_run_disabled_tests", "--gtest_filter=*impatient*"]
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             first = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
             printed = re.search(r".*ATOMIX_REPLAY=.*", first.stdout)[0]
@@ -236,8 +222,7 @@ class Examples(unittest.TestCase):
         self.assertGreater(len(shown), 3)
         for piece in shown:
             self.assertIn(piece, compiled)
-        with open(os.path.join(DOCUMENTED, "CMakeLists.txt"), encoding="utf-8") as file:
-            lines = file.read()
+        lines = only_block("docs/learn/testing_resources.md", "cmake")
         with open(os.path.join(SOURCE, "examples", "CMakeLists.txt"), encoding="utf-8") as file:
             self.assertIn(lines[lines.index("add_executable"):], file.read())
 
@@ -265,9 +250,9 @@ class Tutorial(unittest.TestCase):
             return int(process.line_with("ticket ").split()[1])
 
         cluster = self.enterContext(Cluster())
-        first = self.enterContext(Process(f"{TUTORIAL}/build/tickets", cluster.servers))
+        first = self.enterContext(Process(f"{TUTORIAL}/tickets", cluster.servers))
         self.assertEqual(ticket(first), 1)
-        second = self.enterContext(Process(f"{TUTORIAL}/build/tickets", cluster.servers))
+        second = self.enterContext(Process(f"{TUTORIAL}/tickets", cluster.servers))
         second.line_with("waiting for the desk")
         cluster.kill(cluster.leader())
         last = int(cluster.call("counter", "get", "tickets", "--timeout", "20s").stdout) + 3
@@ -282,7 +267,7 @@ class Tutorial(unittest.TestCase):
 
     def test_the_program_of_the_readme(self):
         with Cluster(1) as cluster:
-            self.assertRegex(run(f"{TUTORIAL}/build/readme", cluster.servers), r"^deploying with fencing token \d+\n$")
+            self.assertRegex(run(f"{TUTORIAL}/readme", cluster.servers), r"^deploying with fencing token \d+\n$")
 
 
 class Semaphore(semaphore_cases.Semaphore):

@@ -8,11 +8,11 @@ import threading
 import unittest
 from pathlib import Path
 
-from cluster import PATIENCE, Cluster, Process, call, free_ports, until
+from cluster import PATIENCE, Cluster, Process, call, free_ports, wait_until
 from commands import run
 
 SOURCES = Path(os.environ["ATOMIX_SOURCE"], "examples/semaphore")
-BUILT = os.path.join(os.environ["ATOMIX_WORK"], "semaphore")
+BUILT = os.path.join(os.environ["ATOMIX_WORK"], "built", "semaphore")
 PAGE = Path(os.environ["ATOMIX_SOURCE"], "docs/use/resources/your_own_type.md")
 SEMAPHORE = os.path.join(BUILT, "semaphore_app")
 
@@ -79,18 +79,18 @@ class Replicas(Cluster):
             self.kill(name)
             self.releases[name] = release
             self.start(name)
-            until(lambda: self.call("status", "--timeout", "1s").returncode == 0, f"{name} is back")
+            wait_until(lambda: self.call("status", "--timeout", "1s").returncode == 0, f"{name} is back")
 
     def fetch_snapshot_as(self, release, name):
         """The member is away until the others have dropped the log that it needs. Then it leads."""
         self.kill(name)
         for _ in range(3):
             before = self.newest_snapshot()
-            until(lambda: self.fill_log() and self.newest_snapshot() > before, "a snapshot")
+            wait_until(lambda: self.fill_log() and self.newest_snapshot() > before, "a snapshot")
         fetched = self.log(name).count("received snapshot")
         self.run_release(release, name)
-        until(lambda: self.log(name).count("received snapshot") > fetched, f"{name} fetches a snapshot")
-        until(lambda: self.call("leader", "transfer", name).returncode == 0, f"{name} leads")
+        wait_until(lambda: self.log(name).count("received snapshot") > fetched, f"{name} fetches a snapshot")
+        wait_until(lambda: self.call("leader", "transfer", name).returncode == 0, f"{name} leads")
 
     def fill_log(self):
         return self.call("value", "set", "filler", "--stdin", input="x" * 400_000).returncode == 0
@@ -100,7 +100,7 @@ class Replicas(Cluster):
 
     def await_upgrade_status(self, *lines):
         wanted = "".join(line + "\n" for line in lines)
-        until(lambda: self.call("upgrade", "status", "--no-header").stdout.replace("\t-", "\t") == wanted, wanted)
+        wait_until(lambda: self.call("upgrade", "status", "--no-header").stdout.replace("\t-", "\t") == wanted, wanted)
 
 
 class Semaphore(unittest.TestCase):
@@ -122,10 +122,10 @@ class Semaphore(unittest.TestCase):
         refusal = "the cluster cannot use 'version 1 of semaphore' yet: n1 must first run a program that has it"
         self.assertIn(refusal, ann.ask("resize 5"))
         self.assertIn(refusal, replicas.call("upgrade", "finish").stderr)
-        until(lambda: replicas.call("leader", "transfer", "n1").returncode == 0, "the old member leads")
+        wait_until(lambda: replicas.call("leader", "transfer", "n1").returncode == 0, "the old member leads")
         self.assertIn("INVALID_ARGUMENT", ann.ask("resize 5"))
         replicas.run_release(2, "n1")
-        until(lambda: "use: atomix upgrade finish" in replicas.call("status").stderr, "finishing is due")
+        wait_until(lambda: "use: atomix upgrade finish" in replicas.call("status").stderr, "finishing is due")
         replicas.fetch_snapshot_as(0, "n3")  # of a new member
         self.assertEqual(ann.usage("held"), (1, 0))
         replicas.run_release(0, "n2", "n1")
@@ -199,7 +199,7 @@ class Semaphore(unittest.TestCase):
         self.assertEqual(load.errors, [])
         self.assertGreater(load.done, 10)
         for name in replicas.names:
-            until(lambda: replicas.call("leader", "transfer", name).returncode == 0, f"{name} leads")
+            wait_until(lambda: replicas.call("leader", "transfer", name).returncode == 0, f"{name} leads")
             self.assertEqual(ann.usage("load")[0], load.done)
             self.assertNotIn("differs", replicas.log(name))
         self.assertEqual(replicas.call("snapshot", "save", folder / "new.snapshot").returncode, 0)
@@ -209,7 +209,7 @@ class Semaphore(unittest.TestCase):
     def test_recovery_finds_a_type_that_is_only_in_the_snapshot(self):
         replicas = self.enterContext(Replicas())
         self.assertTrue(self.client(replicas.servers).ask("acquire job").isdigit())
-        until(lambda: replicas.fill_log() and replicas.newest_snapshot(), "a snapshot")
+        wait_until(lambda: replicas.fill_log() and replicas.newest_snapshot(), "a snapshot")
         for name in replicas.names:
             replicas.kill(name)
         said = call("recover", "--data", Path(replicas.directory, "n1")).stderr

@@ -99,9 +99,6 @@ def wait_until(condition: Callable[[], Answer | None], what: str, patience: floa
         time.sleep(min(max(4 * (now - began), 0.02), 0.1))
 
 
-until = wait_until  # the name that tests/examples imports
-
-
 class Process:
     """A started program whose output is read line by line."""
 

@@ -5,10 +5,13 @@ import base64
 import http.client
 import json
 import shutil
-import socket
 import subprocess
+import sys
 import tempfile
-import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
+from cluster import free_ports, wait_until  # noqa: E402
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
 KEYS = {"enter": "\ue007", "escape": "\ue00c", "left": "\ue012", "right": "\ue014", "control": "\ue009"}
@@ -27,37 +30,27 @@ def find(program, package):
     return path
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 class Browser:
     """One driver, one window. Everything ends with `close`."""
 
     def __init__(self, width=1280, height=900, dark=False):
         chromium, driver = find("chromium", "chromium"), find("chromedriver", "chromium-driver")
         self.profile = tempfile.mkdtemp(prefix="atomix-browser-")
-        self.port, self.session = free_port(), None
+        self.port, self.session = free_ports(1)[0], None
         self.driver = subprocess.Popen([driver, f"--port={self.port}"], stdout=subprocess.DEVNULL,
                                        stderr=subprocess.DEVNULL, stdin=subprocess.DEVNULL)
         try:
-            self._await_driver()
+            wait_until(self._is_ready, "chromedriver is ready")
             self._open(chromium, width, height, dark)
         except BaseException:
             self.close()
             raise
 
-    def _await_driver(self):
-        for _ in range(100):
-            try:
-                if self.call("GET", "/status")["ready"]:
-                    return
-            except OSError:
-                pass
-            time.sleep(0.1)
-        raise TimeoutError("chromedriver did not get ready within 10 s")
+    def _is_ready(self):
+        try:
+            return self.call("GET", "/status")["ready"]
+        except OSError:
+            return False
 
     def _open(self, chromium, width, height, dark):
         # A pipe, because a port is looked up as `localhost`, a name that not every machine knows.

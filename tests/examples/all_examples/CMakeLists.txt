@@ -1,0 +1,25 @@
+# Every project that uses the installed package, in one build. Each one finds the package itself, as it does alone.
+# FROM_DOCUMENTS is the folder with the projects that installed_test.py copies from the manual.
+cmake_minimum_required(VERSION 3.25)
+project(all_examples LANGUAGES CXX)
+set(examples "${PROJECT_SOURCE_DIR}/../../../examples")
+
+find_program(CCACHE ccache)
+if(CCACHE)
+  # Depend mode: a miss does not run the preprocessor a second time.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${CCACHE}")
+endif()
+
+# These keep the default linker, for which the order of libraries matters.
+add_subdirectory("${FROM_DOCUMENTS}/documented" documented)
+add_subdirectory(../user_project user_project)
+
+find_program(MOLD mold)
+if(MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
+add_subdirectory("${FROM_DOCUMENTS}/tutorial" tutorial)
+add_subdirectory("${examples}" examples)
+add_subdirectory("${examples}/scheduler" scheduler)
+add_subdirectory("${examples}/semaphore" semaphore)
+set_target_properties(bank_test PROPERTIES EXCLUDE_FROM_ALL ON)  # `documented` has the same sources
