@@ -135,6 +135,8 @@ class Revocation(unittest.TestCase):
         self.ok("value", "set", "v", "x", by="stranger")
         self.cluster.mode = None
         self.cluster.restart("n1")
+        # While it replays its log, a member applies the rules that it has reached.
+        wait_until(lambda: self.cluster.get("n1", "/readyz")[0] == 200, "n1 is ready")
         self.assertEqual(self.ok("value", "get", "v", by=None), "x\n")
 
     def test_a_restore_keeps_or_drops_the_rules(self):
