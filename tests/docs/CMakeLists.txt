@@ -4,7 +4,7 @@ foreach(page README docs/learn/tutorial docs/operate/operations docs/operate/bac
   string(TOLOWER "${name}" name)
   add_test(NAME docs.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/run_readme.py" "${PROJECT_SOURCE_DIR}/${page}.md"
                                      "$<TARGET_FILE:atomix>")
-  set_tests_properties(docs.${name} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON)
+  set_tests_properties(docs.${name} PROPERTIES LABELS e2e TIMEOUT 120 RESOURCE_LOCK ports_of_the_manual)
 endforeach()
 
 # The page of each resource type that has one: docs/use/resources/set.md is the test resources.set.

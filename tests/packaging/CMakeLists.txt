@@ -1,7 +1,6 @@
 # The server under a service manager.
 add_test(NAME packaging.notify COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py")
-set_tests_properties(packaging.notify PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON
-                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+set_tests_properties(packaging.notify PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 
 # The Debian packages: unpacked, and, with `ctest -C Debian` only, installed in a clean system.
 if(NOT ATOMIX_SANITIZER)
@@ -10,7 +9,7 @@ if(NOT ATOMIX_SANITIZER)
            CONFIGURATIONS Debian)
   set_tests_properties(
     packaging.unpacked packaging.installed
-    PROPERTIES LABELS "e2e;slow" TIMEOUT 900 RUN_SERIAL ON SKIP_REGULAR_EXPRESSION "skipped 'needs"
+    PROPERTIES LABELS "compiles;e2e;slow" TIMEOUT 900 RESOURCE_LOCK packages SKIP_REGULAR_EXPRESSION "skipped 'needs"
                ENVIRONMENT "ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work")
 endif()
 
@@ -20,4 +19,4 @@ add_test(NAME packaging.kubernetes_pods COMMAND "${ATOMIX_SYSTEM_PYTHON}" -B "${
 add_test(NAME packaging.kubernetes_api COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_api_test.py"
          CONFIGURATIONS Kubernetes)
 set_tests_properties(packaging.kubernetes_pods packaging.kubernetes_api
-                     PROPERTIES LABELS e2e TIMEOUT 300 RUN_SERIAL ON ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+                     PROPERTIES LABELS e2e TIMEOUT 300 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")

@@ -2,20 +2,18 @@
 foreach(theme backups verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
               tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store costs)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
-  set_tests_properties(
-    tools.${theme} PROPERTIES LABELS e2e TIMEOUT 120 RUN_SERIAL ON
-                              ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()
-set_tests_properties(tools.mistakes PROPERTIES TIMEOUT 240)
+# These assert on elapsed time, or count per operation.
+set_tests_properties(tools.lock_run tools.costs PROPERTIES RUN_SERIAL ON)
 
 # etcd's API, with Debian's Python: it has the client library.
 foreach(theme etcd etcd_answers etcd_patroni)
   add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
-  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 RUN_SERIAL ON
-                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()
 
-# Real servers under faults, about a minute.
+# Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")
 set_tests_properties(
   tools.torture PROPERTIES LABELS "e2e;slow" TIMEOUT 240 RUN_SERIAL ON
@@ -27,7 +25,7 @@ set_tests_properties(tools.sim_report PROPERTIES LABELS "e2e;sim" TIMEOUT 240
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>")
 
 add_test(NAME tools.demo COMMAND tools/demo --binary "$<TARGET_FILE:atomix>" WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RUN_SERIAL ON)
+set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RESOURCE_LOCK ports_of_the_manual)
 
 atomix_test(
   tools_test
