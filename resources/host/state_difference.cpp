@@ -18,7 +18,7 @@ std::string quoted_text(std::string_view text) {
 
 std::string shortened_text(const std::string& text) {
   constexpr std::size_t bytes_max = 80;
-  return text.size() <= bytes_max ? text : text.substr(0, bytes_max) + "...";
+  return text.size() <= bytes_max ? text : absl::StrCat(text.substr(0, bytes_max), "...");
 }
 
 class values_as_text final : public state_walk {
