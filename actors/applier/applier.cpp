@@ -165,10 +165,17 @@ void start_run(applier_self self) {
   if (!s.log.has_backlog()) return s.running_since.reset();
   if (pauses_runs(self)) return;
   s.phase.begin_run();
-  std::optional<log_time> own_clock;
-  if (planted(bug::expiry_by_own_clock)) own_clock = log_time{now_ms(self)};
-  s.log.plan_run(own_clock);
+  s.log.plan_run();
   dispatch(self);
+}
+
+void on_committed(applier_self self, std::vector<raft::entry> entries) {
+  if (planted(bug::expiry_by_own_clock)) {
+    for (raft::entry& entry : entries)
+      entry.time = log_time{now_ms(self)};
+  }
+  self->state.log.add(std::move(entries));
+  start_run(self);
 }
 
 void resume(applier_self self, const resume_session& r) {
@@ -276,10 +283,7 @@ applier_actor::behavior_type applier(
   self->state.resource_actors_max = parts.slice_bytes / 32;
   self->state.begins_with = parts.begins_with;
   return {
-      [=](committed_entries& in) {
-        self->state.log.add(std::move(in.entries));
-        start_run(self);
-      },
+      [=](committed_entries& in) { on_committed(self, std::move(in.entries)); },
       [=](resource_results& in) { on_results(self, in); },
       [=](query_orders& orders) { add_queries(self, std::move(orders)); },
       [=](replica_refs& actors) {

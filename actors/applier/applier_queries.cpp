@@ -8,7 +8,6 @@
 #include "actors/rules/key_rules.hpp"
 #include "actors/rules/session_token.hpp"
 
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -22,7 +21,7 @@ namespace {
 constexpr std::size_t usual_answers_max = 256;
 
 bool is_slice_used_up(caf::actor_clock::duration_type spent) {
-  return spent >= work_slice && !planted(bug::queries_not_sliced);
+  return spent >= work_slice;
 }
 
 // A client soon gives up a member that is silent, so only the leader lets a query wait.

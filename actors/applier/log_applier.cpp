@@ -23,9 +23,7 @@ namespace {
 /// The replies or events of all resources, each with the number of its resource.
 template <class Item>
 std::vector<std::pair<resource_number, Item*>> in_log_order(
-    std::vector<resource_results>& results,
-    std::vector<Item> resources::batch_results::*items,
-    node_id self) {
+    std::vector<resource_results>& results, std::vector<Item> resources::batch_results::*items) {
   std::vector<std::pair<resource_number, Item*>> all;
   if (!results.empty()) all.reserve((results.front().results.*items).size());
   for (resource_results& one : results) {
@@ -33,10 +31,7 @@ std::vector<std::pair<resource_number, Item*>> in_log_order(
       all.emplace_back(one.resource, &item);
   }
   if (results.size() < 2) return all;
-  const auto key = [self](const auto& one) {
-    // Planted: the order of a hash table, which differs between replicas.
-    if (planted(bug::unordered_apply))
-      return std::pair{index_t{}, (one.first * self.value()) >> 7U};
+  const auto key = [](const auto& one) {
     return std::pair{one.second->index, one.first};
   };
   // Stable: the events of one entry on one resource keep their order.
@@ -65,7 +60,7 @@ void log_applier::add(std::vector<raft::entry> committed) {
   std::move(committed.begin(), committed.end(), std::back_inserter(backlog_));
 }
 
-void log_applier::plan_run(std::optional<log_time> own_clock) {
+void log_applier::plan_run() {
   ATOMIX_CHECK(has_backlog() && applied_ == reached_.id.index, "one run follows the other");
   // A long replay is cut into runs, so that each reuses the memory of the last.
   constexpr std::size_t run_max = 16'384;
@@ -77,8 +72,8 @@ void log_applier::plan_run(std::optional<log_time> own_clock) {
     const raft::entry& entry = backlog_.front();
     if (needs_next_run(entry)) break;
     // Sessions go by log time, so they end at the same entry on every replica.
-    const clock_mark at{entry.id.index, own_clock.value_or(entry.time)};
-    clock_.push_back({entry.id.index, entry.time});
+    const clock_mark at{entry.id.index, entry.time};
+    clock_.push_back(at);
     reached_.id = entry.id;
     reached_.time = entry.time;
     bytes_applied_ += raft::log_view::cost(entry);
@@ -299,7 +294,7 @@ void log_applier::complete_replies(const replica_role& role) {
     }
     return;
   }
-  auto all = in_log_order(results_, &resources::batch_results::replies, role.self);
+  auto all = in_log_order(results_, &resources::batch_results::replies);
   output_.replies.reserve(output_.replies.size() + all.size());
   for (auto& [number, r] : all) {
     output_.replies.push_back({r->session, cached(*r)});
@@ -308,7 +303,13 @@ void log_applier::complete_replies(const replica_role& role) {
 }
 
 void log_applier::publish_events(const replica_role& role) {
-  for (auto& [number, one] : in_log_order(results_, &resources::batch_results::events, role.self)) {
+  auto all = in_log_order(results_, &resources::batch_results::events);
+  if (planted(bug::unordered_apply)) {
+    // The order of a hash table, which differs between replicas.
+    std::ranges::stable_sort(
+        all, {}, [&](auto one) { return one.first * role.self.value() >> 7U; });
+  }
+  for (auto& [number, one] : all) {
     resources::task_event& e = *one;
     std::string name = name_of(number);
     // Machines publish shared bytes, unless a user has written their host.

@@ -62,9 +62,9 @@ class log_applier {
   void drop_backlog() { backlog_.clear(); }
   [[nodiscard]] bool has_backlog() const { return !backlog_.empty(); }
 
-  /// Plans as much of the backlog as takes a slice of time. Only a planted bug passes `own_clock`.
+  /// Plans as much of the backlog as takes a slice of time.
   /// Requires: there is a backlog, and no run.
-  void plan_run(std::optional<log_time> own_clock = {});
+  void plan_run();
   [[nodiscard]] bool run_may_be_slow() const { return budget_.may_be_slow(); }
   void dispatch(const resource_table::batch_sink& send);
   void add_results(resource_results results);

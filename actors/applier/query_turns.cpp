@@ -2,15 +2,13 @@
 #include "actors/applier/query_turns.hpp"
 
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 #include <utility>
 
 namespace atomix::actors {
 
 void query_turns::add(query_order&& query) {
-  const bool shares_line = planted(bug::queries_in_order_of_arrival);
-  auto& line = lines_[shares_line ? net::connection_id{} : query.connection];
+  auto& line = lines_[query.connection];
   line.push_back(std::move(query));
   ++size_;
 }

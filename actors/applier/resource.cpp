@@ -7,8 +7,6 @@
 
 #include "resources/machine/thrown_text.hpp"
 
-#include "raft/base/planted.hpp"
-
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -51,7 +49,6 @@ void count_commands(resource_state& s, const std::vector<resources::task>& tasks
 
 void finish(resource_self self, batch_done done) {
   auto& s = self->state;
-  if (planted(bug::exception_stops_applier) && !done.results.failures.empty()) return;
   resource_results out{s.parts.number, std::move(done.results)};
   // Any one kind may have taken all the time.
   for (const auto& [kind, count] : s.commands)

@@ -4,7 +4,6 @@
 #include "resources/handle/invoker.hpp"
 
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 namespace atomix::actors {
@@ -24,10 +23,8 @@ bool waits_for_log(const log_applier& state, index_t read_index, const query_ord
 bool waits_for_events(
     const resources::session_table& sessions, query_order& q, applied_output& reminder) {
   if (!q.type.empty() || q.operation != until_events_are_handled) return false;
-  if (planted(bug::events_not_awaited)) return false;
   if (!q.awaited) {
-    const index_t own_after = planted(bug::strangers_awaited) ? index_t{} : q.own_after;
-    q.awaited = sessions.unacknowledged(q.session, own_after);
+    q.awaited = sessions.unacknowledged(q.session, q.own_after);
     q.awaited->erase(q.session);
     for (const auto& [session, event] : *q.awaited)
       reminder.awaited.push_back(session);

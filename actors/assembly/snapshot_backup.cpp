@@ -89,7 +89,7 @@ absl::Status write_first_snapshot(
     raft::file_system& files,
     raft::snapshot_reader& from,
     const restored_member& as,
-    const resources::directory* without_rules_of = nullptr) {
+    const resources::directory* without_rules_of) {
   const std::string draft = absl::StrCat(as.directory, "/restored.snapshot.new");
   const auto to = raft::snapshot_writer::create(files, draft, beginning_of(from.start(), as), true);
   if (auto s = to.ok() ? copy_parts(from, **to, without_rules_of) : to.status(); !s.ok()) {
@@ -107,7 +107,7 @@ absl::Status restore_identity_first(
     return absl::AlreadyExistsError(absl::StrCat(as.directory, " is not empty"));
   raft::opened_log nothing;
   if (auto s = raft::log::open(files, log_options_of(as), nothing).status(); !s.ok()) return s;
-  return write_first_snapshot(files, from, as);
+  return write_first_snapshot(files, from, as, nullptr);
 }
 
 }  // namespace

@@ -55,11 +55,6 @@ bool read_queue::complete(net::connection_id connection, std::uint64_t id) {
 
 std::optional<std::uint64_t> read_queue::start_read(std::uint64_t now_ms) {
   if (!std::exchange(renews_, false) && next_.empty()) return std::nullopt;
-  if (planted(bug::query_joins_earlier_read) && !reads_.empty()) {
-    std::ranges::move(
-        std::exchange(next_, {}), std::back_inserter(reads_.rbegin()->second.queries));
-    return std::nullopt;
-  }
   constexpr std::size_t expected_max = 256;
   const std::size_t expected = std::min(2 * next_.size(), expected_max);
   reads_[++last_read_] = {now_ms, std::exchange(next_, {})};

@@ -6,8 +6,6 @@
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"
 
-#include "raft/base/planted.hpp"
-
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
@@ -25,7 +23,7 @@ std::vector<node_id> comparing_peers(const node_state& s) {
 std::string frame_of_hashes(const state_hashes& hashes) {
   wire::StateHashes message;
   message.set_index(hashes.index.value());
-  message.set_is_independent(hashes.is_independent || planted(bug::copied_state_votes));
+  message.set_is_independent(hashes.is_independent);
   for (const auto& [resource, hash] : hashes.all) {
     message.add_resources(resource);
     message.add_hashes(hash);

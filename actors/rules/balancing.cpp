@@ -3,7 +3,6 @@
 
 #include "actors/rules/member_lists.hpp"
 
-#include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <algorithm>
@@ -27,7 +26,6 @@ class fitness_ranking {
     return static_cast<std::size_t>(
         std::distance(all_.lower_bound({state, node_id{}}), all_.end()));
   }
-  [[nodiscard]] bool has_gone_one() const { return at_least(fitness::silent) != size(); }
   // These two require that there is one.
   [[nodiscard]] node_id worst() const { return all_.begin()->second; }
   [[nodiscard]] node_id best() const { return all_.rbegin()->second; }
@@ -62,9 +60,8 @@ std::optional<raft::configuration> rebalance(
       - std::min<std::uint64_t>(goal.quorum_hint, voters.at_least(fitness::silent));
   // While a voter is missing, a passive member that is silent must not keep a reserve waiting.
   const std::size_t backups = passive.at_least(vacancies == 0 ? fitness::silent : fitness::running);
-  const bool drops_voter = planted(bug::voter_demoted_without_spare) && voters.has_gone_one();
 
-  if (voters.size() > goal.quorum_hint || drops_voter) {
+  if (voters.size() > goal.quorum_hint) {
     take_vote(
         c,
         voters.worst(),

@@ -4,7 +4,6 @@
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/membership.hpp"
 
-#include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -42,8 +41,7 @@ bool membership::is_removed_reserve(const raft::core& core, const peer_hello& g)
   if (removed_reserves_.contains(g.id)) return true;
   const index_t known = g.is_new->reserve_at;
   return !known.is_none() && known < core.view().commit
-         && members_called(core.members(), g.name).empty()
-         && !planted(bug::removed_reserve_returns);
+         && members_called(core.members(), g.name).empty();
 }
 
 absl::Status membership::use_kinds(raft::configuration& c) const {
@@ -68,8 +66,7 @@ std::string membership::why_kinds_prevent_founding() const {
 
 member_kind membership::kind_of_newcomer(
     const peer_hello& g, const raft::configuration& c, const std::set<node_id>& replaced) const {
-  if (!replaced.empty())
-    return planted(bug::emptied_spare_votes) ? member_kind::active : c.kind_of(*replaced.begin());
+  if (!replaced.empty()) return c.kind_of(*replaced.begin());
   const bool is_balanced = own_.balance.is_on() && c.features.contains(feature_kinds);
   return is_balanced ? member_kind::reserve : g.is_new->kind;
 }
@@ -83,7 +80,7 @@ std::set<node_id> membership::unfit_to_vote(const raft::configuration& c) const 
     if (g.is_in_memory) in_memory.insert(id);
     has_disks = has_disks || !g.is_in_memory;
   }
-  return has_disks && !planted(bug::member_in_memory_votes) ? in_memory : std::set<node_id>{};
+  return has_disks ? in_memory : std::set<node_id>{};
 }
 
 std::map<node_id, fitness> membership::fitness_of_all(const raft::core& core) const {

@@ -4,7 +4,6 @@
 #include "actors/session/complete_call.hpp"
 
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 
 #include <iterator>
@@ -53,8 +52,7 @@ bool delivery_order::deliver_next(pending_calls& calls, const session_mailbox& l
 bool delivery_order::deliver_answer() {
   if (answers_.empty()) return false;
   const index_t seen = answers_.front().index;
-  const index_t shown = planted(bug::answer_overtakes_event) ? seen : seen.next();
-  if (!events_.empty() && events_.begin()->second.index < shown) {
+  if (!events_.empty() && events_.begin()->second.index <= seen) {
     sometimes(probe::answer_waits_for_event);
     return false;
   }
@@ -86,7 +84,7 @@ void delivery_order::complete_held_answers() {
 }
 
 bool delivery_order::has_events(std::uint64_t last) const {
-  if (last <= delivered_ + (planted(bug::lost_last_event_unnoticed) ? 1U : 0U)) return true;
+  if (last <= delivered_) return true;
   const auto held = std::distance(events_.begin(), events_.upper_bound(last));
   return static_cast<std::uint64_t>(held) == last - delivered_;
 }

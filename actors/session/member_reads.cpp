@@ -6,8 +6,6 @@
 
 #include "net/batch_reader.hpp"
 
-#include "raft/base/planted.hpp"
-
 #include <absl/strings/str_cat.h>
 
 namespace atomix::actors {
@@ -37,8 +35,7 @@ index_t member_reads::least_index_for(const session_call& call) const {
 // Events come from the leader. A listener must learn of a change before a query shows it, and no
 // answer may take back what an event has shown.
 bool member_reads::accept(const session_call& call, const direct_answer& answer) {
-  const bool is_in_step = !live_ || answer.last_event == live_->last_event()
-                          || planted(bug::member_read_overtakes_event);
+  const bool is_in_step = !live_ || answer.last_event == live_->last_event();
   if (!is_in_step && call.level != consistency::local) return false;
   if (!answer.result.ok()) return true;
   seen_ = std::max(seen_, answer.result->index);

@@ -3,7 +3,6 @@
 
 #include "actors/base/on_disk.hpp"
 
-#include "raft/base/planted.hpp"
 #include "raft/storage/reserve.hpp"
 
 #include <algorithm>
@@ -20,8 +19,7 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
   s.is_disk_full = disk.free_bytes.value_or(data_room::unlimited) < s.parts.margin_bytes / 2;
   space_watch::situation now;
   now.facts = {
-      planted(bug::full_disks_take_data) ? data_room::unlimited
-                                         : disk.free_bytes.value_or(data_room::unlimited),
+      disk.free_bytes.value_or(data_room::unlimited),
       s.parts.margin_bytes,
       s.quota_bytes,
       s.parts.newest_bytes,

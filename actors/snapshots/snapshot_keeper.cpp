@@ -203,7 +203,7 @@ void on_written(snapshots_self self, const snapshot_written& done) {
 // The newest snapshot may be that of the faulty member. It must reach neither the next start of
 // this member nor another one.
 void distrust_copy(snapshot_keeper_state& s) {
-  if (s.states_differ && s.newest_own < s.parts.newest.index && !planted(bug::copied_snapshot_kept))
+  if (s.states_differ && s.newest_own < s.parts.newest.index)
     s.sender->replace(s.parts.newest.index);
 }
 

@@ -228,7 +228,6 @@ void snapshot_sender::on_damage_report(const part_wanted& what) {
 }
 
 void snapshot_sender::check_file(index_t snapshot, const std::string& reporter) {
-  if (planted(bug::damaged_snapshot_resent)) return;
   if (snapshot != newest_.index || is_checking_ || is_newest_damaged()) return;
   is_checking_ = true;
   port_.run(disk_lane::snapshots, [in = directory_, snapshot, reporter] {

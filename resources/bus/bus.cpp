@@ -131,8 +131,7 @@ struct delivery : std::enable_shared_from_this<delivery> {
           && (absl::IsUnavailable(answer.status()) || absl::IsNotFound(answer.status()))
           && certainty_of(answer.status()) == certainty::not_done;
       const bool is_repeated =
-          (planted(bug::bus_message_sent_twice) && absl::IsAborted(answer.status()))
-          || (planted(bug::bus_error_repeats_message) && absl::IsNotFound(answer.status()));
+          planted(bug::bus_error_repeats_message) && absl::IsNotFound(answer.status());
       if (is_untouched || is_repeated) return self->go_on(answer.status());
       self->answered.set(answer);
     });
@@ -252,7 +251,7 @@ std::optional<std::uint64_t> bus::changes_not_seen() const {
       bus_proto::Listen{},
       bus_proto::Unlisten{},
       [note](std::uint64_t, std::string_view) { note(); });
-  if (!planted(bug::sender_keeps_old_routes)) news.on_missed(note);
+  news.on_missed(note);
   news.on_denied([note](const absl::Status&) { note(); });
   const std::lock_guard lock{exchange_->mutex};
   std::swap(exchange_->news, news);

@@ -7,8 +7,6 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 
-#include "raft/base/planted.hpp"
-
 #include <algorithm>
 #include <utility>
 
@@ -130,7 +128,7 @@ future<bool> group::update(std::string data) const {
   op.set_data(data);
   return command<group_machine>(op, [here = presence_, data = std::move(data)](const auto& reply) {
     absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
-    if (answer.ok() && *answer && !planted(bug::rejoin_with_old_data)) here->updated(data);
+    if (answer.ok() && *answer) here->updated(data);
     return answer;
   });
 }

@@ -2,7 +2,6 @@
 #include "resources/group/machine.hpp"
 
 #include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/base/utf8.hpp"
 
 #include <absl/status/status.h>
@@ -81,7 +80,7 @@ void machine::apply(commit_context& c, const proto::Join& op) {
 bool machine::may_replace(const commit_context& c, const proto::Join& op, const member& known) {
   const index_t before{op.joined_before()};
   if (known.session.is_none() || known.joined == before) return true;
-  if (c.version() < 1 || planted(bug::own_session_blocks_join)) return false;
+  if (c.version() < 1) return false;
   // The client did not get the answer to its last join. A late join of an older session loses.
   return !before.is_none() && known.joined_before == before && known.session < c.session();
 }

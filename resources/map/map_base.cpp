@@ -178,8 +178,8 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
 
 std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() const {
   using resources::map_copy;
-  std::shared_ptr<invoker> by = std::make_shared<resources::without_callback_queue>(session());
-  if (planted(bug::cache_waits_for_callbacks)) by = session();
+  const std::shared_ptr<invoker> by =
+      std::make_shared<resources::without_callback_queue>(session());
   const auto read = [by, owner = session(), of = resource_name{name(), type()}](
                         const bytes& after, std::size_t count) {
     map_proto::Scan op;

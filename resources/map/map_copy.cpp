@@ -49,7 +49,7 @@ void map_copy::begin() {
   std::shared_ptr<const void> old;
   {
     const std::lock_guard lock{mutex_};
-    if (!planted(bug::refilled_cache_keeps_keys)) old = entries_.take_all();
+    old = entries_.take_all();
     changed_.clear();
     last_.reset();
     ended_ = absl::OkStatus();
@@ -103,7 +103,7 @@ void map_copy::report(const absl::Status& how) {
 
 void map_copy::change(const std::string& key, const std::optional<std::string>& value) {
   const std::lock_guard lock{mutex_};
-  if (!is_filled_ && (value || !planted(bug::late_page_undoes_removal))) changed_.insert(key);
+  if (!is_filled_) changed_.insert(key);
   entries_.set(key, value);
 }
 

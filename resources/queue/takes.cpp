@@ -98,7 +98,7 @@ future<takes::element> takes::ask(const std::shared_ptr<invoker>& by, std::strin
     one->give_up(call::wish::cancelled);
   };
   const auto abandon = [one] {
-    if (!planted(bug::dropped_take_goes_on)) one->give_up(call::wish::abandoned);
+    one->give_up(call::wish::abandoned);
   };
   return one->result().get_future().controlled_by(std::make_shared<call_control>(cancel, abandon));
 }

@@ -36,7 +36,7 @@ bool machine::assign_retries(commit_context& c) {
   std::uint64_t fewest = std::numeric_limits<std::uint64_t>::max();
   for (auto i = workers_.begin(); i != workers_.end() && fewest != 0; ++i)
     fewest = std::min(fewest, failures_of(i->first.first));
-  const bool may_wait = longest_pause_ms() != 0 && !planted(bug::broken_worker_gets_retries);
+  const bool may_wait = longest_pause_ms() != 0;
   const std::size_t before = retries_.size();
   for (auto worker = idle_.begin(); worker != idle_.end() && !retries_.empty();) {
     if (may_wait && failures_of(worker->first) > fewest) {
@@ -108,8 +108,7 @@ void machine::apply(commit_context& c, const proto::Finish& op) {
 void machine::fail_try(commit_context& c, index_t number, session_id by, std::string_view reason) {
   if (c.version() == 0) return fail(c, number, reason, 0);
   ++failures_[by];
-  const bool pauses = !planted(bug::task_retried_at_once);
-  fail(c, number, reason, pauses ? pause_ms_after(tasks_.at(number).tries) : 0);
+  fail(c, number, reason, pause_ms_after(tasks_.at(number).tries));
 }
 
 // The worker gets time to end the try, so that the next one does not overlap with it.

@@ -52,7 +52,7 @@ void worker_slot::withdraw_if_busy() {
   const std::lock_guard lock{mutex_};
   if (current_ == nullptr) return;
   ended = std::move(registration_);
-  is_withdrawn_ = !planted(bug::busy_worker_stays_away);
+  is_withdrawn_ = true;
 }
 
 future<void> worker_slot::finish() {
@@ -183,9 +183,7 @@ void worker_slot::report(const shared_attempt& now, const absl::Status& how) {
   end.set_listener(now->task.listener());
   end.set_failed(!how.ok());
   // The session would refuse a command with a huge text, and the task would stay with this worker.
-  const bool cuts = !planted(bug::huge_reason_sent);
-  end.set_reason(
-      std::string(how.message().substr(0, cuts ? machine::reason_bytes_max : std::string::npos)));
+  end.set_reason(std::string(how.message().substr(0, machine::reason_bytes_max)));
   command_with_retry(
       by_,
       tasks_,
