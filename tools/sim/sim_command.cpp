@@ -237,6 +237,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       "Store the progress of a campaign in this file, and continue from it");
   command->add_flag(
       "--shrink", flags->shrink, "Shrink a failing run and write it to a scenario file");
+  command->add_option("--shrink-tries", flags->shrink_tries, "Runs that --shrink may try")
+      ->capture_default_str();
   command->add_option(
       "--report",
       flags->report,

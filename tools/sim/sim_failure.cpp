@@ -43,6 +43,7 @@ sim::shrunk make_small(
   quietly.record = false;
   const stopwatch watch;
   sim::shrink_limits limits;
+  limits.tries_max = flags.shrink_tries;
   const stop_signals signals;
   std::cout.flush();
   bool is_cut_short = false;

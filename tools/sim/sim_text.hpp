@@ -28,6 +28,7 @@ struct sim_flags {
   std::string progress_file;
   std::string report;
   std::size_t reports_max = 3;
+  std::size_t shrink_tries = 4'000;
   std::string bug;
   bool list_bugs = false;
   bool probes = false;
