@@ -16,7 +16,10 @@
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
-inline constexpr std::uint64_t scripted_drills = 13;
+
+/// The drill that follows a run. The numbers are in scenario files; lower ones name no drill.
+inline constexpr std::uint64_t drill_of_kinds = 12;
+inline constexpr std::uint64_t drill_of_reads = 13;
 
 /// When the operator finishes an upgrade. The numbers are in scenario files.
 inline constexpr std::uint64_t finish_soon = 0;
@@ -69,7 +72,7 @@ struct cluster_options {
   std::uint64_t access_rules = 0;    ///< not 0: TLS, and see `rule_administrator`
   std::uint64_t storage_steps = 0;   ///< of the storage drill. 0: there is none
   std::uint64_t core_rounds = 0;     ///< of the core drill. 0: there is none
-  std::uint64_t scripted_drill = 0;  ///< see `run_scripted_drill`. 0: there is none
+  std::uint64_t scripted_drill = 0;  ///< `drill_of_kinds`, `drill_of_reads`, or 0 for none
   std::uint64_t starts_until_cut = 0;  ///< one start in so many loses power. 0: none
   sim_duration grain = 1;              ///< time passes in steps of so much
   sim_duration step = 0;               ///< what a step of an actor takes, about

@@ -108,11 +108,12 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
   if (chance.chance(1, 4)) drawn.core_rounds = 500;
-  if (chance.chance(1, 4)) drawn.scripted_drill = chance.between(1, scripted_drills - 2);
+  // The second draw chooses nothing, but the later draws of each seed depend on it.
+  const bool omits_drill = chance.chance(1, 4);
+  if (omits_drill) static_cast<void>(chance.between(1, drill_of_kinds - 1));
   if (chance.chance(1, 8) && drawn.grain <= fine_grain) drawn.machine_thread = 1;
-  // The last two drills draw their faults, and so get more runs.
-  if (drawn.scripted_drill == 0 && chance.chance(1, 8))
-    drawn.scripted_drill = scripted_drills - chance.below(2);
+  if (!omits_drill && chance.chance(1, 8))
+    drawn.scripted_drill = chance.below(2) == 0 ? drill_of_reads : drill_of_kinds;
   if (chance.chance(1, 4)) drawn.member_readers = chance.below(512) | 1U;
 }
 

@@ -12,6 +12,7 @@
 #include <cmath>
 #include <optional>
 #include <stdexcept>
+#include <tuple>
 #include <vector>
 
 namespace atomix::sim {
@@ -63,7 +64,7 @@ constexpr number_field number_fields[] = {
     {"tiny_limits", 0, 1, may_be_absent},
     {"storage_steps", 0, 10'000, may_be_absent},
     {"core_rounds", 0, 100'000, may_be_absent},
-    {"scripted_drill", 0, scripted_drills, may_be_absent},
+    {"scripted_drill", 0, drill_of_reads, may_be_absent},
     {"older_types", 0, 1, may_be_absent},
     {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
     {"rollbacks", 0, (1U << machines_max) - 1, may_be_absent},
@@ -134,7 +135,9 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
   return place;
 }
 
-// Of two fields of one name the library would take the last and say nothing.
+// Refuses deep nesting, and two fields of one name: the library would take the last and say
+// nothing. It discards each object, because a parser with a callback searches the whole list after
+// each one.
 class form {
  public:
   bool operator()(int depth, json::parse_event_t event, const json& parsed) {
@@ -142,7 +145,7 @@ class form {
     if (depth > depth_max) throw std::invalid_argument("lists are nested too deeply");
     if (event == json::parse_event_t::object_start) names_.emplace_back();
     if (event == json::parse_event_t::object_end) names_.pop_back();
-    if (event != json::parse_event_t::key) return true;
+    if (event != json::parse_event_t::key) return event != json::parse_event_t::object_end;
     const auto name = parsed.get<std::string>();
     if (!names_.back().insert(name).second)
       throw std::invalid_argument(absl::StrCat(checker::brief_text(name), " is there twice"));
@@ -233,7 +236,8 @@ json parse_scenario_text(std::string_view text) {
   std::string converted;
   const std::string_view utf8 = checker::as_utf8(text, converted);
   try {
-    return json::parse(utf8, form{});
+    std::ignore = json::parse(utf8, form{});
+    return json::parse(utf8);
   } catch (const json::parse_error& wrong) {
     std::string reason = wrong.what();
     // "[json.exception.parse_error.101] parse error at line 1, column 2: syntax error while ..."

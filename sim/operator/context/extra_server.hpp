@@ -50,10 +50,8 @@ class extra_server {
   /// Why it last stopped by itself; ok if it never did.
   [[nodiscard]] const absl::Status& failure() const { return failure_; }
   // These require that it runs.
-  [[nodiscard]] net::address listening_on() const { return actors_->listening_on(); }
   [[nodiscard]] actors::replica_actors& replica() const { return *actors_; }
   [[nodiscard]] process_id id() const { return process_->id(); }
-  void note_directory(bool is_gone) { actors_->note_directory(is_gone); }
   [[nodiscard]] const actors::replica_view& view() const { return actors_->view(); }
   [[nodiscard]] const std::set<std::string>& hosts_dialled() const { return port_->dialled(); }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Passive members and reserves: set by an operator, or balanced while members fail under load.
 #include "actors/base/refusal.hpp"
-#include "sim/operator/drills/drill_cluster.hpp"
+#include "sim/operator/drills/checked_cluster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 
 #include "resources/counter/counter.hpp"
@@ -15,7 +15,7 @@ namespace {
 
 class kinds_drill {
  public:
-  kinds_drill(drill_cluster& cluster, prng chance) : cluster_(cluster), chance_(chance) {
+  kinds_drill(checked_cluster& cluster, prng chance) : cluster_(cluster), chance_(chance) {
     for (std::size_t i = 0; i < cluster.addresses().size(); ++i)
       add(cluster.member(i));
   }
@@ -240,7 +240,7 @@ class kinds_drill {
         absl::StrCat("Healthy. The cluster survives ", (count(member_kind::active) - 1) / 2));
   }
 
-  drill_cluster& cluster_;
+  checked_cluster& cluster_;
   prng chance_;
   std::map<std::string, extra_server*> servers_;
   std::map<std::string, cluster_member> heard_;
@@ -267,7 +267,7 @@ void run_kinds_drill(operator_context& context, prng chance) {
     if (is_balanced) setup.balance = {3, backups};
     if (!is_balanced && setup.name == "t3") setup.kind = member_kind::passive;
   };
-  drill_cluster cluster{context};
+  checked_cluster cluster{context};
   cluster.set_delay((200 * microsecond) << chance.below(7));
   if (!cluster.found(is_balanced ? 5 : 3, adjust)) return;
   kinds_drill drill{cluster, chance};

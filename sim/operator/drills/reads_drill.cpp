@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads at a member that does not lead: how fresh they are, and what they do without a leader.
 #include "sim/cluster/server_programs.hpp"
-#include "sim/operator/drills/drill_cluster.hpp"
+#include "sim/operator/drills/checked_cluster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 
 #include "resources/access/access.hpp"
@@ -14,7 +14,7 @@ namespace {
 
 class reads_drill {
  public:
-  reads_drill(drill_cluster& cluster, extra_server& member, bool is_embedded)
+  reads_drill(checked_cluster& cluster, extra_server& member, bool is_embedded)
       : cluster_(cluster), member_(member), is_embedded_(is_embedded) {}
 
   void read_what_is_written() {
@@ -186,7 +186,7 @@ class reads_drill {
       if (&cluster_.member(i) != &member_) cluster_.member(i).end(ending::killed);
   }
 
-  drill_cluster& cluster_;
+  checked_cluster& cluster_;
   extra_server& member_;
   const bool is_embedded_;
   refused_client writer_ = client_called("writer");
@@ -206,7 +206,7 @@ void run_reads_drill(operator_context& context, prng chance) {
     if (has_tls) setup.tls = tls_mode::require;
     if (setup.name == "t3") setup.kind = kind;
   };
-  drill_cluster cluster{context};
+  checked_cluster cluster{context};
   if (!cluster.found(3, adjust)) return;
   std::size_t place = 0;
   while (cluster.member(place).setup().name != "t3")

@@ -268,7 +268,7 @@ const CHECK_WORDS = {
   'memory is bounded': ['A cache or queue of a replica exceeds its limit.', 'Caches and queues keep their limits.'],
   'snapshots have a fallback': ['A replica could not start from its older snapshot.', 'The log reaches back to the older snapshot.'],
   'scripted drill': ['A call, request or command ended in another way than documented.',
-    'Mistakes are refused with their reason, and status says what is wrong.'],
+    'Members get the kinds that are due, and reads at a member are as fresh as their level says.'],
   'storage drill': ['A log recovered another state than its model has.',
     'After a power loss the log holds the state before the step or after it; damage is refused.'],
   'invariant': ['A replica reached a state that breaks an invariant.', 'Invariants of a single replica.'],

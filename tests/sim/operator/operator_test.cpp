@@ -57,26 +57,35 @@ TEST(cluster_operator, leaders_and_followers_are_removed_and_replaced) {
   }
 }
 
-TEST(cluster_operator, each_scripted_drill_runs_and_passes) {
+/// A run of one replica and one client that is as short as possible, and then this drill.
+scenario scenario_with_drill(std::uint64_t seed, std::uint64_t drill) {
   scenario s;
+  s.seed = seed;
   s.time = 100 * millisecond;
   s.cluster.replicas = s.cluster.clients = 1;
-  for (s.seed = 1; s.seed <= 4; ++s.seed) {
-    s.cluster.scripted_drill = 0;
-    const sim_duration without = clean_run(s).simulated;
-    while (s.cluster.scripted_drill++ < scripted_drills)
-      EXPECT_GT(clean_run(s).simulated, without) << s.cluster.scripted_drill;
+  s.cluster.scripted_drill = drill;
+  return s;
+}
+
+TEST(cluster_operator, the_drills_of_kinds_and_reads_run_and_pass) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    const sim_duration without = clean_run(scenario_with_drill(seed, 0)).simulated;
+    for (const std::uint64_t drill : {drill_of_kinds, drill_of_reads})
+      EXPECT_GT(clean_run(scenario_with_drill(seed, drill)).simulated, without) << drill;
   }
 }
 
-TEST(cluster_operator, the_drills_that_draw_their_faults_pass_with_more_seeds) {
-  scenario s;
-  s.time = 100 * millisecond;
-  s.cluster.replicas = s.cluster.clients = 1;
-  for (s.seed = 5; s.seed <= 80; ++s.seed) {
-    SCOPED_TRACE(s.seed);
-    s.cluster.scripted_drill = scripted_drills - s.seed % 2;
-    clean_run(s);
+TEST(cluster_operator, the_drills_of_kinds_and_reads_pass_with_more_seeds) {
+  for (std::uint64_t seed = 5; seed <= 80; ++seed)
+    clean_run(scenario_with_drill(seed, seed % 2 == 0 ? drill_of_reads : drill_of_kinds));
+}
+
+TEST(cluster_operator, lower_numbers_of_drills_are_accepted_and_run_nothing) {
+  const std::uint64_t without = clean_run(scenario_with_drill(1, 0)).trace_hash;
+  for (std::uint64_t drill = 1; drill < drill_of_kinds; ++drill) {
+    const auto read = parse_repro(to_json({scenario_with_drill(1, drill), "", "", ""}));
+    ASSERT_TRUE(read.ok()) << read.status();
+    EXPECT_EQ(clean_run(read->what).trace_hash, without) << drill;
   }
 }
 
@@ -112,12 +121,7 @@ TEST(regression, the_first_read_at_a_member_may_be_slow) {
 
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
-  scenario s;
-  s.seed = 511;
-  s.time = 100 * millisecond;
-  s.cluster.replicas = s.cluster.clients = 1;
-  s.cluster.scripted_drill = 12;
-  clean_run(s);
+  clean_run(scenario_with_drill(511, drill_of_kinds));
 }
 
 // The leader held the keep-alive back for a transfer, and closed the session right behind it.

@@ -284,12 +284,6 @@ TEST(regression, a_replacement_learns_first_during_an_unfinished_upgrade) {
 })json"));
 }
 
-// The log applied its limit for one write to the offset in the segment. With the tiny limits of a
-// drill, a small write stopped the server.
-TEST(regression, a_tiny_limit_of_the_log_is_for_one_write) {
-  clean_run_of_seed(1070);
-}
-
 // Removals from a queue had just been fast, so a hundred slow ones of a new session went into the
 // log at once.
 TEST(regression, a_kind_of_command_that_is_fast_for_others_is_paced_at_first) {

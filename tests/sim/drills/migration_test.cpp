@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A migration throws. The resource keeps its state, also in snapshots, until a later version
 // corrects the migration.
-#include "sim/operator/drills/drill_cluster.hpp"
-#include "sim/operator/drills/scripted_drills.hpp"
-
 #include "resources/counter/counter.hpp"
 #include "resources/counter/machine.hpp"
 
@@ -11,7 +8,9 @@
 #include <stdexcept>
 #include <string>
 
-namespace atomix::sim {
+#include "tests/sim/drills/drill.hpp"
+
+namespace atomix::sim::migration_test {
 namespace {
 
 namespace counter_messages = resources::counter::proto;
@@ -82,80 +81,65 @@ struct textual_counter {
   std::string text = "0";
 };
 
-class migration_drill {
- public:
-  explicit migration_drill(drill_cluster& cluster) : cluster_(cluster) {}
+class migration_drill : public drill {
+ protected:
+  migration_drill() : drill(1, with_first) {}
 
-  void play() const {
-    using enum absl::StatusCode;
-    cluster_.expect_error(
-        "a query", cluster_.finish(named(1).get()).status(), kNotFound, "not set");
-    cluster_.expect_error("a command", cluster_.finish(named(1).set(0)), kOutOfRange, "zero");
-    for (std::int64_t i = 1; i <= resources_count; ++i)
-      cluster_.value_of("set", named(i).set(i));
-    upgrade_to<1>();
-    cluster_.expect_logged(
-        cluster_.leader(), "in the upgrade to version 1: std::range_error: three");
-    expect_unmigrated();
-    cluster_.expect_words(
-        "the note of status",
-        actors::exception_sentences(cluster_.context().ask_all(cluster_.addresses())),
-        "(t1: 3)");
-    cluster_.expect_text("a backup", cluster_.ask_for_snapshot().error(), "");
-    cluster_.leader().end(ending::killed);
-    cluster_.leader().start_or_report();
-    if (!cluster_.await_leader()) return;
-    expect_unmigrated();
-    upgrade_to<2>();
-    cluster_.expect_healthy();
-    expect_values();
-    cluster_.value_of("an addition", named(3).add_and_get(1));
-  }
+  static void with_first(actors::replica_setup& setup) { setup.registry.add<textual_counter<0>>(); }
 
- private:
   static constexpr std::int64_t resources_count = 4;
 
   [[nodiscard]] counter named(std::int64_t number) const {
     return counter{session_, "c" + std::to_string(number)};
   }
   template <resources::type_version Version>
-  void upgrade_to() const {
-    extra_server& server = cluster_.leader();
+  void upgrade_to() {
+    extra_server& server = leader();
     server.end(ending::killed);
     server.install(resources::builtin_machines().add<textual_counter<Version>>(), {});
     server.start_or_report();
-    if (!cluster_.await_leader()) return;
+    ASSERT_TRUE(await_leader());
     wire::Request request;
     request.mutable_finish_upgrade();
-    cluster_.expect_ok("the end of the upgrade", cluster_.ask(request).status());
-    cluster_.context().wait(200 * millisecond);
+    EXPECT_TRUE(is_ok(ask(request).status())) << "the end of the upgrade";
+    context().wait(200 * millisecond);
   }
   void expect_unmigrated() const {
-    cluster_.expect_problem(cluster_.addresses(), "not_migrated ", "resource 'c1' and of 2 more");
+    EXPECT_TRUE(has_problem(addresses(), "not_migrated ", "resource 'c1' and of 2 more"));
     expect_values();
-    cluster_.expect_error(
-        "an added command",
-        cluster_.finish(named(3).add_and_get(1)).status(),
-        absl::StatusCode::kInvalidArgument,
-        "it is still at version 0");
+    EXPECT_TRUE(fails(named(3).add_and_get(1), kInvalidArgument, "it is still at version 0"))
+        << "an added command";
   }
   void expect_values() const {
     for (std::int64_t i = 1; i <= resources_count; ++i)
-      cluster_.expect("no state is lost", cluster_.value_of("get", named(i).get()) == i);
+      EXPECT_EQ(value_of(named(i).get()), i) << "no state is lost";
   }
 
-  drill_cluster& cluster_;
-  const std::shared_ptr<actors::session> session_ = cluster_.connect();
+  const std::shared_ptr<actors::session> session_ = connect();
 };
 
-}  // namespace
-
-void run_migration_drill(operator_context& context) {
-  drill_cluster cluster{context};
-  const auto with_first = [](actors::replica_setup& setup) {
-    setup.registry.add<textual_counter<0>>();
-  };
-  if (cluster.found(1, with_first)) migration_drill{cluster}.play();
+TEST_P(migration_drill, a_resource_keeps_its_state_until_its_migration_succeeds) {
+  EXPECT_TRUE(fails(named(1).get(), kNotFound, "not set"));
+  EXPECT_TRUE(fails(named(1).set(0), kOutOfRange, "zero"));
+  for (std::int64_t i = 1; i <= resources_count; ++i)
+    ASSERT_TRUE(succeeds(named(i).set(i)));
+  upgrade_to<1>();
+  EXPECT_TRUE(logs(leader(), "in the upgrade to version 1: std::range_error: three"));
+  expect_unmigrated();
+  EXPECT_TRUE(contains(actors::exception_sentences(context().ask_all(addresses())), "(t1: 3)"))
+      << "the note of status";
+  EXPECT_EQ(ask_for_snapshot().error(), "");
+  leader().end(ending::killed);
+  leader().start_or_report();
+  ASSERT_TRUE(await_leader());
+  expect_unmigrated();
+  upgrade_to<2>();
+  EXPECT_TRUE(is_healthy());
+  expect_values();
+  ASSERT_TRUE(succeeds(named(3).add_and_get(1)));
 }
 
-}  // namespace atomix::sim
+INSTANTIATE_TEST_SUITE_P(seeds, migration_drill, drill_seeds());
+
+}  // namespace
+}  // namespace atomix::sim::migration_test
