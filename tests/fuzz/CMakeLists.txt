@@ -1,31 +1,50 @@
-# One program for each parser that reads what others wrote. `tools/fuzz` builds them for libFuzzer (preset
-# `fuzz`); in every other build they play the files in corpus/ again, as tests.
+# One target for each parser that reads what others wrote. `tools/fuzz` builds a program of each for libFuzzer (preset
+# `fuzz`). Every other build has one program for all targets of a world, which plays the files in corpus/ as tests.
 function(atomix_fuzz_target name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "PROFILE" "SOURCES;DEPENDS")
-  if(NOT arg_PROFILE)
-    set(arg_PROFILE test)
-  endif()
-  add_executable(fuzz_${name} ${name}.cpp ${arg_SOURCES})
-  target_link_libraries(fuzz_${name} PRIVATE ${arg_DEPENDS} atomix_options)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS")
   if(ATOMIX_SANITIZER MATCHES fuzzer)
+    add_executable(fuzz_${name} ${name}.cpp ${arg_SOURCES})
+    target_link_libraries(fuzz_${name} PRIVATE ${arg_DEPENDS} atomix_options)
     target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
     return()
   endif()
-  target_link_libraries(fuzz_${name} PRIVATE fuzz_replay)
-  atomix_compile_as(fuzz_${name} ${arg_PROFILE})
-  add_test(NAME fuzz.corpus.${name} COMMAND fuzz_${name} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
+  set(program fuzz_replay_real)
+  if(arg_DEPENDS MATCHES "atomix_checker|atomix_sim")
+    set(program fuzz_replay_simulated)
+  endif()
+  target_link_libraries(${program} PRIVATE ${arg_DEPENDS})
+  set_property(TARGET ${program} APPEND_STRING PROPERTY ATOMIX_TARGETS "
+#define LLVMFuzzerTestOneInput fuzz_${name}
+#include \"${CMAKE_CURRENT_SOURCE_DIR}/${name}.cpp\"
+#undef LLVMFuzzerTestOneInput
+const bool has_${name} = atomix::fuzz::add_target(\"${name}\", fuzz_${name});
+")
+  add_test(NAME fuzz.corpus.${name} COMMAND ${program} ${name} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
   set_tests_properties(fuzz.corpus.${name} PROPERTIES LABELS fuzz TIMEOUT 60)
 endfunction()
 
-add_library(fuzz_replay OBJECT EXCLUDE_FROM_ALL replay.cpp)
-target_include_directories(fuzz_replay PRIVATE "${PROJECT_SOURCE_DIR}")
-target_link_libraries(fuzz_replay PRIVATE atomix_options)
-atomix_compile_as(fuzz_replay test)
+# The targets are compiled as one source, because most of their time goes into headers.
+function(atomix_replay_program name profile)
+  set(targets "${CMAKE_CURRENT_BINARY_DIR}/Unity/${name}.cpp")  # tools/lint looks for sources in folders of this name
+  file(GENERATE OUTPUT "${targets}" CONTENT "#include <tests/fuzz/replay.hpp>\n$<TARGET_PROPERTY:${name},ATOMIX_TARGETS>")
+  add_executable(${name} "${targets}")
+  target_link_libraries(${name} PRIVATE fuzz_replay atomix_options)
+  atomix_compile_as(${name} ${profile})
+endfunction()
+
+if(NOT ATOMIX_SANITIZER MATCHES fuzzer)
+  add_library(fuzz_replay OBJECT replay.cpp)
+  target_include_directories(fuzz_replay PRIVATE "${PROJECT_SOURCE_DIR}")
+  target_link_libraries(fuzz_replay PRIVATE atomix_options)
+  atomix_compile_as(fuzz_replay test)
+  atomix_replay_program(fuzz_replay_real actors_test)
+  atomix_replay_program(fuzz_replay_simulated test)
+endif()
 
 atomix_fuzz_target(address DEPENDS atomix_net)
 atomix_fuzz_target(arguments DEPENDS atomix_command_line atomix_net)
 atomix_fuzz_target(batches DEPENDS atomix_net)
-atomix_fuzz_target(client PROFILE actors_test DEPENDS atomix_actors)
+atomix_fuzz_target(client DEPENDS atomix_actors)
 atomix_fuzz_target(command DEPENDS atomix_actors)
 atomix_fuzz_target(etcd DEPENDS atomix_etcd atomix_resources)
 atomix_fuzz_target(frames DEPENDS atomix_net)

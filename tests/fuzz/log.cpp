@@ -18,7 +18,7 @@ namespace {
 
 using namespace atomix;
 
-raft::log_options options() {
+raft::log_options small_segments() {
   raft::log_options o;
   o.directory = fuzz::directory;
   o.cluster = "c";
@@ -51,7 +51,7 @@ void start_node(const raft::recovered_state& recovered) {
 
 raft::recovered_state open_and_append(sim::disk& disk) {
   raft::opened_log found;
-  const auto log = raft::log::open(disk, options(), found);
+  const auto log = raft::log::open(disk, small_segments(), found);
   if (!log.ok()) return {};
   if (!raft::check_recovered(found.recovered).ok()) return {};  // a replica does not start
   start_node(found.recovered);
@@ -73,7 +73,8 @@ void play(const std::vector<std::string>& segments) {
   disk->complete_syncs();
   disk->crash();
   raft::opened_log found;
-  ATOMIX_CHECK(raft::log::open(*disk, options(), found).ok(), "what was recovered once stays so");
+  ATOMIX_CHECK(
+      raft::log::open(*disk, small_segments(), found).ok(), "what was recovered once stays so");
   ATOMIX_CHECK(
       found.recovered.entries == before.entries && found.recovered.state == before.state,
       "what was appended survives a power cut");
