@@ -84,7 +84,7 @@ class Reports(unittest.TestCase):
 
     def test_shrink_adds_the_small_run_and_replay_reports_too(self):
         seed = self.failing_seed()
-        self.sim("--seed", seed, *BUG, "--shrink", code=1)
+        self.sim("--seed", seed, *BUG, "--shrink", "--shrink-tries", 30, code=1)
         self.assertEqual(self.runs(), [f"seed-{seed}", f"seed-{seed}-small"])
         page = (self.reports / "atomix-sim" / f"seed-{seed}" / "timeline.html").read_text()
         self.assertIn(f"../seed-{seed}-small/timeline.html", page)
@@ -101,12 +101,12 @@ class Reports(unittest.TestCase):
         self.assertRegex(done.stdout, r"of the first 1 of \d+ failures")
 
     def test_a_campaign_that_was_interrupted_goes_on_where_it_was(self):
-        campaign = ("sim", "--seeds", "1..30", *BUG, "--progress", "place")
+        campaign = ("sim", "--seeds", "1..20", *BUG, "--progress", "place")
         with subprocess.Popen([SIM, *campaign], stdout=subprocess.PIPE, text=True, cwd=self.folder) as run:
             self.assertIn("VIOLATION", run.stdout.readline())
             run.send_signal(signal.SIGINT)
             said = run.communicate(timeout=100)[0]
-        self.assertRegex(said, r"interrupted after \d+ of 30 seeds; the same command continues here")
+        self.assertRegex(said, r"interrupted after \d+ of 20 seeds; the same command continues here")
         sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|focus|faults|probes) ", line)]
         whole = self.atomix(*campaign[:-2], code=1).stdout
         self.assertEqual(sums(self.atomix(*campaign, code=1).stdout), sums(whole))

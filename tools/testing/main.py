@@ -67,6 +67,10 @@ class Run:
         """rolling upgrades from earlier releases, which it builds"""
         self.phases.run("Upgrades", ["tools/check_upgrade", "--new", self._program()])
 
+    def dev(self) -> None:
+        """each source compiles alone, without a unity build"""
+        self._suite_of("dev").build("all")
+
     def asan(self) -> None:
         """the tests with the address and undefined-behaviour sanitizers"""
         self._test_product("asan")
@@ -95,7 +99,7 @@ class Run:
 
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
-    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.scripts, Run.upgrade, Run.asan, Run.tsan)}
+    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.scripts, Run.upgrade, Run.dev, Run.asan, Run.tsan)}
 
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:

@@ -18,10 +18,13 @@ class watched_world : drill_world {
   watched_world() : drill_world(0) {}
 };
 
+void check(bool holds) {
+  ATOMIX_CHECK(holds, "it holds");
+}
+
 void break_an_invariant() {
   const watched_world watched;
-  const bool holds = false;
-  EXPECT_THROW(ATOMIX_CHECK(holds, "it holds"), check_abort);
+  EXPECT_THROW(check(false), check_abort);
 }
 
 void throw_in_a_callback() {
