@@ -18,13 +18,11 @@ class watched_world : drill_world {
   watched_world() : drill_world(0) {}
 };
 
-void check(bool holds) {
-  ATOMIX_CHECK(holds, "it holds");
-}
-
+// NOLINTNEXTLINE(readability-function-size): EXPECT_THROW alone is nested too deeply
 void break_an_invariant() {
   const watched_world watched;
-  EXPECT_THROW(check(false), check_abort);
+  const bool holds = false;
+  EXPECT_THROW(ATOMIX_CHECK(holds, "it holds"), check_abort);
 }
 
 void throw_in_a_callback() {
