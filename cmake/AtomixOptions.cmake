@@ -39,7 +39,7 @@ else()
   target_compile_options(atomix_options INTERFACE -Wnull-dereference)
 endif()
 
-include(AtomixLauncher)
+include("${CMAKE_CURRENT_LIST_DIR}/AtomixLauncher.cmake")
 find_program(ATOMIX_MOLD mold)
 if(ATOMIX_MOLD)
   add_link_options(-fuse-ld=mold)
