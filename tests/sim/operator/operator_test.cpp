@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs with the operator. tools/bug_zoo shows that its checks find the planted bugs M35 to M46
-// and M55 to M62.
+// Runs with the operator. The scenarios in tests/sim/planted show that its checks find bugs.
 
 #include <cstdint>
 
