@@ -46,5 +46,5 @@ def scratch_project(test, copies, files):
 
 def cmake_project(test, script, targets, files):
     """A scratch project with one script of tools/, whose CMakeLists.txt ends with `targets`."""
-    copies = (f"tools/{script}", "CMakePresets.json", "cmake/AtomixOptions.cmake")
+    copies = (f"tools/{script}", "CMakePresets.json", "cmake/AtomixOptions.cmake", "cmake/AtomixLauncher.cmake")
     return scratch_project(test, copies, {"CMakeLists.txt": CMAKE_HEAD + targets, **files})
