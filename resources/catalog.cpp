@@ -4,6 +4,11 @@
 #include "resources/host/machine_registry.hpp"
 
 namespace atomix::resources {
+
+#define ATOMIX_DEFINE_HOST(name) template class typed_machine_host<name::machine>;
+ATOMIX_FOR_EACH_RESOURCE_TYPE(ATOMIX_DEFINE_HOST)
+#undef ATOMIX_DEFINE_HOST
+
 namespace {
 
 template <class... Machines>
