@@ -7,10 +7,10 @@ import unittest
 
 SIM = pathlib.Path(__file__).resolve().parents[3] / "sim"
 WORDS = (SIM / "report/page/words.js").read_text()
-# Checks are named where they object: the first text of a finding or a violation.
+# Checks are named where they object: the first text of a finding or a violation, or a constant `..._check`.
 NAMED = re.compile(
-    r'(?:\b(?:add|object|add_state|check|report)\(|\bviolation_by_call\(\s*book_,|\bhistory_violation(?: o)?|\bpush_back\()'
-    r'\s*(?:atomic \? )?\{?\s*"([a-z][a-z ,-]*)"(?: : "([a-z]+)")?,')
+    r'(?:\b(?:add|object|add_state|check|report)\(|\bviolation_by_call\(\s*book_,|\bhistory_violation(?: o)?|\bpush_back\(|_check =)'
+    r'\s*(?:atomic \? )?\{?\s*"([a-z][a-z ,-]*)"(?: : "([a-z]+)")?[,;]')
 
 
 def known(table):
@@ -20,7 +20,8 @@ def known(table):
 
 
 def checks():
-    sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"))]
+    sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"),
+                                       *SIM.glob("operator/drills/*.hpp"))]
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
 
