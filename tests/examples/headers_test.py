@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Installs the project into a folder, and compiles each public header alone. The environment is that of installed_test.py."""
+"""Compiles each public header alone, in the folder that `cmake --install` copies. The environment is that of installed_test.py."""
 
 import concurrent.futures
 import os
 import re
-import shutil
 import tempfile
 import unittest
 
 from commands import run
 
-BUILD, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX", "WORK"))
-PREFIX = os.path.join(WORK, "headers_prefix")
+BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
 STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
 # Headers of libraries that are precompiled, the largest first. A list serves only headers that include all of it anyway.
 STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
@@ -29,14 +27,9 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_ho
                 "linearizability", "contexts", "machine_facts")
 
 
-def setUpModule():
-    shutil.rmtree(PREFIX, ignore_errors=True)
-    run("cmake", "--install", BUILD, "--prefix", PREFIX, "--component", "dev")
-
-
 class Headers(unittest.TestCase):
     def test_each_compiles_alone_and_shows_no_library_of_ours(self):
-        include = os.path.join(PREFIX, "include")
+        include = os.path.join(BUILD, "include")
         headers = sorted(
             os.path.relpath(os.path.join(folder, name), include)
             for folder, _, names in os.walk(os.path.join(include, "atomix")) for name in names)
@@ -52,7 +45,7 @@ class Headers(unittest.TestCase):
             ways.setdefault(target, header)
         headers = sorted(ways.values())
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
+            folder = self.enterContext(tempfile.TemporaryDirectory())
             ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
             for header, reached in zip(headers, pool.map(lambda header: self.reached_from(header, ready), headers)):
                 hidden = ["/asio"] if header == "atomix/caf.hpp" else ["/caf/", "/asio"]
@@ -80,8 +73,8 @@ class Headers(unittest.TestCase):
     @staticmethod
     def reached_from(header, precompiled):
         """Compiles it. The names of all files that the compiler reads for this header."""
-        include = os.path.join(PREFIX, "include")
-        with tempfile.TemporaryDirectory(dir=WORK) as folder:
+        include = os.path.join(BUILD, "include")
+        with tempfile.TemporaryDirectory() as folder:
             source = os.path.join(folder, "alone.cpp")
             with open(source, "w", encoding="utf-8") as file:
                 file.write(f"#include <{header}>\nint main() {{}}\n")

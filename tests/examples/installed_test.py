@@ -40,7 +40,11 @@ def setUpModule():
     run("cmake", "-S", os.path.join(SOURCE, "tests", "examples", "all_examples"), "-B", BUILT, "-G", "Ninja",
         f"-DCMAKE_CXX_COMPILER={CXX}", f"-DCMAKE_PREFIX_PATH={PREFIX}", f"-DFROM_DOCUMENTS={WORK}", "-DCMAKE_BUILD_TYPE=Release",
         "-DCMAKE_CXX_FLAGS_RELEASE=-O0", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
-    run("cmake", "--build", BUILT, "--parallel", str(os.cpu_count()))
+    build("all")
+
+
+def build(target):
+    run("cmake", "--build", BUILT, "--parallel", str(os.cpu_count()), "--target", target)
 
 
 def only_block(document, language):
@@ -240,6 +244,9 @@ class Examples(unittest.TestCase):
         self.assertNotEqual(said.returncode, 0)
         self.assertIn("ATOMIX_WORLD", said.stderr)
 
+    def test_the_installed_headers_are_those_that_headers_test_compiles(self):
+        run("diff", "--recursive", os.path.join(BUILD, "include"), os.path.join(PREFIX, "include"))
+
     def test_the_installed_program(self):
         self.assertIn("atomix ", call("--version").stdout)
 
@@ -271,7 +278,13 @@ class Tutorial(unittest.TestCase):
 
 
 class Semaphore(semaphore_cases.Semaphore):
-    """In this module, so that setUpModule runs first."""
+    @classmethod
+    def setUpClass(cls):
+        build("semaphore/all")
+
+
+class SemaphorePage(semaphore_cases.Page):
+    pass
 
 
 class Embedded(embedded_cases.Embedded):
@@ -279,6 +292,10 @@ class Embedded(embedded_cases.Embedded):
 
 
 class Scheduler(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        build("scheduler/all")
+
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(dir=WORK))
 
@@ -308,4 +325,6 @@ class Scheduler(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    # These two projects take minutes, and run only if they are named.
+    cases = {name for name, value in globals().items() if isinstance(value, type) and issubclass(value, unittest.TestCase)}
+    unittest.main(defaultTest=sorted(cases - {"Scheduler", "Semaphore"}))

@@ -218,6 +218,8 @@ class Semaphore(unittest.TestCase):
     def test_its_own_tests(self):
         self.assertIn("[  PASSED  ] 2 tests.", run(os.path.join(BUILT, "semaphore_test"), folder=BUILT))
 
+
+class Page(unittest.TestCase):
     def test_the_page_shows_what_is_compiled(self):
         def lines_of(text):
             return "".join(f"\n{line.strip()}" for line in text.splitlines()) + "\n"

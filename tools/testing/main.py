@@ -33,7 +33,7 @@ class Run:
         self._suite = self._suite_of(options.preset)
 
     def style(self) -> None:
-        """layers, sizes, format, Python types and clang-tidy"""
+        """layers, sizes, format, public headers, Python types and clang-tidy"""
         self._suite.configure()
         self._suite.test("Style", lambda test: "style" in test.labels)
         self._suite.build("atomix_generated_code")
@@ -57,6 +57,11 @@ class Run:
         """a build with Clang must give the same traces"""
         self._suite.build("sim_one_seed")
         self._suite.test("Second compiler", lambda test: "compiler" in test.labels, "Full")
+
+    def examples(self) -> None:
+        """the examples scheduler and semaphore"""
+        self._suite.build("all")
+        self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 
     def scripts(self) -> None:
         """the scripts of tools/ whose tests take minutes"""
@@ -99,7 +104,8 @@ class Run:
 
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
-    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.scripts, Run.upgrade, Run.dev, Run.asan, Run.tsan)}
+    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.scripts, Run.upgrade, Run.dev,
+                 Run.asan, Run.tsan)}
 
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:
