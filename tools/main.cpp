@@ -50,6 +50,10 @@ int run_program(int argc, char** argv) {
     say(*unknown);
     return exit_usage;
   }
+  if (const auto stray = find_stray_duration(app, argc, argv)) {
+    say(stray->sentence);
+    if (stray->has_unit) return exit_usage;
+  }
   const std::vector<std::string> marked = mark_lists(argc, argv);
   try {
     app.parse(argc, argv);

@@ -91,7 +91,7 @@ class Messaging(unittest.TestCase):
         wrong = self.cluster.call("topic", "publish", "q", "1")
         self.assertEqual((wrong.returncode, "is a queue, not a topic" in wrong.stderr), (1, True), wrong.stderr)
         name = self.cluster.call("queue", "offer", "x" * 2000, "1")
-        self.assertEqual((name.returncode, "at most 1024 bytes" in name.stderr), (3, True), name.stderr)
+        self.assertEqual((name.returncode, "at most 1024 bytes" in name.stderr), (2, True), name.stderr)
 
 
 if __name__ == "__main__":

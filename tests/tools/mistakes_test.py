@@ -170,11 +170,11 @@ class Mistakes(unittest.TestCase):
         for flags in ([], ["--stale"]):
             self.assertIn("Name the servers of one", self.call("snapshot", "save", backup, *flags, to=[1, 2]).stderr)
         (self.directory / "packed").write_bytes(gzip.compress(backup.read_bytes()))
-        for file, name, address, words in ((self.directory / "packed", "m", self.at(3), "is compressed"),
-                                           ("-", "m", self.at(3), "from a pipe"), (backup, "a,b", self.at(3), "--id"),
-                                           (backup, "m", "0.0.0.0:7001", "--address")):
+        for file, name, address, code, words in ((self.directory / "packed", "m", self.at(3), 1, "is compressed"),
+                                                 ("-", "m", self.at(3), 2, "from a pipe"), (backup, "a,b", self.at(3), 2, "--id"),
+                                                 (backup, "m", "0.0.0.0:7001", 2, "--address")):
             done = call("snapshot", "restore", file, "--id", name, "--address", address, "--data", self.directory / "m")
-            self.assertEqual((done.returncode, words in done.stderr), (1, True), done.stderr)
+            self.assertEqual((done.returncode, words in done.stderr), (code, True), done.stderr)
 
     def test_a_server_with_a_used_name_stops(self):
         self.three()

@@ -35,7 +35,7 @@ class Revocation(unittest.TestCase):
         self.holder = self.started("held", "lock", "run", "app/lock", *HOLD, by="root")
         self.started("elected", "election", "run", "app/election", by="root")
         waiting = [(self.cluster.process("queue", "take", "app/queue", by="bob"), 3),
-                   (self.cluster.process("lock", "run", "app/lock", *HOLD, by="bob"), 1),
+                   (self.cluster.process("lock", "run", "app/lock", *HOLD, by="bob"), 3),
                    (self.started("candidate", "election", "run", "app/election"), 1),
                    (self.started("waiting for tasks", "tasks", "work", "app/tasks", "--", "true"), 1),
                    (self.started("serving", "bus", "serve", "app/bus", "topic", "--", "cat"), 1)]

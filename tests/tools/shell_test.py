@@ -114,7 +114,7 @@ class WithoutCluster(unittest.TestCase):
                               ("map put-if-absent m k v", NO_ANSWER), ("map replace m k v", NO_ANSWER),
                               ("map remove m k", NO_ANSWER), ("lock state l", NO_ANSWER), ("lock check l 1", NO_ANSWER),
                               ("resource delete r", NO_ANSWER), ("value set v x", 1), ("map size m", 1),
-                              ("counter get c", 1), ("lock run l -- true", 1)):
+                              ("counter get c", 1), ("lock run l -- true", NO_ANSWER)):
             words = command.split()
             done = call(*words[:3], "--connect", self.nowhere, "--timeout", "100ms", *words[3:])
             self.assertEqual(done.returncode, code, f"{command}: {done.stderr}")

@@ -75,7 +75,7 @@ class Surroundings(unittest.TestCase):
             self.assertIn(r"'caf\xe9' is not UTF-8", done.stderr)
             self.assertFalse(os.path.exists(self.path("x")))
         done = call("value", "get", "v", "--connect", f"127.0.0.1:{port}", "--cluster-name", latin1)
-        self.assertEqual(done.returncode, 3)
+        self.assertEqual(done.returncode, 2)
         self.assertIn(r"'caf\xe9' is not UTF-8", done.stderr)
         self.start("café", f"café=127.0.0.1:{port}", "--cluster-name", "Küche").line_with("leader is café")
 

@@ -127,10 +127,11 @@ int run_with_servers(const std::string& op, arguments& a) {
 }
 
 int run_op(const std::string& op, arguments& a) {
+  if (a.value_bytes >= value_bytes_max) return refuse_usage("--size: a value must be below 4MiB.");
   a.load.value_bytes = a.value_bytes;
-  if (a.local.members == 0) return run_with_servers(op, a);
+  if (a.local.members == 0) return with_tls_files(a, [&] { return run_with_servers(op, a); });
   if (a.tls.is_on()) {
-    return fail(
+    return refuse_usage(
         "Local servers have no TLS: leave out the --tls options and ATOMIX_TLS_* variables.");
   }
   const auto cluster = start_local_cluster(a);
@@ -161,6 +162,8 @@ record report_of(const std::string& signal, std::vector<std::chrono::microsecond
 
 int run_failover(arguments& a) {
   if (a.local.members == 0) a.local.members = 3;
+  if (a.local.members < 3)
+    return refuse_usage("--local: a cluster needs at least 3 members to survive its leader.");
   const auto cluster = start_local_cluster(a);
   if (!cluster.ok()) return fail(cluster.status());
   const std::vector<std::pair<std::string, int>> kinds{
@@ -239,7 +242,8 @@ CLI::App& add_load(
   command->add_option("--keys", a->load.keys, "Different keys, 1 to 100000000")
       ->capture_default_str()
       ->check(in_range(1, 100'000'000));
-  add_duration(*command, "--time", a->load.time, "How long to measure");
+  add_duration(*command, "--time", a->load.time, "How long to measure")
+      ->check(must_be::positive_duration());
   add_duration(*command, "--warmup", a->load.warmup, "How long to run before that");
   command->add_option("--pids", a->load.pids, "The servers' processes, to measure their CPU time")
       ->delimiter(',');
@@ -312,7 +316,8 @@ void add_embedded(CLI::App& noun, int& exit_code) {
       "embedded",
       "Sequential reads of a replica in this process: through the leader, then by itself");
   add_local(command, *a);
-  add_duration(command, "--time", a->load.time, "How long to measure each");
+  add_duration(command, "--time", a->load.time, "How long to measure each")
+      ->check(must_be::positive_duration());
   command.callback([a, &exit_code] { exit_code = run_embedded(*a); });
 }
 

@@ -87,7 +87,7 @@ void add_connect(CLI::App& app, call_arguments& into) {
 
 void add_request_options(CLI::App& app, call_arguments& into, const std::string& timeout_help) {
   add_connect(app, into);
-  add_duration(app, "--timeout", into.timeout, timeout_help);
+  add_duration(app, "--timeout", into.timeout, timeout_help)->check(must_be::positive_duration());
   add_output(app, into.output);
 }
 

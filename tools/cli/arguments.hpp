@@ -15,6 +15,7 @@
 #include "tools/cli/call.hpp"
 #include "tools/cli/follow.hpp"
 #include "tools/cli/output.hpp"
+#include "tools/cli/text_checks.hpp"
 
 namespace atomix::tools {
 
@@ -67,6 +68,15 @@ void on_call(
     std::function<int(const client&, const Arguments&)> body) {
   verb.callback([arguments, &exit_code, body = std::move(body)] {
     exit_code = with_client(*arguments, [&](const client& c) { return body(c, *arguments); });
+  });
+}
+
+/// The same for a verb that needs no session.
+template <class Arguments, class Body>
+void on_request(
+    CLI::App& verb, const std::shared_ptr<Arguments>& arguments, int& exit_code, Body body) {
+  verb.callback([arguments, &exit_code, body] {
+    exit_code = with_tls_files(*arguments, [&] { return body(*arguments); });
   });
 }
 

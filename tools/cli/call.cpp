@@ -3,12 +3,24 @@
 
 #include "actors/config/quantities.hpp"
 
+#include "net/tls_credentials.hpp"
+
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
 #include <future>
 
 namespace atomix::tools {
 namespace {
+
+int exit_code_for(const call_arguments& a, const absl::Status& why) {
+  // Servers that are older than this program answer with the same code.
+  const bool is_too_new = absl::StartsWith(why.message(), "unknown resource type")
+                          || absl::StartsWith(why.message(), "the cluster cannot use")
+                          || absl::StrContains(why.message(), "does not know this operation");
+  const bool is_refused = absl::IsInvalidArgument(why) && certainty_of(why) == certainty::not_done;
+  return is_refused && !is_too_new ? exit_usage : a.failed;
+}
 
 int show_failure(const call_arguments& a, const absl::Status& why) {
   std::string sentence{why.message()};
@@ -17,17 +29,14 @@ int show_failure(const call_arguments& a, const absl::Status& why) {
     sentence += " It is unknown whether the call took effect.";
   }
   say(sentence);
-  return a.failed;
+  return exit_code_for(a, why);
 }
 
 int use(
     const call_arguments& a,
     const absl::StatusOr<client>& opened,
     const std::function<int(const client&)>& body) {
-  if (!opened.ok()) {
-    fail(opened.status());
-    return a.failed;
-  }
+  if (!opened.ok()) return fail(a, opened.status());
   const int code = body(*opened);
   if (const absl::Status refusal = opened->last_refusal(); !refusal.ok())
     say(absl::StrCat("The cluster refuses this client: ", refusal.message(), "."));
@@ -83,6 +92,18 @@ int with_client(
     wait_for_any({signals.fd(), opened.fd()});
   }
   return use(a, opening.get(), body);
+}
+
+int with_tls_files(call_arguments& a, const std::function<int()>& body) {
+  auto loaded = net::with_files_loaded(a.tls);
+  if (!loaded.ok()) return fail(a, loaded.status());
+  a.tls = *std::move(loaded);
+  return check_output(body(), a.failed);
+}
+
+int fail(const call_arguments& a, const absl::Status& why) {
+  fail(why);
+  return exit_code_for(a, why);
 }
 
 absl::Status no_answer(std::chrono::milliseconds waited) {

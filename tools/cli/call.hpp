@@ -9,6 +9,7 @@
 #include <absl/status/statusor.h>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -18,6 +19,9 @@
 #include "tools/os/stop_signals.hpp"
 
 namespace atomix::tools {
+
+/// No call and no message is larger.
+inline constexpr std::size_t value_bytes_max = 4U << 20U;
 
 /// What every call takes.
 struct call_arguments {
@@ -53,6 +57,13 @@ struct call_arguments {
     const std::function<void(int)>& end,
     const std::function<int(const client&)>& body);
 
+/// For commands that ask members without a session: reads the TLS files into `a`, then returns the
+/// exit code of `body`; `a.failed` if the output cannot be written.
+[[nodiscard]] int with_tls_files(call_arguments& a, const std::function<int()>& body);
+
+/// Says why a call failed. Returns `exit_usage` if an argument was wrong, else `a.failed`.
+int fail(const call_arguments& a, const absl::Status& why);
+
 /// The error of a call without an answer in time: its outcome is unknown.
 [[nodiscard]] absl::Status no_answer(std::chrono::milliseconds waited);
 
@@ -63,7 +74,7 @@ template <class T>
 }
 
 /// Print an answer, or why there is none; return the exit code. False and absent answers end with
-/// 1, so that a shell can branch on them, and failed calls with `a.failed`.
+/// 1, so that a shell can branch on them, and failed calls as `fail` says.
 [[nodiscard]] int show(const call_arguments& a, const absl::Status& done);
 [[nodiscard]] int show(const call_arguments& a, const absl::StatusOr<bool>& answer);
 [[nodiscard]] int show(const call_arguments& a, const absl::StatusOr<std::int64_t>& number);

@@ -209,6 +209,11 @@ int fail(const std::string& sentence) {
   return exit_failed;
 }
 
+int refuse_usage(const std::string& sentence) {
+  say(sentence);
+  return exit_usage;
+}
+
 void say(const std::string& sentence) {
   write_line(stderr, absl::StrCat("atomix: ", visible(sentence)));
 }

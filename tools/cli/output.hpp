@@ -71,6 +71,8 @@ void print_table(
 /// Says on standard error what went wrong; returns `exit_failed`.
 int fail(const absl::Status& why);
 int fail(const std::string& sentence);
+/// Says why an argument is wrong; returns `exit_usage`.
+int refuse_usage(const std::string& sentence);
 /// A remark on standard error, on one line: control characters are written as \x0a.
 void say(const std::string& sentence);
 /// The same for a text of this program that has several lines.

@@ -11,6 +11,8 @@
 #include <numeric>
 #include <string_view>
 
+#include "tools/cli/text_checks.hpp"
+
 namespace atomix::tools {
 namespace {
 
@@ -20,20 +22,6 @@ std::string rewrite(const absl::StatusOr<T>& number, std::string& text) {
   if (!number.ok()) return std::string(number.status().message());
   text = absl::StrCat(*number);
   return {};
-}
-
-void read_strictly(CLI::Option& option) {
-  const std::string type = option.get_type_name();
-  if (type == "INT") {
-    option.transform(
-        CLI::Validator([](std::string& text) { return rewrite(parse_integer(text), text); }, ""));
-  } else if (type == "UINT") {
-    option.transform(
-        CLI::Validator([](std::string& text) { return rewrite(parse_count(text), text); }, ""));
-  } else {
-    return;
-  }
-  if (!option.get_positional()) option.type_name("NUMBER");
 }
 
 std::size_t distance(std::string_view one, std::string_view other) {
@@ -87,6 +75,20 @@ const CLI::App* find_command(const CLI::App& app, const std::string& name) {
 
 using word_iterator = std::vector<std::string>::const_iterator;
 
+// The command that the first words name. `word` is moved behind them.
+const CLI::App& find_verb(const CLI::App& app, word_iterator& word, word_iterator end) {
+  const CLI::App* const next = word == end ? nullptr : find_command(app, *word);
+  return next == nullptr ? app : find_verb(*next, ++word, end);
+}
+
+bool takes_duration_somewhere(const CLI::App& app, const std::string& flag) {
+  const CLI::Option* const option = app.get_option_no_throw(flag);
+  if (option != nullptr && option->get_type_name() == "DURATION") return true;
+  return std::ranges::any_of(app.get_subcommands({}), [&flag](const CLI::App* command) {
+    return takes_duration_somewhere(*command, flag);
+  });
+}
+
 word_iterator find_unknown_option(const CLI::App& command, word_iterator word, word_iterator end) {
   for (; word != end; ++word) {
     const bool is_number = word->size() > 1 && std::isdigit(static_cast<unsigned char>((*word)[1]));
@@ -102,18 +104,31 @@ word_iterator find_unknown_option(const CLI::App& command, word_iterator word, w
 
 }  // namespace
 
+void read_number_strictly(CLI::Option& option) {
+  const std::string type = option.get_type_name();
+  if (type == "INT") {
+    option.transform(
+        CLI::Validator([](std::string& text) { return rewrite(parse_integer(text), text); }, ""));
+  } else if (type == "UINT") {
+    option.transform(
+        CLI::Validator([](std::string& text) { return rewrite(parse_count(text), text); }, ""));
+  } else {
+    return;
+  }
+  if (!option.get_positional()) option.type_name("NUMBER");
+}
+
 void read_numbers_strictly(CLI::App& app) {
   for (CLI::Option* const option : app.get_options())
-    read_strictly(*option);
+    read_number_strictly(*option);
   for (CLI::App* const command : app.get_subcommands({}))
     read_numbers_strictly(*command);
 }
 
 CLI::Validator in_range(std::uint64_t least, std::uint64_t most) {
-  const auto complaint = [least, most](std::string& text) {
-    const auto number = parse_count(text);
-    if (number.ok() && *number >= least && *number <= most) return rewrite(number, text);
-    return absl::StrCat("'", text, "' is not a whole number from ", least, " to ", most, ".");
+  const auto complaint = [check = must_be::number(least, most)](std::string& text) {
+    const std::string wrong = check(text);
+    return wrong.empty() ? rewrite(parse_count(text), text) : wrong;
   };
   return CLI::Validator(complaint, "");
 }
@@ -140,15 +155,42 @@ std::optional<std::string> find_unknown_command(
   return std::nullopt;
 }
 
-std::optional<std::string> explain_dashes(const CLI::App& app, int argc, const char* const* argv) {
-  const CLI::App* command = &app;
+std::optional<stray_duration> find_stray_duration(
+    const CLI::App& app, int argc, const char* const* argv) {
   const std::vector<std::string> words{argv + 1, argv + argc};
   auto word = words.begin();
-  for (; word != words.end(); ++word) {
-    const CLI::App* const next = find_command(*command, *word);
-    if (next == nullptr) break;
-    command = next;
+  const CLI::App& verb = find_verb(app, word, words.end());
+  for (const auto end = std::find(word, words.end(), "--"); word != end; ++word) {
+    const auto equals = word->find('=');
+    const std::string flag = word->substr(0, equals);
+    const CLI::Option* const option =
+        flag.starts_with('-') ? verb.get_option_no_throw(flag) : nullptr;
+    const bool is_attached = equals != std::string::npos;
+    if (option == nullptr || (!is_attached && word + 1 == end)) continue;
+    if (option->get_items_expected_min() > 0) {
+      if (!is_attached) ++word;
+      continue;
+    }
+    const std::string value = is_attached ? word->substr(equals + 1) : word[1];
+    if (!parse_duration(value).ok() || !takes_duration_somewhere(app, flag)) continue;
+    const bool has_unit = !std::isdigit(static_cast<unsigned char>(value.back()));
+    if (is_attached && !has_unit) continue;  // `--wait=0` turns the flag off
+    return stray_duration{
+        absl::StrFormat(
+            "%s of `%s` takes no duration. If '%s' is a value, write it before %s, or behind --.",
+            flag,
+            full_name(verb),
+            value,
+            flag),
+        has_unit};
   }
+  return std::nullopt;
+}
+
+std::optional<std::string> explain_dashes(const CLI::App& app, int argc, const char* const* argv) {
+  const std::vector<std::string> words{argv + 1, argv + argc};
+  auto word = words.begin();
+  const CLI::App* const command = &find_verb(app, word, words.end());
   const auto is_value = [](const CLI::Option* option) {
     return option->get_positional();
   };
@@ -161,6 +203,11 @@ std::optional<std::string> explain_dashes(const CLI::App& app, int argc, const c
         "If '", *unknown, "' is a value, write -- before all values: ", name, " [OPTIONS] -- ...");
   }
   if (unknown != dashes || dashes == words.end()) return std::nullopt;
+  const auto is_option = [command](const std::string& text) {
+    return text.starts_with('-')
+           && command->get_option_no_throw(text.substr(0, text.find('='))) != nullptr;
+  };
+  if (std::none_of(dashes + 1, words.end(), is_option)) return std::nullopt;
   return absl::StrCat(
       "All arguments behind -- are values: write options of `", name, "` before it.");
 }

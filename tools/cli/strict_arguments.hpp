@@ -17,6 +17,8 @@ namespace atomix::tools {
 /// for 8, -1 for the largest number, and the largest one for all above. Call it once, when all
 /// options are there.
 void read_numbers_strictly(CLI::App& app);
+/// The same for one option. An option that gets another `type_name` needs this before.
+void read_number_strictly(CLI::Option& option);
 
 /// For `check`: a number of this range, read as strictly.
 [[nodiscard]] CLI::Validator in_range(std::uint64_t least, std::uint64_t most);
@@ -49,6 +51,15 @@ CLI::Option* add_choice(
 /// A sentence about the first word that should be a command and is none, if there is one.
 [[nodiscard]] std::optional<std::string> find_unknown_command(
     const CLI::App& app, int argc, const char* const* argv);
+
+/// A duration behind a flag that takes one in other verbs, but none in this one.
+struct stray_duration {
+  std::string sentence;
+  bool has_unit = false;  ///< false: it is 0, which is as likely to be a value
+};
+[[nodiscard]] std::optional<stray_duration> find_stray_duration(
+    const CLI::App& app, int argc, const char* const* argv);
+
 /// For arguments that were refused: how to write a value that begins with a dash, if that may be
 /// the reason.
 [[nodiscard]] std::optional<std::string> explain_dashes(

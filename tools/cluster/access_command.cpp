@@ -11,6 +11,8 @@
 namespace atomix::tools::access_command {
 namespace {
 
+constexpr std::size_t rule_text_bytes_max = 1024;
+
 struct arguments : call_arguments {
   access_rule rule;
 };
@@ -43,11 +45,16 @@ int list(const client& c, const arguments& a) {
 }
 
 void add_name(CLI::App& verb, access_rule& rule) {
-  verb.add_option("NAME", rule.principal, "Name in the certificate")->required();
+  verb.add_option("NAME", rule.principal, "Name in the certificate")
+      ->required()
+      ->check(must_be::not_empty())
+      ->check(must_be::bytes(rule_text_bytes_max));
 }
 
 void add_prefix(CLI::App& verb, access_rule& rule) {
-  verb.add_option("PREFIX", rule.prefix, "Of names of resources; '' matches all")->required();
+  verb.add_option("PREFIX", rule.prefix, "Of names of resources; '' matches all")
+      ->required()
+      ->check(must_be::bytes(rule_text_bytes_max));
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "Hand leadership over to another member, as before maintenance; print who leads now");
   verb->add_option("NAME", a->to, "The next leader; without it the best prepared member");
   add_request_options(*verb, *a);
-  verb->callback([a, &exit_code] { exit_code = check_output(transfer(*a)); });
+  on_request(*verb, a, exit_code, transfer);
 }
 
 }  // namespace atomix::tools::leader_command

@@ -19,7 +19,8 @@ void add_to(CLI::App& app, int& exit_code) {
       "3 if it cannot be read");
   const auto directory = std::make_shared<std::string>();
   verify->add_option("DIR", *directory, "Data directory of a member that is not running")
-      ->required();
+      ->required()
+      ->check(must_be::not_empty());
   verify->callback([directory, &exit_code] {
     const auto files = raft::posix_file_system(raft::file_access::read);
     const absl::StatusOr<std::string> found = raft::verify_log(*files, *directory);

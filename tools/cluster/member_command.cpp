@@ -91,20 +91,22 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App& list_verb = *noun.add_subcommand("list", "Print the members, as the leader knows them");
   add_request_options(list_verb, *listed);
   add_no_header(list_verb, listed->output);
-  list_verb.callback([listed, &exit_code] { exit_code = check_output(list(*listed)); });
+  on_request(list_verb, listed, exit_code, list);
   const auto removed = std::make_shared<call_arguments>();
   CLI::App& remove_verb = *noun.add_subcommand(
       "remove", "Remove a member, running or not; returns once it is removed. May be repeated");
   add_request_options(remove_verb, *removed);
-  remove_verb.add_option("NAME", removed->name, "The member")->required();
-  remove_verb.callback([removed, &exit_code] { exit_code = check_output(remove(*removed)); });
+  remove_verb.add_option("NAME", removed->name, "The member")
+      ->required()
+      ->check(must_be::not_empty());
+  on_request(remove_verb, removed, exit_code, remove);
   const auto changed = std::make_shared<kind_arguments>();
   CLI::App& set_verb = *noun.add_subcommand(
       "set", "Change the kind of a member; an active one votes when this returns. May be repeated");
   add_request_options(set_verb, *changed);
-  set_verb.add_option("NAME", changed->name, "The member")->required();
+  set_verb.add_option("NAME", changed->name, "The member")->required()->check(must_be::not_empty());
   add_kind(set_verb, "KIND", changed->kind)->required()->default_str("");
-  set_verb.callback([changed, &exit_code] { exit_code = check_output(set_kind(*changed)); });
+  on_request(set_verb, changed, exit_code, set_kind);
 }
 
 }  // namespace atomix::tools::member_command

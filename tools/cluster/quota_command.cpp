@@ -2,6 +2,7 @@
 // `atomix quota show` and `atomix quota set SIZE`.
 #include "actors/base/escaped_text.hpp"
 #include "actors/config/quantities.hpp"
+#include "actors/rules/space_rules.hpp"
 
 #include <memory>
 #include <string>
@@ -46,7 +47,8 @@ std::string check_size(const std::string& text) {
   const absl::StatusOr<std::uint64_t> bytes = parse_size(text);
   if (text == "none") return {};
   if (!bytes.ok()) return std::string{bytes.status().message()};
-  return *bytes == 0 ? "write 'none' for no quota" : "";
+  if (*bytes == 0) return "write 'none' for no quota";
+  return *bytes < actors::quota_bytes_min ? "a quota is at least 64 KiB" : "";
 }
 
 }  // namespace
@@ -58,14 +60,14 @@ void add_to(CLI::App& app, int& exit_code) {
       "show", "Print the quota, the size of the newest snapshot, and whether data is accepted");
   add_request_options(show_verb, *a);
   add_no_header(show_verb, a->output);
-  show_verb.callback([a, &exit_code] { exit_code = check_output(show_quota(*a)); });
+  on_request(show_verb, a, exit_code, show_quota);
   CLI::App& set_verb = *noun.add_subcommand(
       "set", "Refuse commands that add data while a snapshot is larger than this. May be repeated");
   set_verb.add_option("SIZE", a->size, "At least 64KiB, such as 500MiB or 2GiB; or none")
       ->required()
       ->check(check_size);
   add_request_options(set_verb, *a);
-  set_verb.callback([a, &exit_code] { exit_code = check_output(set_quota(*a)); });
+  on_request(set_verb, a, exit_code, set_quota);
 }
 
 }  // namespace atomix::tools::quota_command

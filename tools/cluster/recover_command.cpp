@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix recover --data DIR`
+#include "actors/assembly/snapshot_backup.hpp"
 #include "actors/recovery.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -110,11 +111,13 @@ void add_to(CLI::App& app, int& exit_code) {
       "Says what may be lost, and changes nothing without --accept-data-loss");
   verb->add_option("--data", a->options.directory, "Data directory of the surviving member")
       ->required()
+      ->check(must_be::not_empty())
       ->option_text("DIR");
   verb->add_flag("--accept-data-loss", a->accepts_loss, "Recover, although writes may be lost");
   CLI::Option* const address =
       verb->add_option("--address", a->options.address, "Where others reach it from now on")
-          ->type_name("HOST:PORT");
+          ->type_name("HOST:PORT")
+          ->check(must_be::address());
   verb->add_flag(
           "--copy",
           a->is_copy,
@@ -124,7 +127,7 @@ void add_to(CLI::App& app, int& exit_code) {
           "--above",
           a->options.above,
           "The log begins behind this number at least, if clocks were wrong")
-      ->type_name("NUMBER");
+      ->check(must_be::number(0, actors::first_index_max - 1));
   add_duration(*verb, "--timeout", a->timeout, "Wait this long for each of the other members");
   add_output(*verb, a->output);
   verb->callback([a, &exit_code] { exit_code = check_output(run(*a)); });

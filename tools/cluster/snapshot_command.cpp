@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix snapshot take`, `save FILE`, `inspect FILE` and `restore FILE --data DIR`.
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/base/name_check.hpp"
 #include "actors/recovery.hpp"
 #include "actors/rules/missing_features.hpp"
 #include "actors/rules/replica_start.hpp"
@@ -20,6 +21,7 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <optional>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
@@ -35,20 +37,19 @@ struct inspect_arguments {
   output_format output = output_format::table;
 };
 
-// A backup is read twice, so a pipe would look damaged.
-absl::Status check_is_plain_file(const std::string& path) {
+// A backup is read twice, so a pipe would look damaged. Returns the exit code of a refusal.
+std::optional<int> refuse_unless_plain_file(const std::string& path) {
   std::error_code ignored;
   const auto type = std::filesystem::status(path, ignored).type();
   const bool is_missing = type == std::filesystem::file_type::not_found;
   if (type == std::filesystem::file_type::fifo || (is_missing && path == "-")) {
-    return absl::InvalidArgumentError(absl::StrCat(
+    return refuse_usage(absl::StrCat(
         "A backup cannot be read from a pipe (", path, "): write it to a file, and name that."));
   }
   std::string magic(2, '\0');
   if (type == std::filesystem::file_type::regular) std::ifstream{path}.read(magic.data(), 2);
-  if (magic != "\x1f\x8b") return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat(path, " is compressed: unpack it with gunzip first."));
+  if (magic != "\x1f\x8b") return std::nullopt;
+  return fail(absl::StrCat(path, " is compressed: unpack it with gunzip first."));
 }
 
 std::vector<std::string> missing_in(const raft::log_start& backup) {
@@ -70,7 +71,7 @@ std::string note_on_rules(const resources::access::rules& rules) {
 }
 
 int inspect(const inspect_arguments& a) {
-  if (auto s = check_is_plain_file(a.file); !s.ok()) return fail(s);
+  if (const auto code = refuse_unless_plain_file(a.file)) return *code;
   const auto files = raft::posix_file_system(raft::file_access::read);
   const auto found = actors::inspect_snapshot(*files, a.file);
   if (!found.ok()) return fail(found.status());
@@ -97,18 +98,27 @@ int inspect(const inspect_arguments& a) {
   return exit_ok;
 }
 
-int restore_backup(const restore_options& a) {
+// Empty if all is right.
+std::string complaint_about(const restore_options& a) {
   if (const auto address = net::parse_address(a.address); !address.ok())
-    return fail(absl::StrCat("--address: ", std::string(address.status().message())));
+    return absl::StrCat("--address: ", address.status().message());
   if (actors::is_wildcard(a.address)) {
-    return fail(
-        "--address: name the address where other machines reach this member, not all interfaces.");
+    return "--address: name the address where other machines reach this member, not all "
+           "interfaces.";
   }
   if (a.name.empty() || a.name.find_first_of(",=") != std::string::npos)
-    return fail("--id: a name must not be empty, and must not contain a comma or an equals sign.");
-  if (auto s = check_is_plain_file(a.backup); !s.ok()) return fail(s);
+    return "--id: a name must not be empty, and must not contain a comma or an equals sign.";
+  if (a.directory.empty()) return "--data: the directory needs a name.";
   if (a.above >= actors::first_index_max)
-    return fail("--above: the log must begin below 2^53. Give a lower number.");
+    return "--above: the log must begin below 2^53. Give a lower number.";
+  absl::Status names = actors::check_name("member", a.name);
+  names.Update(actors::check_name("cluster", a.cluster));
+  return std::string{names.message()};
+}
+
+int restore_backup(const restore_options& a) {
+  if (const std::string wrong = complaint_about(a); !wrong.empty()) return refuse_usage(wrong);
+  if (const auto code = refuse_unless_plain_file(a.backup)) return *code;
   const auto backups = raft::posix_file_system(raft::file_access::read);
   const auto backup = actors::inspect_snapshot(*backups, a.backup);
   if (!backup.ok()) return fail(backup.status());
@@ -157,7 +167,7 @@ void add_take(CLI::App& noun, int& exit_code) {
       "and the files of the log before it. This makes no backup");
   add_request_options(*verb, *a, "Give a member this long for it");
   add_no_header(*verb, a->output);
-  verb->callback([a, &exit_code] { exit_code = check_output(take_snapshots(*a)); });
+  on_request(*verb, a, exit_code, take_snapshots);
 }
 
 void add_save(CLI::App& noun, int& exit_code) {
@@ -167,7 +177,9 @@ void add_save(CLI::App& noun, int& exit_code) {
       "save",
       "Save everything that was acknowledged to a file, from a running cluster.\n"
       "A file of that name is replaced once the new one is complete");
-  verb->add_option("FILE", a->file, "The file or pipe to write; - is standard output")->required();
+  verb->add_option("FILE", a->file, "The file or pipe to write; - is standard output")
+      ->required()
+      ->check(must_be::not_empty());
   verb->add_option("--from", a->from, "Ask only this member: its name, or HOST:PORT")
       ->type_name("MEMBER");
   verb->add_flag(
@@ -175,14 +187,14 @@ void add_save(CLI::App& noun, int& exit_code) {
       a->stale,
       "Save what one member has, also without a majority.\nAcknowledged writes may be missing");
   add_request_options(*verb, *a, "Give up after this long without any progress");
-  verb->callback([a, &exit_code] { exit_code = check_output(save_backup(*a)); });
+  on_request(*verb, a, exit_code, save_backup);
 }
 
 void add_inspect(CLI::App& noun, int& exit_code) {
   const auto a = std::make_shared<inspect_arguments>();
   CLI::App* const verb =
       noun.add_subcommand("inspect", "Check a saved file, and print what is in it");
-  verb->add_option("FILE", a->file, "The file to read")->required();
+  verb->add_option("FILE", a->file, "The file to read")->required()->check(must_be::not_empty());
   add_output(*verb, a->output);
   verb->callback([a, &exit_code] { exit_code = check_output(inspect(*a)); });
 }
@@ -195,7 +207,7 @@ void add_restore(CLI::App& noun, int& exit_code) {
       "Make the data directory of a new cluster of one member from a saved file.\n"
       "Do it on one machine only; the others join. A restore that failed can be repeated.\n"
       "Sessions of the old cluster end, and its clients and members are refused");
-  verb->add_option("FILE", a->backup, "The saved file")->required();
+  verb->add_option("FILE", a->backup, "The saved file")->required()->check(must_be::not_empty());
   const auto needed =
       [verb](const char* name, std::string& value, const char* form, const char* what) {
         verb->add_option(name, value, what)->required()->option_text(form);
@@ -210,8 +222,7 @@ void add_restore(CLI::App& noun, int& exit_code) {
       ->type_name("NAME")
       ->capture_default_str();
   verb->add_option(
-          "--above", a->above, "The log begins behind this number at least, if clocks were wrong")
-      ->type_name("NUMBER");
+      "--above", a->above, "The log begins behind this number at least, if clocks were wrong");
   verb->add_flag("--drop-rules", a->drop_rules, "Leave out the access rules of the backup");
   verb->callback([a, &exit_code] { exit_code = check_output(restore_backup(*a)); });
 }

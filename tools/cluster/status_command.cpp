@@ -122,13 +122,14 @@ int run(const call_arguments& a) {
 void add_to(CLI::App& app, int& exit_code) {
   const auto a = std::make_shared<call_arguments>();
   a->timeout = std::chrono::milliseconds{2000};
+  a->failed = exit_no_answer;
   CLI::App* command = app.add_subcommand(
       "status",
       "Print every member, and how many more failures the cluster survives; "
       "exit code 1 if something is wrong");
   add_request_options(*command, *a, "Wait this long for each member");
   add_no_header(*command, a->output);
-  command->callback([a, &exit_code] { exit_code = check_output(run(*a), exit_no_answer); });
+  on_request(*command, a, exit_code, run);
 }
 
 }  // namespace atomix::tools::status_command

@@ -83,7 +83,7 @@ void add_verb(CLI::App& verb, int (*run)(const call_arguments&), int& exit_code)
   const auto a = std::make_shared<call_arguments>();
   add_request_options(verb, *a);
   add_no_header(verb, a->output);
-  verb.callback([a, run, &exit_code] { exit_code = check_output(run(*a)); });
+  on_request(verb, a, exit_code, run);
 }
 
 }  // namespace

@@ -237,9 +237,10 @@ int hold_while_running(
 
 int run_while_held(
     const call_arguments& a, const std::vector<std::string>& command, const holder_of& hold) {
-  return run_with_keeper(command, a.session_timeout / 2, [&](const keeper_parts& parts) {
+  const auto keep = [&](const keeper_parts& parts) {
     return hold_while_running(a, command.at(0), hold, parts);
-  });
+  };
+  return run_with_keeper(command, a.session_timeout / 2, keep, a.failed);
 }
 
 }  // namespace atomix::tools

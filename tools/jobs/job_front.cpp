@@ -48,13 +48,13 @@ class front_process {
       const stop_signals& signals, std::vector<pid_t> earlier, pid_t keeper, watchdog_link& line)
       : signals_(signals), earlier_(std::move(earlier)), keeper_pid_(keeper), keeper_(line) {}
 
-  int run() {
+  int run(int failed) {
     while (true) {
       while (const auto signal = signals_.take_arrival())
         handle(*signal);
       hear_keeper();
       int status = 0;
-      if (::waitpid(keeper_pid_, &status, WNOHANG) == keeper_pid_) return finish(status);
+      if (::waitpid(keeper_pid_, &status, WNOHANG) == keeper_pid_) return finish(status, failed);
       std::optional<std::chrono::milliseconds> patience;
       if (command_ != 0) {
         keeper_.beat();
@@ -91,8 +91,8 @@ class front_process {
       command_ = *word == work_has_ended ? 0 : *word;
   }
 
-  int finish(int status) {
-    if (!WIFEXITED(status)) return end_without_keeper();
+  int finish(int status, int failed) {
+    if (!WIFEXITED(status)) return end_without_keeper(failed);
     const int code = exit_code_of(status);
     if (is_interrupted_ && code == 128 + SIGINT) {
       ::signal(SIGINT, SIG_DFL);
@@ -102,9 +102,12 @@ class front_process {
     return code;
   }
 
-  int end_without_keeper() {
+  int end_without_keeper(int failed) {
     hear_keeper();
-    if (command_ == 0) return fail("The process that asks for the lock was killed.");
+    if (command_ == 0) {
+      say("The process that asks for the lock was killed.");
+      return failed;
+    }
     say("The process that keeps the lock was killed or stopped: the command is killed.");
     const command_work work{::getpid(), ::getsid(0), command_, earlier_};
     while (work.is_running()) {
@@ -142,7 +145,8 @@ int be_keeper(
 int run_with_keeper(
     const std::vector<std::string>& command,
     std::chrono::milliseconds patience,
-    const std::function<int(const keeper_parts&)>& keep) {
+    const std::function<int(const keeper_parts&)>& keep,
+    int failed) {
   occupy_standard_files_for_job();
   // If it was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
@@ -160,7 +164,7 @@ int run_with_keeper(
   }
   ::close(connection[1]);
   watchdog_link line{connection[0], patience};
-  return front_process{signals, earlier, keeper, line}.run();
+  return front_process{signals, earlier, keeper, line}.run(failed);
 }
 
 }  // namespace atomix::tools

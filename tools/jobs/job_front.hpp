@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/cli/output.hpp"
 #include "tools/jobs/waiting_command.hpp"
 #include "tools/jobs/watchdog_link.hpp"
 
@@ -30,14 +31,16 @@ struct keeper_parts {
 };
 
 /// Runs `keep` in a process of its own and returns its result once that process has ended; 75 if
-/// the keeper was killed or stopped for `patience` while the command ran. The keeper says when the
+/// the keeper was killed or stopped for `patience` while the command ran, `failed` if it was
+/// killed before. The keeper says when the
 /// work has ended (`work_has_ended`). Signals for this process are passed to it. If Ctrl-C ended
 /// the command, this process ends by SIGINT, so that a shell ends its script.
 /// Requires: this process has no other threads yet.
 [[nodiscard]] int run_with_keeper(
     const std::vector<std::string>& command,
     std::chrono::milliseconds patience,
-    const std::function<int(const keeper_parts&)>& keep);
+    const std::function<int(const keeper_parts&)>& keep,
+    int failed = exit_failed);
 
 /// For the keeper to tell the front, which then expects no more signs of life.
 inline constexpr int work_has_ended = std::numeric_limits<int>::max();

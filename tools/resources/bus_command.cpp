@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix bus VERB NAME ...`
 #include "resources/bus/bus.hpp"
+#include "resources/bus/machine.hpp"
 #include "resources/handle/direct_errors.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -22,6 +23,12 @@ struct arguments : verb_arguments {
   std::string listen = "127.0.0.1:0";
 };
 
+text_check topic_check() {
+  return [](const std::string& topic) {
+    return must_be::text(resources::bus::machine::topic_bytes_max)(without_mark(topic));
+  };
+}
+
 int print_routes(const bus& b, const arguments& a) {
   const auto all = await(b.routes(a.level), a.timeout);
   return show_table(a, all, {"topic", "address"}, [](const bus_route& route) {
@@ -33,7 +40,8 @@ int send(const bus& b, const arguments& a) {
   const auto answer = await(b.send(a.topic, a.value, a.timeout), a.timeout * 2);
   const absl::Status& how = answer.status();
   // The consumer's own error is an answer, so it is shown without a note about the outcome.
-  if (resources::is_error_of_service(how)) return show(a, absl::Status{how.code(), how.message()});
+  if (resources::is_error_of_service(how)) return fail(how);
+  if (absl::IsNotFound(how)) return fail(how);  // no consumer
   if (!how.ok()) return show(a, how);
   return show(a, absl::StatusOr<std::optional<std::string>>{*answer});
 }
@@ -41,7 +49,7 @@ int send(const bus& b, const arguments& a) {
 int serve(const client& c, const arguments& a, const stop_signals& signals) {
   const bus here = c.get<bus>(a.name);
   const absl::StatusOr<std::string> address = await(here.open(a.listen), a.timeout);
-  if (!address.ok()) return fail(address.status());
+  if (!address.ok()) return fail(a, address.status());
   const auto commands = std::make_shared<message_commands>(a.command);
   const bus_consumer consumer = here.consume(
       without_mark(a.topic), [commands](const std::string& message) -> absl::StatusOr<std::string> {
@@ -78,20 +86,23 @@ void add_to(CLI::App& app, int& exit_code) {
       "serve",
       "Run a command for each message of a topic: the message is on its standard input, its "
       "output\nis the answer. Another exit code than 0 is an error for the sender",
-      {takes::required("TOPIC", &arguments::topic, "Topic of the messages"),
+      {takes::required("TOPIC", &arguments::topic, "Topic of the messages", topic_check()),
        takes::option(
            "--listen",
            &arguments::listen,
            "Address that others send to; port 0: a free one",
-           {.shows_default = true, .type_name = "HOST:PORT"}),
+           {.shows_default = true, .type_name = "HOST:PORT", .check = must_be::address()}),
        takes::command,
        takes::new_sessions},
       serve_bus);
   verbs.add(
       "send",
-      "Send a message to one consumer of its topic, and print the answer",
-      {takes::required("TOPIC", &arguments::topic, "Topic of the message"),
-       takes::value("The message")},
+      "Send a message to one consumer of its topic, and print the answer; exit code 1 if there is "
+      "no\n"
+      "consumer or it answers with an error",
+      {takes::required("TOPIC", &arguments::topic, "Topic of the message", topic_check()),
+       takes::value("The message"),
+       takes::no_as_answer},
       send);
   verbs.add(
       "routes",

@@ -98,7 +98,7 @@ int run(const arguments& a) {
     }
     if (!shared->lost) {
       const auto resigned = await(race.resign(), a.timeout);
-      return resigned.ok() ? static_cast<int>(exit_ok) : fail(resigned.status());
+      return resigned.ok() ? static_cast<int>(exit_ok) : fail(a, resigned.status());
     }
     return report_loss(c, *shared);
   });
@@ -143,7 +143,8 @@ void add_to(CLI::App& app, int& exit_code) {
       app, exit_code, "election", "One leader among candidates, with epochs"};
   verbs.add_program(
       "run",
-      "Be a candidate until a signal comes; prints `elected epoch=N` when elected",
+      "Be a candidate until a signal comes; prints `elected epoch=N` when elected. Exit code 1\n"
+      "if the candidacy was lost, 3 if the call failed",
       {takes::option(
            "--candidate",
            &arguments::candidate,
@@ -152,7 +153,8 @@ void add_to(CLI::App& app, int& exit_code) {
        takes::option(
            "--session-timeout",
            &arguments::session_timeout,
-           "After this long without contact, the leadership is lost")},
+           "After this long without contact, the leadership is lost"),
+       takes::no_as_answer},
       run);
   verbs.add(
       "leader",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix group VERB NAME ...`
 #include "resources/group/group.hpp"
+#include "resources/group/machine.hpp"
 
 #include <memory>
 #include <utility>
@@ -39,10 +40,7 @@ class member_for_command final : public held_for_command {
     as.data = arguments_.data;
     as.stays = arguments_.stays;
     auto joined = await(group_.join(std::move(as)), arguments_.timeout);
-    if (!joined.ok()) {
-      fail(joined.status());
-      return arguments_.failed;
-    }
+    if (!joined.ok()) return fail(arguments_, joined.status());
     id_ = joined->id;
     return std::nullopt;
   }
@@ -94,6 +92,10 @@ absl::StatusOr<std::vector<group_reply>> replies_to(const group& g, const argume
       a.timeout);
   if (!one.ok()) return one.status();
   return std::vector{*one};
+}
+
+std::string check_receivers(const arguments& a) {
+  return a.to_next && !a.member.empty() ? "Give --to or --next, not both." : "";
 }
 
 int send(const group& g, const arguments& a) {
@@ -148,7 +150,10 @@ void add_to(CLI::App& app, int& exit_code) {
       "an outage the member joins again. Exit codes: the command's; 128 + signal; 127: not found;\n"
       "126: not executable; 1: not joined",
       {takes::option(
-           "--member", &arguments::member, "Id of the member; without it the cluster gives one"),
+           "--member",
+           &arguments::member,
+           "Id of the member; without it the cluster gives one",
+           {.check = must_be::text(resources::group::machine::member_id_bytes_max)}),
        takes::option("--data", &arguments::data, "Data that others see, such as its address"),
        takes::option(
            "--stays", &arguments::stays, "Stay a member this long after the session has ended"),
@@ -178,6 +183,7 @@ void add_to(CLI::App& app, int& exit_code) {
        takes::value("The message"),
        takes::option("--to", &arguments::member, "Only to the member of this id"),
        takes::option("--next", &arguments::to_next, "Only to one that is there, each in turn"),
+       takes::rule(check_receivers),
        takes::no_header,
        takes::no_as_answer},
       send);

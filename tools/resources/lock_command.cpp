@@ -39,8 +39,8 @@ void add_to(CLI::App& app, int& exit_code) {
       "Run a command while holding the lock, with its token in ATOMIX_FENCE. If the lock may be\n"
       "lost, the command gets SIGTERM, then SIGKILL, before anybody else can hold it. Exit codes:\n"
       "the command's; 128 + signal; 127: not found; 126: not executable; 75: the lock was lost;\n"
-      "1: not acquired",
-      {takes::command, take_wait, take_timeout},
+      "1: not free within --wait; 3: the call failed",
+      {takes::command, take_wait, take_timeout, takes::no_as_answer},
       lock_run);
   verbs.add_program(
       "acquire",

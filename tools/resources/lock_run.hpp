@@ -20,7 +20,7 @@ struct lock_arguments : verb_arguments {
 /// count. If the lock might be lost, all of it gets SIGTERM, then SIGKILL before another session
 /// can hold the lock. Call it before the process has threads. Returns the command's exit code; 128
 /// + signal if one ended it; 127 if it was not found, 126 if it could not be executed; 75 if the
-/// lock was (nearly) lost; 1 if the lock was not acquired.
+/// lock was (nearly) lost; 1 if the lock was not free in time; `a.failed` if the call failed.
 [[nodiscard]] int lock_run(const lock_arguments& a);
 
 /// Acquires the lock, prints its token and holds it until a line or the end of standard input, or a

@@ -37,10 +37,7 @@ std::optional<int> awaited_lock::acquire(const signal_source& signals) {
     return code;
   }
   const auto granted = asked.get();
-  if (!granted.ok()) {
-    fail(granted.status());
-    return arguments_.failed;
-  }
+  if (!granted.ok()) return fail(arguments_, granted.status());
   if (!*granted) {
     return fail(absl::StrCat(
         "The lock '",

@@ -50,8 +50,12 @@ int configure(const strings& m, const arguments& a) {
   const value_order order = a.order == "natural" ? value_order::natural : value_order::insertion;
   const auto now = await(m.configure({order}), a.timeout);
   if (!now.ok()) return show(a, now.status());
-  const bool is_natural = now->order == value_order::natural;
-  print_record(a.output, {{"order", std::string(is_natural ? "natural" : "insertion")}});
+  const std::string present = now->order == value_order::natural ? "natural" : "insertion";
+  if (now->order != order) {
+    say("Nothing was changed: the order stays '" + present
+        + "', because only the first `configure` of a multimap counts.");
+  }
+  print_record(a.output, {{"order", present}});
   return exit_ok;
 }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix queue VERB NAME ...`
+#include "resources/machine/backlog_limit.hpp"
 #include "resources/queue/queue.hpp"
+
+#include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <csignal>
@@ -81,6 +84,12 @@ int print_elements(const strings& q, const arguments& a) {
 int configure(const strings& q, const arguments& a) {
   const auto now = await(q.configure({a.limit}), a.timeout);
   if (!now.ok()) return show(a, now.status());
+  if (now->elements_max != a.limit) {
+    say(absl::StrCat(
+        "Nothing was changed: the limit stays ",
+        now->elements_max,
+        ", because only the first `configure` of a queue counts."));
+  }
   return show(a, absl::StatusOr<std::uint64_t>{now->elements_max});
 }
 
@@ -113,7 +122,10 @@ void add_writes(resource_verbs<strings, arguments>& verbs) {
       "configure",
       "Limit the number of elements, unless that was done before; print the limit",
       {takes::option(
-          "--limit", &arguments::limit, "Maximum number of elements", {.shows_default = true})},
+          "--limit",
+          &arguments::limit,
+          "Maximum number of elements",
+          {.shows_default = true, .check = must_be::number(1, resources::backlog_items_max)})},
       configure);
   verbs.add_program(
       "take",

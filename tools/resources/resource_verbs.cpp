@@ -3,6 +3,11 @@
 
 #include "actors/config/quantities.hpp"
 
+#include "resources/handle/resource_names.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
 #include <utility>
 
 #include "tools/cli/arguments.hpp"
@@ -50,14 +55,27 @@ verb_option option(
     const char* name, const target_in& into, const char* description, const style& how) {
   return [=](CLI::App& verb, verb_arguments& all) {
     CLI::Option* added = std::visit(option_adder{verb, name, description, how.choices}, into(all));
+    if (how.check) added->check(how.check);
     if (how.is_required) added->required();
     if (how.is_hidden) added->group("");
     if (how.shows_default) added->capture_default_str();
-    if (how.type_name != nullptr) added->type_name(how.type_name);
+    if (how.type_name == nullptr) return;
+    read_number_strictly(*added);
+    added->type_name(how.type_name);
   };
 }
 
 verb_option value(const char* description) {
+  return [description](CLI::App& verb, verb_arguments& into) {
+    add_value(verb, into.value, description);
+    into.rules.emplace_back([&into] {
+      const std::string wrong = must_be::bytes(value_bytes_max)(into.value);
+      return wrong.empty() ? wrong : "VALUE: " + wrong;
+    });
+  };
+}
+
+verb_option document(const char* description) {
   return [description](CLI::App& verb, verb_arguments& into) {
     add_value(verb, into.value, description);
   };
@@ -97,6 +115,27 @@ void new_sessions(CLI::App& /*verb*/, verb_arguments& into) {
 
 }  // namespace takes
 
+namespace {
+
+// The handles of these types refuse other names. Those of the others take any bytes.
+std::string complaint_about_name(const CLI::App& noun, const std::string& name) {
+  constexpr std::array<std::string_view, 8> types{
+      "bus", "group", "multimap", "queue", "set", "store", "tasks", "topic"};
+  const CLI::App* const parent = noun.get_parent();
+  if (parent->get_parent() != nullptr) return complaint_about_name(*parent, name);
+  if (std::ranges::count(types, noun.get_name()) == 0) return {};
+  const std::string wrong = must_be::text(resources::name_bytes_max)(name);
+  return wrong.empty() ? wrong : "NAME: " + wrong;
+}
+
+int run_if_valid(const verb_arguments& a, const std::function<int()>& run) {
+  for (const auto& rule : a.rules)
+    if (const std::string wrong = rule(); !wrong.empty()) return refuse_usage(wrong);
+  return run();
+}
+
+}  // namespace
+
 verb_list::verb_list(CLI::App& app, int& exit_code, const char* type, const char* description)
     : noun_(add_noun(app, type, description)), exit_code_(exit_code) {}
 
@@ -107,6 +146,8 @@ void verb_list::add_verb(
     const std::shared_ptr<verb_arguments>& into,
     std::function<int()> run) {
   CLI::App& verb = tools::add_verb(noun_, name, description, *into);
+  into->rules.emplace_back(
+      [&noun = noun_, &given = into->name] { return complaint_about_name(noun, given); });
   for (const verb_option& add : options)
     add(verb, *into);
   const CLI::Option* command = verb.get_option_no_throw("COMMAND");
@@ -118,7 +159,7 @@ void verb_list::add_verb(
       for (const std::string& argument : command->results())
         into->command.push_back(without_mark(argument));
     }
-    exit_code = run();
+    exit_code = run_if_valid(*into, run);
   });
 }
 

@@ -16,6 +16,7 @@
 
 #include "tools/cli/commands.hpp"
 #include "tools/cli/follow.hpp"
+#include "tools/cli/text_checks.hpp"
 
 namespace atomix::tools {
 
@@ -25,6 +26,7 @@ struct verb_arguments : follow_arguments {
   std::chrono::milliseconds ttl{0};
   consistency level = consistency::atomic;
   std::vector<std::string> command;
+  std::vector<std::function<std::string()>> rules;  ///< see `takes::rule`
 };
 
 /// Adds one option to a verb.
@@ -33,8 +35,10 @@ using verb_options = std::vector<verb_option>;
 
 namespace takes {
 
-/// `VALUE`, `--stdin` or `--file`.
+/// `VALUE`, `--stdin` or `--file`, of at most `value_bytes_max`.
 [[nodiscard]] verb_option value(const char* description);
+/// The same of any size, for a text that is not sent as it is.
+[[nodiscard]] verb_option document(const char* description);
 void ttl(CLI::App& verb, verb_arguments& into);
 /// `--consistency` and `--read-from`.
 void level(CLI::App& verb, verb_arguments& into);
@@ -54,6 +58,7 @@ struct style {
   bool shows_default = false;
   const char* type_name = nullptr;     ///< null: that of CLI11
   std::vector<std::string> choices{};  ///< for a string; empty: any text
+  text_check check{};                  ///< empty: any value of its type
 };
 /// A `bool` is a flag. An optional duration is "for ever" by default.
 using target = std::variant<
@@ -78,8 +83,18 @@ template <class T, class Arguments>
   return option(name, target_in{field}, description, how);
 }
 template <class T, class Arguments>
-[[nodiscard]] verb_option required(const char* name, T Arguments::*into, const char* description) {
-  return option(name, into, description, {.is_required = true});
+[[nodiscard]] verb_option required(
+    const char* name, T Arguments::*into, const char* description, const text_check& check = {}) {
+  return option(name, into, description, {.is_required = true, .check = check});
+}
+
+/// A check of several arguments, before a session is opened. `complaint` returns what is wrong;
+/// empty if nothing is.
+template <class Arguments>
+[[nodiscard]] verb_option rule(std::string (*complaint)(const Arguments&)) {
+  return [complaint](CLI::App& /*verb*/, verb_arguments& all) {
+    all.rules.emplace_back([complaint, &all] { return complaint(static_cast<Arguments&>(all)); });
+  };
 }
 
 }  // namespace takes

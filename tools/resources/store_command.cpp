@@ -11,8 +11,11 @@
 namespace atomix::tools::store_command {
 namespace {
 
-verb_option take_key() {
-  return takes::required("KEY", &arguments::key, "Key");
+text_check revision_check() {
+  return must_be::number(0, INT64_MAX);
+}
+verb_option take_key(const text_check& check = must_be::not_empty()) {
+  return takes::required("KEY", &arguments::key, "Key", check);
 }
 verb_option take_prefix() {
   return takes::option("PREFIX", &arguments::key, "Only keys that begin with this");
@@ -21,7 +24,11 @@ verb_option take_prefix_flag() {
   return takes::option("--prefix", &arguments::is_prefix, "All keys that begin with KEY");
 }
 verb_option take_revision() {
-  return takes::option("--revision", &arguments::revision, "Read the store as it was then");
+  return takes::option(
+      "--revision",
+      &arguments::revision,
+      "Read the store as it was then",
+      {.check = revision_check()});
 }
 
 key_range range_in(const arguments& a) {
@@ -36,8 +43,7 @@ record record_of(const store_event<>& e) {
       or_null("value", e.entry ? std::optional{e.entry->value} : std::nullopt)};
 }
 
-int show_usage(const arguments& a, const future<store_usage>& pending) {
-  const auto u = await(pending, a.timeout);
+int show_usage(const arguments& a, const absl::StatusOr<store_usage>& u) {
   if (!u.ok()) return show(a, u.status());
   return show_row(
       a,
@@ -92,8 +98,11 @@ absl::StatusOr<std::uint64_t> remove_in_parts(const store<>& s, const arguments&
   }
 }
 
+std::string check_removal(const arguments& a) {
+  return a.key.empty() && !a.is_prefix ? "A key must not be empty." : "";
+}
+
 int remove(const store<>& s, const arguments& a) {
-  if (a.key.empty() && !a.is_prefix) return refuse_usage("A key must not be empty.");
   const auto removed = a.in_parts ? remove_in_parts(s, a) : await(s.remove(range_in(a)), a.timeout);
   const int code = show_number(a, "removed", removed);
   if (absl::IsResourceExhausted(removed.status())) say("--in-parts removes any number of keys.");
@@ -146,10 +155,13 @@ int watch(const arguments& a) {
   });
 }
 
+std::string check_compaction(const arguments& a) {
+  return a.drops_all == (a.revision != 0) ? "Give either a REVISION or --all." : "";
+}
+
 // The compacted revision keeps the values that it has removed. A full cluster takes no put that
 // could follow it.
 int compact(const store<>& s, const arguments& a) {
-  if (a.drops_all == (a.revision != 0)) return refuse_usage("Give either a REVISION or --all.");
   if (!a.drops_all) return show(a, await(s.compact(a.revision), a.timeout).status());
   auto now = await(s.usage(), a.timeout);
   if (!now.ok() || now->history_bytes == 0) return show(a, now.status());
@@ -161,15 +173,17 @@ int compact(const store<>& s, const arguments& a) {
 
 int configure(const store<>& s, const arguments& a) {
   store_limits limits;
-  for (const auto& [text, into] :
-       {std::pair{a.history, &limits.history_bytes}, {a.quota, &limits.quota_bytes}}) {
-    if (!text) continue;
-    const auto size = parse_size(*text);
-    if (!size.ok()) return refuse_usage(std::string{size.status().message()});
-    if (*size == 0) return refuse_usage("A limit must be at least one byte.");
-    *into = *size;
+  if (a.history) limits.history_bytes = parse_size(*a.history).value();
+  if (a.quota) limits.quota_bytes = parse_size(*a.quota).value();
+  const auto before = await(s.usage(), a.timeout);
+  if (!before.ok()) return show(a, before.status());
+  const auto now = await(s.configure(limits), a.timeout);
+  if (now.ok() && now->limits.history_bytes == before->limits.history_bytes
+      && now->limits.quota_bytes == before->limits.quota_bytes) {
+    say(a.history || a.quota ? "Nothing was changed: the store had these limits already."
+                             : "Nothing was changed: give --history or --quota.");
   }
-  return show_usage(a, s.configure(limits));
+  return show_usage(a, now);
 }
 
 void add_keys(store_verbs& verbs) {
@@ -191,8 +205,9 @@ void add_keys(store_verbs& verbs) {
   verbs.add(
       "remove",
       "Remove keys, and print their number; exit code 1 if there was none",
-      {take_key(),
+      {take_key({}),
        take_prefix_flag(),
+       takes::rule(check_removal),
        takes::option(
            "--in-parts", &arguments::in_parts, "In several revisions, for more than 100,000 keys"),
        takes::no_as_answer},
@@ -207,10 +222,10 @@ void add_keys(store_verbs& verbs) {
        takes::level,
        takes::no_header},
       list);
-  verbs.add(
+  verbs.add_program(
       "txn",
       "Change several keys at once, if conditions hold; exit code 1 if they do not",
-      {takes::value(
+      {takes::document(
            R"(JSON: {"when": [{"key": "a", "version": 0}], "then": [{"put": "a", "value": "1"}, )"
            R"({"remove": "b/", "prefix": true}], "otherwise": [{"get": "a"}]})"),
        takes::no_as_answer},
@@ -220,7 +235,10 @@ void add_keys(store_verbs& verbs) {
 void add_changes(store_verbs& verbs) {
   const verb_option key = takes::option("KEY", &arguments::key, "Only changes of this key");
   const verb_option from = takes::option(
-      "--from", &arguments::revision, "Begin with this revision", {.type_name = "REVISION"});
+      "--from",
+      &arguments::revision,
+      "Begin with this revision",
+      {.type_name = "REVISION", .check = revision_check()});
   verbs.add_program(
       "watch",
       "Print each change, without a gap across outages: revision, kind, key, value",
@@ -241,24 +259,25 @@ void add_changes(store_verbs& verbs) {
 }
 
 void add_maintenance(store_verbs& verbs) {
+  const takes::style size{.type_name = "SIZE", .check = must_be::positive_size()};
   verbs.add(
       "status", "Print the revision, sizes and limits", {takes::no_header}, [](auto& s, auto& a) {
-        return show_usage(a, s.usage());
+        return show_usage(a, await(s.usage(), a.timeout));
       });
   verbs.add(
       "compact",
       "Drop the history before a revision",
-      {takes::option("REVISION", &arguments::revision, "The oldest one to keep"),
+      {takes::option(
+           "REVISION", &arguments::revision, "The oldest one to keep", {.check = revision_check()}),
        takes::option(
-           "--all", &arguments::drops_all, "Make an empty revision, and keep only that one")},
+           "--all", &arguments::drops_all, "Make an empty revision, and keep only that one"),
+       takes::rule(check_compaction)},
       compact);
   verbs.add(
       "configure",
       "Set the limits",
-      {takes::option(
-           "--history", &arguments::history, "Compact beyond this size", {.type_name = "SIZE"}),
-       takes::option(
-           "--quota", &arguments::quota, "Refuse puts beyond this size", {.type_name = "SIZE"})},
+      {takes::option("--history", &arguments::history, "Compact beyond this size", size),
+       takes::option("--quota", &arguments::quota, "Refuse puts beyond this size", size)},
       configure);
   verbs.add(
       "export",
@@ -300,11 +319,6 @@ record record_of(const store_entry<>& entry) {
       {"modified", entry.modified},
       {"version", entry.version},
       entry.lease == 0 ? field{"lease", {}} : field{"lease", entry.lease}};
-}
-
-int refuse_usage(const std::string& sentence) {
-  say(sentence);
-  return exit_usage;
 }
 
 absl::Status read_pages(

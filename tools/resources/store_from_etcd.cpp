@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads all keys of a running etcd, at one revision, through its JSON gateway.
 #include <absl/strings/escaping.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
 #include <httplib.h>
 #include <nlohmann/json.hpp>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
 
 #include "tools/resources/store_import.hpp"
 
@@ -51,8 +56,6 @@ nlohmann::json read_page(httplib::Client& from, const std::string& first, store_
 
 store_revision read_all(const etcd_source& source, imported_keys& into) {
   const std::string url{absl::StripSuffix(source.url, "/")};
-  if (!(source.ca + source.certificate + source.key).empty() && !url.starts_with("https://"))
-    throw std::runtime_error{"the --etcd-* files need a URL with https://"};
   httplib::Client from{url, source.certificate, source.key};
   if (!from.is_valid())
     throw std::runtime_error{"the URL, --etcd-cert or --etcd-key cannot be used"};
@@ -76,6 +79,17 @@ store_revision read_all(const etcd_source& source, imported_keys& into) {
 }
 
 }  // namespace
+
+std::string complaint_about(const etcd_source& source) {
+  if (absl::StrContains(source.url, "://") && !source.url.starts_with("http://")
+      && !source.url.starts_with("https://"))
+    return "--from-etcd: the URL must begin with http:// or https://.";
+  for (const std::string& file : {source.ca, source.certificate, source.key}) {
+    if (!file.empty() && ::access(file.c_str(), R_OK) != 0)
+      return absl::StrCat("'", file, "' cannot be read: ", std::strerror(errno), ".");
+  }
+  return {};
+}
 
 absl::StatusOr<store_revision> read_from_etcd(const etcd_source& source, imported_keys& into) {
   try {

@@ -31,6 +31,8 @@ struct etcd_source {
   std::string key;
 };
 
+/// What is wrong with its URL or its files; empty if nothing is.
+[[nodiscard]] std::string complaint_about(const etcd_source& source);
 /// Returns the revision at which the keys were read.
 [[nodiscard]] absl::StatusOr<store_revision> read_from_etcd(
     const etcd_source& source, imported_keys& into);

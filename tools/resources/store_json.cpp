@@ -2,6 +2,8 @@
 // The verbs of `atomix store` that read or write JSON: txn, export and import.
 #include "actors/base/byte_order_mark.hpp"
 
+#include "resources/store/requests.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
@@ -20,6 +22,7 @@ namespace atomix::tools::store_command {
 namespace {
 
 using nlohmann::json;
+namespace txn_proto = resources::store::proto;
 
 // The readers below throw this.
 [[noreturn]] void reject(const std::string& why) {
@@ -112,32 +115,58 @@ store_condition condition_in(const json& object) {
       is_value ? text_in(object, *what) : ""};
 }
 
-void add_step(const json& step, store_txn<>& to) {
+// A transaction that was read, before there is a session for it.
+struct txn_plan {
+  std::vector<std::function<void(store_txn<>&)>> calls;
+  txn_proto::Txn outline;  // only the keys, for the checks of the store
+};
+
+void add_step(const json& step, txn_plan& to, txn_proto::Step& outline) {
+  using resources::store::request_for;
   if (has(step, "put")) {
     expect_fields(step, {"put", "value", "lease"});
-    to.put(text_in(step, "put"), text_in(step, "value"), number_in(step, "lease"));
+    const std::string key = text_in(step, "put");
+    const std::string value = text_in(step, "value");
+    const lease_id lease = number_in(step, "lease");
+    outline.mutable_request_put()->set_key(key);
+    to.calls.emplace_back([=](store_txn<>& txn) { txn.put(key, value, lease); });
   } else if (has(step, "remove")) {
     expect_fields(step, {"remove", "prefix"});
-    to.remove(keys_in(step, "remove"));
+    const key_range keys = keys_in(step, "remove");
+    *outline.mutable_request_delete_range() = request_for<txn_proto::Remove>(keys);
+    to.calls.emplace_back([=](store_txn<>& txn) { txn.remove(keys); });
   } else if (has(step, "get")) {
     expect_fields(step, {"get", "prefix"});
-    to.get(keys_in(step, "get"));
+    const key_range keys = keys_in(step, "get");
+    *outline.mutable_request_range() = request_for<txn_proto::Range>(keys);
+    to.calls.emplace_back([=](store_txn<>& txn) { txn.get(keys); });
   } else {
     reject("a step needs one of put, remove, get");
   }
 }
 
-void read_txn(const std::string& text, store_txn<>& into) {
+void add_to_list(const std::string& list, const json& item, txn_plan& to) {
+  if (list == "when") {
+    const store_condition condition = condition_in(item);
+    *to.outline.add_compare() = resources::store::request_for<txn_proto::Compare>(condition.keys);
+    to.calls.emplace_back([=](store_txn<>& txn) { txn.when(condition); });
+  } else if (list == "then") {
+    to.calls.emplace_back([](store_txn<>& txn) { txn.then(); });
+    add_step(item, to, *to.outline.add_success());
+  } else {
+    to.calls.emplace_back([](store_txn<>& txn) { txn.otherwise(); });
+    add_step(item, to, *to.outline.add_failure());
+  }
+}
+
+void read_txn(const std::string& text, txn_plan& into) {
   const json all = parse_json(without_byte_order_mark(text));
   expect_fields(all, {"when", "then", "otherwise"});
   for (const auto& list : all.items()) {
     if (!list.value().is_array() || list.key().ends_with("_base64"))
       reject("\"" + list.key() + "\" must be a list");
-    for (const json& each : list.value()) {
-      if (list.key() == "when") into.when(condition_in(each));
-      if (list.key() != "when")
-        add_step(each, list.key() == "then" ? into.then() : into.otherwise());
-    }
+    for (const json& each : list.value())
+      add_to_list(list.key(), each, into);
   }
 }
 
@@ -195,15 +224,10 @@ int import_from_etcd(const store<>& to, const arguments& a) {
   return skipped.ok() ? all.write(to, a) : show(a, skipped.status());
 }
 
-}  // namespace
-
-int run_txn(const store<>& in, const arguments& a) {
+int commit(const store<>& in, const txn_plan& plan, const arguments& a) {
   store_txn<> txn = in.txn();
-  try {
-    read_txn(a.value, txn);
-  } catch (const std::invalid_argument& e) {
-    return refuse_usage(absl::StrCat("The transaction cannot be read: ", e.what(), "."));
-  }
+  for (const auto& call : plan.calls)
+    call(txn);
   const auto done = await(txn.commit(), a.timeout);
   if (!done.ok()) return show(a, done.status());
   const record summary{
@@ -218,6 +242,31 @@ int run_txn(const store<>& in, const arguments& a) {
     print_table(a.output, keys_of(store_command::record_of(store_entry<>{})), lines);
   }
   return done->succeeded ? exit_ok : exit_no;
+}
+
+// Empty if all is right.
+std::string complaint_about_etcd(const arguments& a) {
+  if (a.file != "-" && !a.etcd_url.empty()) return "Give FILE or --from-etcd, not both.";
+  const bool has_files = !(a.etcd_ca + a.etcd_certificate + a.etcd_key).empty();
+  if (has_files && !a.etcd_url.starts_with("https://"))
+    return "The --etcd-* files need a URL with https:// in --from-etcd.";
+  return a.etcd_url.empty()
+             ? ""
+             : complaint_about({a.etcd_url, a.etcd_ca, a.etcd_certificate, a.etcd_key});
+}
+
+}  // namespace
+
+int run_txn(const arguments& a) {
+  txn_plan plan;
+  try {
+    read_txn(a.value, plan);
+  } catch (const std::invalid_argument& e) {
+    return refuse_usage(absl::StrCat("The transaction cannot be read: ", e.what(), "."));
+  }
+  if (const absl::Status valid = resources::store::validate(plan.outline); !valid.ok())
+    return refuse_usage(std::string{valid.message()});
+  return with_client(a, [&](const client& c) { return commit(c.get<store<>>(a.name), plan, a); });
 }
 
 int export_keys(const store<>& from, const arguments& a) {
@@ -238,8 +287,8 @@ int export_keys(const store<>& from, const arguments& a) {
 }
 
 int import_keys(const arguments& a) {
+  if (const std::string wrong = complaint_about_etcd(a); !wrong.empty()) return refuse_usage(wrong);
   if (!a.etcd_url.empty()) {
-    if (a.file != "-") return refuse_usage("Give FILE or --from-etcd, not both.");
     return with_client(
         a, [&](const client& c) { return import_from_etcd(c.get<store<>>(a.name), a); });
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix store lease VERB NAME ...`
+#include "resources/store/requests.hpp"
+
 #include "tools/resources/store_verbs.hpp"
 #include "tools/resources/verb_output.hpp"
 
@@ -28,7 +30,11 @@ void add_leases(const store_verbs& parent) {
   verbs.add(
       "grant",
       "Create a lease, and print its id",
-      {takes::required("--ttl", &arguments::ttl, "It ends this long after its last renewal")},
+      {takes::required(
+          "--ttl",
+          &arguments::ttl,
+          "It ends this long after its last renewal",
+          must_be::positive_duration(std::chrono::milliseconds{resources::store::lease_ms_max}))},
       [](auto& s, auto& a) { return show_number(a, "id", await(s.grant(a.ttl), a.timeout)); });
   verbs.add(
       "renew",

@@ -44,8 +44,6 @@ inline int show_row(const arguments& a, const record& line) {
 }
 
 [[nodiscard]] record record_of(const store_entry<>& entry);
-/// Says why an argument is wrong, and returns the exit code for that.
-int refuse_usage(const std::string& sentence);
 
 /// Reads the keys with the prefix `a.key` at one revision. Each page may take `a.timeout`.
 /// An error of `take` ends it.
@@ -57,7 +55,7 @@ int refuse_usage(const std::string& sentence);
 void add_leases(const store_verbs& parent);
 
 // In store_json.cpp.
-[[nodiscard]] int run_txn(const store<>& in, const arguments& a);
+[[nodiscard]] int run_txn(const arguments& a);
 [[nodiscard]] int export_keys(const store<>& from, const arguments& a);
 [[nodiscard]] int import_keys(const arguments& a);
 

@@ -63,7 +63,7 @@ void take_waiting(CLI::App& verb, verb_arguments& into) {
 }
 
 verb_options options_of_run(verb_option own) {
-  return {takes::command, std::move(own), take_waiting};
+  return {takes::command, std::move(own), take_waiting, takes::no_as_answer};
 }
 
 std::chrono::milliseconds patience_of(const lock_arguments& a) {

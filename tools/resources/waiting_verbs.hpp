@@ -12,7 +12,8 @@ namespace atomix::tools {
 [[nodiscard]] verb_options options_of_run(verb_option own);
 inline constexpr const char* help_of_run =
     "Run a command while holding a grant, with its token in ATOMIX_FENCE. Signals and exit\n"
-    "codes are those of `atomix lock run`: 75 if the grant was lost, 1 if there was none";
+    "codes are those of `atomix lock run`: 75 if the grant was lost, 1 if it was not free within\n"
+    "--wait, 3 if the call failed";
 
 /// `--wait` and `--session-timeout`.
 void take_waiting(CLI::App& verb, verb_arguments& into);
