@@ -9,7 +9,8 @@ add_library(
   server/server_config.cpp
   server/service_notices.cpp
   os/stop_signals.cpp
-  cli/strict_arguments.cpp)
+  cli/strict_arguments.cpp
+  cli/text_checks.cpp)
 target_include_directories(atomix_command_line PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_command_line PRIVATE ATOMIX_COMMON)
 target_link_libraries(
@@ -53,6 +54,7 @@ add_library(
   admin/metrics.cpp
   admin/overview.cpp
   admin/readiness.cpp
+  admin/resource_tables.cpp
   admin/timed_socket.cpp
   cli/call.cpp
   cli/health_watch.cpp

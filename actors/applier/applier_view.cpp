@@ -3,6 +3,7 @@
 
 #include "actors/rules/session_token.hpp"
 
+#include "resources/access/rules.hpp"
 #include "resources/machine/thrown_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -17,16 +18,18 @@ std::string shortened(std::string_view label) {
   return std::string(label.substr(0, label_bytes_max));
 }
 
-std::string holder_label(const log_applier& state, const resources::holder_view& held) {
-  if (!held.name.empty() || held.session.is_none()) return shortened(held.name);
-  const auto principal = session_token::parse(state.sessions().token_of(held.session)).principal;
-  return absl::StrCat(principal, principal.empty() ? "" : ", ", "session ", held.session.value());
+std::string session_label(const log_applier& state, session_id session) {
+  const auto principal = session_token::parse(state.sessions().token_of(session)).principal;
+  return absl::StrCat(principal, principal.empty() ? "" : ", ", "session ", session.value());
 }
 
 // A question for the status must not end the replica.
-std::optional<resources::holder_view> holder_of(const resources::machine_host& host) {
+template <class View>
+std::optional<View> unless_thrown(
+    const resources::machine_host& host,
+    std::optional<View> (resources::machine_host::*ask)() const) {
   try {
-    return host.holder();
+    return (host.*ask)();
   } catch (const std::bad_alloc&) {
     return std::nullopt;
   } catch (...) {
@@ -35,24 +38,47 @@ std::optional<resources::holder_view> holder_of(const resources::machine_host& h
   }
 }
 
-std::vector<resource_holder> holders_in(const log_applier& state) {
+void describe(const log_applier& state, const resources::holder_view& held, resource_holder& into) {
+  const bool shows_name = !held.name.empty() || held.session.is_none();
+  into.holder = shows_name ? shortened(held.name) : session_label(state, held.session);
+  into.token = held.token;
+  into.count = held.count;
+  for (const auto& m : held.members) {
+    if (into.members.size() == resource_holder::reported_max) break;
+    into.members.push_back(shortened(m.name) + (m.is_away ? " (away)" : ""));
+  }
+}
+
+void describe(
+    const log_applier& state, const resources::summary_view& summary, resource_summary& into) {
+  for (const auto& f : summary.figures)
+    into.figures.push_back({shortened(f.name), f.value});
+  for (std::size_t i = 0; i < summary.sessions.size(); ++i) {
+    const bool is_beyond = i == resources::summary_view::sessions_max;
+    absl::StrAppend(
+        &into.sessions,
+        i == 0 ? "" : "; ",
+        is_beyond ? "..." : session_label(state, summary.sessions[i]));
+    if (is_beyond) break;
+  }
+}
+
+void add_resources(const log_applier& state, applier_view& view) {
   std::map<std::string_view, std::size_t> count_by_type;
-  std::vector<resource_holder> all;
   for (const auto& [number, slot] : state.table().slots()) {
     const std::string_view type = slot.host->type_name();
     std::size_t& count = count_by_type[type];
-    const auto held = count < resource_holder::reported_max ? holder_of(*slot.host) : std::nullopt;
-    if (!held) continue;
-    ++count;
-    const std::string label = holder_label(state, *held);
-    all.push_back(
-        {std::string(type), shortened(state.name_of(number)), label, held->token, held->count});
-    for (const auto& m : held->members) {
-      if (all.back().members.size() == resource_holder::reported_max) break;
-      all.back().members.push_back(shortened(m.name) + (m.is_away ? " (away)" : ""));
+    if (count == resource_holder::reported_max || type == resources::access::system_name) continue;
+    if (const auto held = unless_thrown(*slot.host, &resources::machine_host::holder)) {
+      ++count;
+      view.holders.push_back({std::string(type), shortened(state.name_of(number)), ""});
+      describe(state, *held, view.holders.back());
+    } else if (const auto summary = unless_thrown(*slot.host, &resources::machine_host::summary)) {
+      ++count;
+      view.summaries.push_back({std::string(type), shortened(state.name_of(number))});
+      describe(state, *summary, view.summaries.back());
     }
   }
-  return all;
 }
 
 }  // namespace
@@ -61,7 +87,7 @@ applier_view view_of(const log_applier& state, const view_request& wanted) {
   applier_view view{state.applied(), state.sessions().size(), state.directory().size()};
   view.bytes_applied = state.bytes_applied();
   view.changed = state.changed();
-  if (wanted.with_holders) view.holders = holders_in(state);
+  if (wanted.with_holders) add_resources(state, view);
   if (wanted.with_queues) view.queues = state.sessions().queues();
   if (const auto& left = state.table().unmigrated(); !left.empty())
     view.unmigrated = {left.size(), state.name_of(*left.begin())};

@@ -69,6 +69,19 @@ struct resource_holder {
   std::vector<std::string> members = {};  ///< of a group
 };
 
+/// A resource of another type, such as a semaphore or a queue.
+struct resource_summary {
+  /// One number about it.
+  struct figure {
+    std::string name;         ///< such as "waiting"
+    std::uint64_t value = 0;  ///< a count or a size
+  };
+  std::string type,                  ///< of the resource, such as "queue"
+      name;                          ///< of the resource
+  std::vector<figure> figures = {};  ///< empty if its type reports none
+  std::string sessions = {};         ///< the first that hold it, or wait at a barrier
+};
+
 /// A feature that some members have, and that is not on.
 struct pending_feature {
   std::string name;                  ///< as `atomix upgrade status` prints it
@@ -101,7 +114,7 @@ struct local_figures {
 
 /// Selects the optional parts of `replica::status`.
 struct status_scope {
-  bool with_holders = false;                         ///< fill `member_status::holders`
+  bool with_holders = false;                         ///< fill `holders` and `summaries`
   std::optional<std::string> reader = std::nullopt;  ///< only those that this principal may read
 };
 
@@ -151,6 +164,8 @@ struct member_status {
   std::uint64_t quota_bytes = 0;                   ///< 0: none
   std::string refuses_data = {};  ///< why, if it leads and refuses commands that add data
   bool log_lacks_room = false;    ///< its disk is full
+  /// Filled with `holders`: at most `resource_holder::reported_max` of each type.
+  std::vector<resource_summary> summaries = {};
 };
 
 }  // namespace atomix

@@ -61,6 +61,11 @@ member_status read_status(const wire::StatusReply& r) {
          h.count(),
          {h.members().begin(), h.members().end()}});
   }
+  for (const auto& row : r.summaries()) {
+    s.summaries.push_back({row.type(), row.name(), {}, row.sessions()});
+    for (const auto& f : row.figures())
+      s.summaries.back().figures.push_back({f.name(), f.value()});
+  }
   s.id = r.id();
   s.leader_id = r.leader();
   s.cluster_uuid = r.cluster_uuid();

@@ -18,6 +18,17 @@ void set_latencies(wire::Latencies& out, const latency_histogram& from) {
   out.set_sum_us(from.sum_us);
 }
 
+void set_summary(wire::Summary& out, const resource_summary& from) {
+  out.set_type(from.type);
+  out.set_name(from.name);
+  out.set_sessions(from.sessions);
+  for (const resource_summary::figure& f : from.figures) {
+    wire::Summary::Figure& added = *out.add_figures();
+    added.set_name(f.name);
+    added.set_value(f.value);
+  }
+}
+
 void add_holders(
     const gateway_state& s,
     const status_scope& scope,
@@ -33,6 +44,10 @@ void add_holders(
     row.set_token(h.token);
     row.set_count(h.count);
     row.mutable_members()->Add(h.members.begin(), h.members.end());
+  }
+  for (const resource_summary& each : applier.summaries) {
+    if (!scope.reader || s.access.guard().rules.may_read(*scope.reader, each.name))
+      set_summary(*out.add_summaries(), each);
   }
 }
 
@@ -156,6 +171,7 @@ void answer_round(
   std::set<net::connection_id> served;  // the holders may be large: once for each connection
   for (const status_wanted& wanted : round) {
     reply.clear_holders();
+    reply.clear_summaries();
     set_faulty_resources(s, wanted.scope, node, applier, reply);
     if (wanted.scope.with_holders && (wanted.done || served.insert(wanted.connection).second))
       add_holders(s, wanted.scope, applier, reply);

@@ -45,6 +45,7 @@ struct applier_view {
   std::uint64_t bytes_applied = 0;  ///< of the log, since the start
   index_t changed = {};             ///< no resource has changed since this entry
   std::uint64_t member_reads = 0;
+  std::vector<resource_summary> summaries = {};
 };
 
 }  // namespace atomix::actors

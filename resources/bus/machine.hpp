@@ -38,6 +38,9 @@ class machine {
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& /*c*/, timer_key /*key*/) {}
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{.figures = {{"consumers", consumers_.size()}}};
+  }
   auto state() { return std::tie(consumers_, listeners_); }
 
  private:

@@ -32,6 +32,9 @@ class machine {
   void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
   void on_timer(commit_context& /*c*/, timer_key /*key*/) {}
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{.figures = {{"listeners", listeners_.sessions()}}};
+  }
   auto state() { return std::tie(value_, listeners_); }
 
  private:

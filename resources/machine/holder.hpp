@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the status of a member shows of a resource that is held or has a leader.
+/// \file What the status of a member shows of a resource: its holder or leader, or a summary.
 #pragma once
 
 #include "raft/base/ids.hpp"
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -31,6 +32,27 @@ struct holder_view {
 template <class M>
 concept has_holder = requires(const M& m) {
   { m.holder() } -> std::same_as<std::optional<holder_view>>;
+};
+
+/// What a machine's `summary()` returns: one line of `atomix top`. It has no stored data, because
+/// the web page of a server may be open to more readers than the resource is.
+struct summary_view {
+  /// One column.
+  struct figure {
+    std::string_view name;    ///< a literal, such as "waiting"
+    std::uint64_t value = 0;  ///< a count or a size
+  };
+  static constexpr std::size_t sessions_max = 5;  ///< more are shown as "..."
+
+  std::vector<figure> figures = {};       ///< the same names for each resource of a type
+  std::vector<session_id> sessions = {};  ///< the first that hold it, or wait at it
+};
+
+/// Optional: `std::optional<summary_view> summary() const`. None: the resource is not listed.
+/// It must take constant time. A type without `summary` and `holder` is listed by its names.
+template <class M>
+concept has_summary = requires(const M& m) {
+  { m.summary() } -> std::same_as<std::optional<summary_view>>;
 };
 
 }  // namespace atomix::resources

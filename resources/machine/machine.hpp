@@ -234,8 +234,8 @@ concept walks_state = requires(const M& m, state_walk& walk) {
 ///
 ///   auto state() { return std::tie(...); }
 ///
-/// The concepts above are optional, as are `events`, `holder` (see `has_holder`) and versions (see
-/// resources/machine/versions.hpp).
+/// The concepts above are optional, as are `events`, `holder` and `summary` (see
+/// resources/machine/holder.hpp) and versions (see resources/machine/versions.hpp).
 template <class M>
 concept replicated_machine = std::default_initializable<M> && requires {
   { M::type_name } -> std::convertible_to<std::string_view>;

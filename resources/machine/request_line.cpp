@@ -64,6 +64,13 @@ void request_line::drop_session(commit_context& c, session_id session) {
     drop(c, (next++)->second);
 }
 
+void request_line::list_sessions(summary_view& into) const {
+  for (const auto& [name, each] : requests_) {
+    if (into.sessions.size() > summary_view::sessions_max) return;
+    into.sessions.push_back(each.session);
+  }
+}
+
 void request_line::on_loaded() {
   by_session_.clear();
   total_ = 0;

@@ -60,6 +60,8 @@ class request_line {
   [[nodiscard]] bool empty() const { return requests_.empty(); }
   /// The sum of the amounts.
   [[nodiscard]] std::uint64_t total() const { return total_; }
+  /// Adds the sessions of the first requests: one more than are shown, if there are so many.
+  void list_sessions(summary_view& into) const;
 
   auto state() { return std::tie(requests_); }
   void on_loaded();

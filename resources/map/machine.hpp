@@ -61,6 +61,9 @@ class machine {
   void on_session_closed(commit_context& c, session_id session);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{.figures = {{"entries", entries_.size()}}};
+  }
   auto state() { return std::tie(entries_, expiring_, interest_, followers_); }
 
  private:

@@ -68,6 +68,9 @@ class machine {
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   void on_loaded();
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{.figures = {{"keys", keys_.size()}, {"values", size_}}};
+  }
   auto state() {
     return fields(
         keys_, last_place_, expiring_, order_, listeners_.listed(), listeners_.added_fields());

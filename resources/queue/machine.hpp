@@ -78,6 +78,13 @@ class machine {
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
   void on_loaded();
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{
+        .figures = {
+            {"elements", elements_.size()},
+            {"bytes", bytes_},
+            {"waiting", waiting_.size() + ready_.size()}}};
+  }
   auto state() {
     return fields(elements_, waiting_, elements_max_, listeners_, since<1>(ready_, accepting_));
   }

@@ -27,6 +27,17 @@ class machine : public permit_pool {
   [[nodiscard]] bool is_temporary() const { return is_temporary_; }
   [[nodiscard]] static bool asks_for_removal(std::string_view operation);
 
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    if (holds_nothing()) return std::nullopt;
+    const std::uint64_t writers = grants().total() == permits_max ? 1 : 0;
+    summary_view view{
+        .figures = {
+            {"readers", grants().size() - writers},
+            {"writers", writers},
+            {"waiting", waiting_count()}}};
+    grants().list_sessions(view);
+    return view;
+  }
   // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it includes that one
   auto state() { return std::tuple_cat(permit_pool::state(), std::tie(is_temporary_)); }
 

@@ -54,6 +54,15 @@ class machine : public operations {
   /// A cluster that lacks space accepts a transaction without puts as it is.
   static std::optional<std::string> without_data(std::string_view operation);
 
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    const proto::Usage now = usage();
+    return summary_view{
+        .figures = {
+            {"revision", static_cast<std::uint64_t>(now.revision())},
+            {"keys", now.keys()},
+            {"leases", now.leases()},
+            {"data_bytes", now.data_bytes()}}};
+  }
   auto state() { return std::tie(began_, limits_, keys_, leases_); }
   void on_loaded();
 

@@ -36,6 +36,10 @@ class machine {
   [[nodiscard]] bool holds_nothing() const { return listeners_.empty(); }
   [[nodiscard]] bool is_temporary() const { return is_temporary_; }
   [[nodiscard]] static bool asks_for_removal(std::string_view operation);
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    if (listeners_.empty()) return std::nullopt;
+    return summary_view{.figures = {{"subscribers", listeners_.sessions()}}};
+  }
   auto state() { return fields(listeners_, since<1>(is_temporary_)); }
 
  private:

@@ -33,6 +33,10 @@ class machine {
   void on_session_closed(commit_context& /*c*/, session_id session) { listeners_.drop(session); }
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{
+        .figures = {{"bytes", value_ ? value_->size() : 0}, {"listeners", listeners_.sessions()}}};
+  }
   auto state() { return std::tie(value_, version_, listeners_); }
 
  private:

@@ -128,7 +128,7 @@ struct admin_server::parts {
       return reply_text(out, 503, "this member has not joined a cluster yet");
     const examination found = cluster_health.examine([this] { return ask_all(); });
     const std::lock_guard lock{mutex};
-    out.set_content(overviews.next(found, own->holders).json(), "application/json; charset=utf-8");
+    out.set_content(overviews.next(found, *own).json(), "application/json; charset=utf-8");
   }
 
   void serve(const Request& in, Response& out) {

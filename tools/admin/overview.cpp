@@ -3,11 +3,12 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
-#include <absl/strings/str_join.h>
 #include <absl/time/time.h>
 
 #include <algorithm>
 #include <numeric>
+
+#include "tools/admin/resource_tables.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -60,37 +61,6 @@ void add_health(const actors::cluster_health& health, overview& view) {
   view.cluster_uuid = health.uuid;
 }
 
-void add_holder_tables(std::vector<resource_holder> holders, overview& view) {
-  std::sort(
-      holders.begin(), holders.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
-  std::vector<overview::table> tables{{"locks", {}}, {"elections", {}}, {"groups", {}}};
-  for (const resource_holder& h : holders) {
-    if (h.type == "lock") {
-      tables[0].rows.push_back(
-          {{"lock", h.name}, {"holder", h.holder}, {"token", h.token}, {"waiting", h.count}});
-    } else if (h.type == "election") {
-      tables[1].rows.push_back(
-          {{"election", h.name},
-           {"leader", h.holder},
-           {"epoch", h.token},
-           {"candidates", h.count}});
-    } else if (h.type == "group") {
-      tables[2].rows.push_back(
-          {{"group", h.name},
-           {"leader", h.holder},
-           {"size", h.count},
-           {"members", absl::StrJoin(h.members, ", ")}});
-    }
-  }
-  for (overview::table& t : tables) {
-    if (t.rows.size() >= resource_holder::reported_max) {
-      absl::StrAppend(
-          &view.summary, " Only the oldest ", t.rows.size(), " ", t.title, " are shown.");
-    }
-    view.tables.push_back(std::move(t));
-  }
-}
-
 }  // namespace
 
 std::string overview::json() const {
@@ -132,8 +102,7 @@ record overview_builder::row_of(
       {"health", health_word(found.health, endpoint)}};
 }
 
-overview overview_builder::next(
-    const examination& found, const std::vector<resource_holder>& holders) {
+overview overview_builder::next(const examination& found, const member_status& resources) {
   const member_answers& members = found.answers;
   const auto now = std::chrono::steady_clock::now();
   samples_.push_back({now, {}});
@@ -165,7 +134,7 @@ overview overview_builder::next(
         leader->sessions);
   }
   absl::StrAppend(&view.summary, " Members up: ", up, " of ", rows.size(), ".");
-  add_holder_tables(holders, view);
+  add_resource_tables(resources, view);
   return view;
 }
 

@@ -33,8 +33,8 @@ struct overview {
 /// Remembers earlier answers, for rates and latencies of the last ten seconds.
 class overview_builder {
  public:
-  [[nodiscard]] overview next(
-      const examination& found, const std::vector<resource_holder>& holders);
+  /// `resources`: a status with holders and summaries.
+  [[nodiscard]] overview next(const examination& found, const member_status& resources);
 
  private:
   struct sample {

@@ -2,8 +2,6 @@
 // `atomix top`
 #include "actors/base/escaped_text.hpp"
 
-#include "net/tls_credentials.hpp"
-
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 #include <sys/ioctl.h>
@@ -24,10 +22,10 @@ struct arguments : call_arguments {
   std::uint64_t count = 0;
 };
 
-std::vector<resource_holder> holders_of(const member_answers& members, const arguments& a) {
+member_status resources_of(const member_answers& members, const arguments& a) {
   std::string endpoint;
   if (leader_in(members, &endpoint) == nullptr) return {};
-  return client::overview_of(endpoint, a.timeout, a.tls).value_or(member_status{}).holders;
+  return client::overview_of(endpoint, a.timeout, a.tls).value_or(member_status{});
 }
 
 // Names come from users: their control characters must not reach the terminal.
@@ -93,9 +91,6 @@ int run(arguments a) {
   const stop_signals signals;
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
   if (a.count == 0 && !is_terminal) a.count = 1;
-  auto tls = net::with_files_loaded(a.tls);
-  if (!tls.ok()) return fail(tls.status());
-  a.tls = *std::move(tls);
   overview_builder builder;
   health_watch watch;
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
@@ -103,7 +98,7 @@ int run(arguments a) {
         watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
     const member_answers& members = found.answers;
     if (const absl::Status refused = refusal_in(members); !refused.ok()) return fail(refused);
-    const overview view = builder.next(found, holders_of(members, a));
+    const overview view = builder.next(found, resources_of(members, a));
     print(view, a.output, is_terminal && a.count != 1);
     if (shown == a.count) return view.is_healthy ? exit_ok : exit_no;
     // The member that was named may be the next one to fail.
@@ -121,14 +116,15 @@ int run(arguments a) {
 void add_to(CLI::App& app, int& exit_code) {
   const auto a = std::make_shared<arguments>();
   a->timeout = std::chrono::seconds{1};
-  CLI::App* const verb = app.add_subcommand(
-      "top", "Show members, latency, locks, elections and groups, live, until Ctrl-C");
+  CLI::App* const verb =
+      app.add_subcommand("top", "Show members, latency and resources, live, until Ctrl-C");
   add_connect(*verb, *a);
-  add_duration(*verb, "--timeout", a->timeout, "Wait this long for each member");
+  add_duration(*verb, "--timeout", a->timeout, "Wait this long for each member")
+      ->check(must_be::positive_duration());
   add_duration(*verb, "--interval", a->interval, "Pause between updates");
   verb->add_option("--count", a->count, "End after this many updates; without a terminal: 1");
   add_output(*verb, a->output);
-  verb->callback([a, &exit_code] { exit_code = check_output(run(*a)); });
+  on_request(*verb, a, exit_code, run);
 }
 
 }  // namespace atomix::tools::top_command
