@@ -1,5 +1,5 @@
 # The program with real processes on loopback. Each file is one theme.
-foreach(theme backups verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
+foreach(theme backups verbs all_verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
               tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store costs)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
@@ -30,10 +30,13 @@ set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RESOURCE_LOCK p
 atomix_test(
   tools_test
   SOURCES admin/disk_forecast_test.cpp
+          admin/resource_tables_test.cpp
           bench/histogram_test.cpp
           jobs/job_front_test.cpp
           jobs/lock_loss_test.cpp
           cli/quantities_test.cpp
+          os/child_process_test.cpp
+          "${PROJECT_SOURCE_DIR}/tools/admin/resource_tables.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/command_work.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/job_front.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/watchdog_link.cpp"
