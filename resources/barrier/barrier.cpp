@@ -11,8 +11,15 @@ namespace {
 namespace barrier_proto = resources::barrier::proto;
 using barrier_machine = resources::barrier::machine;
 
-barrier_proto::Meet meeting_of(std::uint64_t parties) {
+barrier_proto::Wait wait_at_latch(bool is_temporary) {
+  barrier_proto::Wait op;
+  op.set_temporary(is_temporary);
+  return op;
+}
+
+barrier_proto::Meet meeting_of(std::uint64_t parties, bool is_temporary) {
   barrier_proto::Meet op;
+  op.set_temporary(is_temporary);
   op.set_parties(parties);
   return op;
 }
@@ -29,26 +36,38 @@ future<void> barrier::set_count(std::uint64_t count) const {
   return command<barrier_machine>(op, resources::no_reply);
 }
 
+future<bool> barrier::try_set_count(std::uint64_t count) const {
+  barrier_proto::TrySetCount op;
+  op.set_count(count);
+  return command<barrier_machine>(op, resources::yes_or_no<resources::waiting::proto::Answer>);
+}
+
 future<std::uint64_t> barrier::count_down() const {
   return command<barrier_machine>(
       barrier_proto::CountDown{}, resources::reading(&barrier_proto::Count::count));
 }
 
 future<void> barrier::wait() const {
-  return calls_->ask<void, barrier_machine>(barrier_proto::Wait{}, std::nullopt);
+  return calls_->ask<void, barrier_machine>(wait_at_latch(is_temporary()), std::nullopt);
 }
 
 future<bool> barrier::try_wait(std::chrono::milliseconds patience) const {
-  return calls_->ask<bool, barrier_machine>(barrier_proto::Wait{}, patience);
+  return calls_->ask<bool, barrier_machine>(wait_at_latch(is_temporary()), patience);
 }
 
 future<index_t> barrier::meet(std::uint64_t parties) const {
-  return calls_->ask<index_t, barrier_machine>(meeting_of(parties), std::nullopt);
+  return calls_->ask<index_t, barrier_machine>(meeting_of(parties, is_temporary()), std::nullopt);
 }
 
 future<std::optional<index_t>> barrier::try_meet(
     std::uint64_t parties, std::chrono::milliseconds patience) const {
-  return calls_->ask<std::optional<index_t>, barrier_machine>(meeting_of(parties), patience);
+  return calls_->ask<std::optional<index_t>, barrier_machine>(
+      meeting_of(parties, is_temporary()), patience);
+}
+
+future<bool> barrier::prune() const {
+  return command<barrier_machine>(
+      barrier_proto::Prune{}, resources::yes_or_no<resources::waiting::proto::Answer>);
 }
 
 future<barrier_state> barrier::state(freshness level) const {

@@ -36,6 +36,11 @@ class barrier : public handle {
 
   /// The latch is open while its count is 0. A new one has 1.
   [[nodiscard]] future<void> set_count(std::uint64_t count) const;
+  /// Sets the count unless it was set or lowered before, even if the latch is open by now. So all
+  /// processes may call it. True for the one call that has set it.
+  /// Errors: invalid_argument – a member of the cluster is too old for this call;
+  ///         failed_precondition – the barrier is from before that upgrade, and has the count 1.
+  [[nodiscard]] future<bool> try_set_count(std::uint64_t count) const;
   /// Returns the new count, which never falls below 0.
   [[nodiscard]] future<std::uint64_t> count_down() const;
   /// Until the latch opens, however briefly.
@@ -53,6 +58,13 @@ class barrier : public handle {
   /// The same for at most `patience` of log time; then absent.
   [[nodiscard]] future<std::optional<index_t>> try_meet(
       std::uint64_t parties, std::chrono::milliseconds patience) const;
+
+  /// A copy that asks the cluster to remove the barrier whenever no call waits. Once its count was
+  /// set or lowered, it stays until `destroy`: an open latch must not close again.
+  [[nodiscard]] barrier temporary() const { return made_temporary(*this); }
+  /// Removes the barrier if no call waits and its count was never set or lowered. False if it
+  /// stays.
+  [[nodiscard]] future<bool> prune() const;
 
   /// Reads the counts of the latch and of the meeting, and waits for neither.
   [[nodiscard]] future<barrier_state> state(freshness level = {}) const;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/barrier/machine.hpp"
 
+#include "resources/machine/temporary.hpp"
+
 #include "raft/base/planted.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -16,11 +18,13 @@ void machine::apply(commit_context& c, const waiting::proto::Withdraw& op) {
 }
 
 void machine::apply(commit_context& c, const proto::Wait& op) {
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
   if (count_ == 0) return reply_with_token(c);
   at_latch_.wait(c, 0, wait_limit_of(op));
 }
 
 void machine::apply(commit_context& c, const proto::Meet& op) {
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
   if (op.parties() == 0 || op.parties() > request_line::requests_max)
     return c.fail(absl::InvalidArgumentError("A meeting has 1 to 40,000 parties."));
   if (!arrived_.empty() && op.parties() != parties()) {
@@ -39,7 +43,35 @@ void machine::apply(commit_context& c, const proto::CountDown&) {
   c.reply(reply);
 }
 
+void machine::apply(commit_context& c, const proto::TrySetCount& op) {
+  // Either answer could be wrong: "yes" resets a latch in use, "no" lets a new one open early.
+  if (latch_ == latch_use::unknown) {
+    return c.fail(absl::FailedPreconditionError(
+        "The barrier is older than the last upgrade and has the count 1, so it is unknown whether "
+        "its count was set. Set the count unconditionally, or delete the barrier."));
+  }
+  const bool is_first = latch_ == latch_use::none;
+  c.reply(yes_or_no_reply<waiting::proto::Answer>(is_first));
+  if (is_first) set_count(c, op.count());
+}
+
+void machine::apply(commit_context& c, const proto::Prune&) {
+  if (holds_nothing()) is_temporary_ = true;
+  c.reply(yes_or_no_reply<waiting::proto::Answer>(holds_nothing()));
+}
+
+bool machine::asks_for_removal(std::string_view operation) {
+  return is_one_of<commands>(op_list<proto::Prune>{}, operation)
+         || is_temporary_call<commands, proto::Wait>(operation)
+         || is_temporary_call<commands, proto::Meet>(operation);
+}
+
+void machine::on_upgrade(commit_context& c) {
+  if (c.version() == 1) latch_ = count_ == 1 ? latch_use::unknown : latch_use::some;
+}
+
 void machine::set_count(commit_context& c, std::uint64_t count) {
+  latch_ = latch_use::some;
   count_ = count;
   if (count_ == 0) at_latch_.end_all(c, Ended::SUCCEEDED, c.index());
 }

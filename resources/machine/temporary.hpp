@@ -10,8 +10,7 @@
 namespace atomix::resources {
 
 /// For built-in types that often hold nothing. Such a resource is kept in its saved form, and a
-/// temporary one is removed. Only commands for which `asks_for_removal` holds make it temporary,
-/// and no timer leaves it empty.
+/// temporary one is removed. Only commands for which `asks_for_removal` holds make it temporary.
 template <class M>
 concept may_be_temporary = requires(const M& m, std::string_view operation) {
   { m.holds_nothing() } -> std::same_as<bool>;

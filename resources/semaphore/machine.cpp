@@ -1,28 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/semaphore/machine.hpp"
 
+#include "resources/machine/temporary.hpp"
+
 #include <absl/strings/str_cat.h>
 
 namespace atomix::resources::semaphore {
 
 void machine::apply(commit_context& c, const proto::Acquire& op) {
-  if (op.permits() == 0 || op.permits() > permits_max)
+  if (op.temporary() && c.version() >= 1) is_temporary_ = true;
+  request(c, op.permits(), wait_limit_of(op));
+}
+
+void machine::apply(commit_context& c, const proto::AcquireOfTotal& op) {
+  is_temporary_ = true;
+  if (op.total() == 0 || op.total() > permits_max) {
+    return c.fail(
+        absl::InvalidArgumentError("A temporary semaphore has 1 to 1,000,000,000 permits."));
+  }
+  if (holds_nothing()) resize(c, op.total());
+  if (op.total() != permit_count()) {
+    return c.fail(absl::FailedPreconditionError(absl::StrCat(
+        "The semaphore has a total of ",
+        permit_count(),
+        ", and this call expects ",
+        op.total(),
+        ". All its users must name the same total.")));
+  }
+  request(c, op.permits(), wait_limit_of(op));
+}
+
+void machine::request(commit_context& c, std::uint64_t permits, wait_limit_ms limit) {
+  if (permits == 0 || permits > permits_max)
     return c.fail(absl::InvalidArgumentError("Ask for 1 to 1,000,000,000 permits."));
-  if (is_too_large(op.permits())) {
+  if (is_too_large(permits)) {
     return c.fail(absl::FailedPreconditionError(absl::StrCat(
         "The call asks for ",
-        op.permits(),
+        permits,
         " permits, and the semaphore has only ",
         permit_count(),
         ".")));
   }
-  acquire(c, op.permits(), wait_limit_of(op));
+  acquire(c, permits, limit);
 }
 
 void machine::apply(commit_context& c, const proto::SetPermits& op) {
   if (op.permits() > permits_max)
     return c.fail(absl::InvalidArgumentError("A semaphore has at most 1,000,000,000 permits."));
+  is_total_set_ = true;
   resize(c, op.permits());
+}
+
+void machine::apply(commit_context& c, const proto::Prune&) {
+  if (holds_nothing()) is_temporary_ = true;
+  c.reply(yes_or_no_reply<waiting::proto::Answer>(holds_nothing()));
+}
+
+bool machine::asks_for_removal(std::string_view operation) {
+  return is_one_of<commands>(op_list<proto::AcquireOfTotal, proto::Prune>{}, operation)
+         || is_temporary_call<commands, proto::Acquire>(operation);
+}
+
+// Version 0 has not noted it. If it was set to 1, a new semaphore has the same total.
+void machine::on_upgrade(commit_context& c) {
+  if (c.version() == 1) is_total_set_ = permit_count() != 1;
 }
 
 void machine::query(query_context& c, const proto::GetState&) const {

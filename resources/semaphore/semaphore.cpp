@@ -4,18 +4,13 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/waiting_calls.hpp"
 #include "resources/semaphore/machine.hpp"
+#include "resources/handle/blocking_hold.hpp"
 
 namespace atomix {
 namespace {
 
 namespace semaphore_proto = resources::semaphore::proto;
 using semaphore_machine = resources::semaphore::machine;
-
-semaphore_proto::Acquire request_for_permits(std::uint64_t permits) {
-  semaphore_proto::Acquire op;
-  op.set_permits(permits);
-  return op;
-}
 
 }  // namespace
 
@@ -29,14 +24,45 @@ future<void> semaphore::set_permits(std::uint64_t permits) const {
   return command<semaphore_machine>(op, resources::no_reply);
 }
 
+template <class Grant>
+future<Grant> semaphore::ask(
+    std::uint64_t permits, std::optional<std::chrono::milliseconds> patience) const {
+  if (total_) {
+    semaphore_proto::AcquireOfTotal op;
+    op.set_permits(permits);
+    op.set_total(*total_);
+    return calls_->ask<Grant, semaphore_machine>(op, patience);
+  }
+  semaphore_proto::Acquire op;
+  op.set_permits(permits);
+  op.set_temporary(is_temporary());
+  return calls_->ask<Grant, semaphore_machine>(op, patience);
+}
+
 future<fenced_grant> semaphore::acquire(std::uint64_t permits) const {
-  return calls_->ask<fenced_grant, semaphore_machine>(request_for_permits(permits), std::nullopt);
+  return ask<fenced_grant>(permits, std::nullopt);
 }
 
 future<std::optional<fenced_grant>> semaphore::try_acquire(
     std::chrono::milliseconds patience, std::uint64_t permits) const {
-  return calls_->ask<std::optional<fenced_grant>, semaphore_machine>(
-      request_for_permits(permits), patience);
+  return ask<std::optional<fenced_grant>>(permits, patience);
+}
+
+semaphore semaphore::temporary(std::uint64_t total) const {
+  semaphore copy = temporary();
+  copy.total_ = total;
+  return copy;
+}
+
+future<bool> semaphore::prune() const {
+  return command<semaphore_machine>(
+      semaphore_proto::Prune{}, resources::yes_or_no<resources::waiting::proto::Answer>);
+}
+
+absl::StatusOr<grant_guard> semaphore::hold(
+    std::chrono::milliseconds patience, std::uint64_t permits) const {
+  return resources::wait_and_guard(
+      try_acquire(patience, permits), "semaphore '" + name() + "'", patience);
 }
 
 future<semaphore_state> semaphore::state(freshness level) const {

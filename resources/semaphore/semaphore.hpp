@@ -45,13 +45,33 @@ class semaphore : public handle {
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
       std::chrono::milliseconds patience = {}, std::uint64_t permits = 1) const;
 
+  /// A copy that asks the cluster to remove the semaphore whenever no call holds or waits. After
+  /// `set_permits` it stays until `destroy`, so that it never falls back to one permit.
+  [[nodiscard]] semaphore temporary() const { return made_temporary(*this); }
+  /// The same for a semaphore of `total` permits: each request brings the total, so none is set.
+  /// Errors of its requests: failed_precondition – the semaphore is in use with another total, or
+  ///         another was set; invalid_argument – `total` is outside [1, 1,000,000,000], or a member
+  ///         of the cluster is too old for this call.
+  [[nodiscard]] semaphore temporary(std::uint64_t total) const;
+  /// Removes the semaphore if no call holds or waits, and no total was set. False if it stays.
+  [[nodiscard]] future<bool> prune() const;
+  /// Waits for the permits, here, and holds them for as long as the result lives.
+  /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
+  [[nodiscard]] absl::StatusOr<grant_guard> hold(
+      std::chrono::milliseconds patience = std::chrono::milliseconds::max(), std::uint64_t permits = 1) const;
+
   /// How many permits exist and are held, and how many calls wait.
   [[nodiscard]] future<semaphore_state> state(freshness level = {}) const;
   /// Whether the grant with this token is held: true at some moment of the call.
   [[nodiscard]] future<bool> check(index_t token) const;
 
  private:
+  template <class Grant>
+  [[nodiscard]] future<Grant> ask(
+      std::uint64_t permits, std::optional<std::chrono::milliseconds> patience) const;
+
   std::shared_ptr<resources::waiting_calls> calls_;
+  std::optional<std::uint64_t> total_;  // from `temporary`
 };
 
 }  // namespace atomix

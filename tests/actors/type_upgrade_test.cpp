@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A user's type changes while its cluster runs, on real replicas.
+#include "resources/barrier/barrier.hpp"
+#include "resources/barrier/machine.hpp"
 #include "resources/host/machine_registry.hpp"
 
 #include "tests/actors/running_cluster.hpp"
@@ -100,6 +102,51 @@ TEST_F(type_upgrade, a_query_turns_a_version_on_while_a_member_is_down) {
   run<tally::release_0>({away});
   EXPECT_TRUE(
       servers.said("the cluster uses 'version 1 of tally', which this program does not have"));
+}
+
+/// The barrier as programs before its version 1 have it.
+struct barrier_0 : resources::barrier::machine {
+  static constexpr resources::type_version version = 0;
+  using added = resources::op_list<>;
+  using undo = read_commands;
+  using commands = resources::op_list<
+      resources::waiting::proto::Withdraw,
+      resources::barrier::proto::Wait,
+      resources::barrier::proto::Meet,
+      resources::barrier::proto::SetCount,
+      resources::barrier::proto::CountDown>;
+
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it is a part of that one
+  auto state() {
+    const auto all = machine::state();
+    return std::tie(std::get<0>(all), std::get<1>(all), std::get<2>(all));
+  }
+};
+
+TEST_F(type_upgrade, a_latch_counts_on_while_the_barrier_gets_its_version_1) {
+  run<barrier_0>({0, 1, 2});
+  const auto c = servers.connect();
+  const auto latch = c.get<barrier>("latch");
+  ASSERT_TRUE(await(latch.set_count(3)).ok());
+  const auto opened = latch.temporary().wait();
+  run<resources::barrier::machine>({0, 1});
+  await_lacking("version 1 of atomix.barrier", 1);
+  const auto later = c.get<barrier>("later");
+  EXPECT_EQ(
+      await(later.try_set_count(2)).status(),
+      absl::InvalidArgumentError("the cluster cannot use 'version 1 of atomix.barrier' yet: n3 "
+                                 "must first run a program that has it"));
+  EXPECT_TRUE(await(c.get<barrier>("meeting").temporary().meet(1)).ok());
+  EXPECT_EQ(await(c.resources_after("", 9, "meeting"))->size(), 1U) << "it stays, as before";
+  EXPECT_EQ(*await(latch.count_down()), 2U);
+  run<resources::barrier::machine>({2});
+  await_lacking("version 1 of atomix.barrier", 0);
+  EXPECT_TRUE(*await(later.try_set_count(2))) << "this turns the version on";
+  EXPECT_FALSE(*await(latch.try_set_count(3)));
+  EXPECT_EQ(*await(latch.count_down()), 1U);
+  EXPECT_EQ(*await(latch.count_down()), 0U);
+  EXPECT_TRUE(await(opened).ok());
+  EXPECT_FALSE(*await(latch.prune()));
 }
 
 /// Changes the behaviour, and does not say so.

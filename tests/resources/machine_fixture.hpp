@@ -72,6 +72,7 @@ class machine_fixture {
   /// The sessions end at one entry.
   void close(const std::vector<std::uint64_t>& sessions) {
     std::vector<task> closings;
+    closings.reserve(sessions.size());
     for (const std::uint64_t session : sessions)
       closings.push_back({task_kind::session_closed, {}, session_id{session}, 0, shared_bytes{}});
     apply(std::move(closings));
@@ -93,6 +94,30 @@ class machine_fixture {
   void advance(std::uint64_t ms) {
     now_ = later(now_, ms);
     apply({});
+  }
+
+  /// The version that is in force. Requires: no entry yet.
+  void begin_at(type_version version) { host_->begin_at(version); }
+  /// An entry turns this version on.
+  void upgrade_to(type_version version) {
+    apply({{task_kind::upgraded, {}, {}, 0, shared_bytes{}, version}});
+  }
+  /// The replica restarts from a snapshot, which was written at this version.
+  void reload(type_version version = newest_version) {
+    const std::string saved = host_->save().value();
+    host_.emplace();
+    host_->begin_at(version);
+    EXPECT_TRUE(host_->load(saved));
+  }
+  /// A replica would now remove the resource.
+  [[nodiscard]] bool is_obsolete() const { return host_->is_obsolete(); }
+
+  /// An entry says that the leader's clock shows this time of day.
+  void tell_time_of_day(std::uint64_t ms) {
+    apply({{task_kind::time_of_day, {}, {}, 0, shared_bytes{}, 0, {}, ms}});
+  }
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const {
+    return host_->awaited_time_of_day();
   }
 
   /// Takes the events sent to `session` so far, encoded.

@@ -63,6 +63,38 @@ class Limits(unittest.TestCase):
         self.expect("resource prune job/", "2")
         self.expect("resource list --no-header", "job/count\tcounter\njob/news\ttopic\nother\tlock")
 
+    def test_prune_keeps_totals_and_counts(self):
+        self.expect("semaphore run free -- true")
+        self.expect("barrier meet met 1")
+        self.expect("semaphore set sized 3", "ok")
+        self.expect("barrier count-down open", "0")
+        self.expect("resource prune", "2")
+        self.expect("resource list --no-header", "open\tatomix.barrier\nsized\tatomix.semaphore")
+
+    def test_temporary_semaphores_and_barriers_leave_nothing(self):
+        self.expect("semaphore run one --temporary -- true")
+        holder = self.enterContext(self.cluster.process("semaphore", "run", "three", "--total", "3", "--", "sh", "-c", "echo held; exec sleep 600"))
+        holder.line_with("held")
+        self.expect("semaphore run three --total 3 --take 2 --wait 0 -- true")
+        other = self.cluster.call("semaphore", "run", "three", "--total", "4", "--", "echo", "ran")
+        self.assertEqual(other.stdout, "")
+        self.assertIn("has a total of 3, and this call expects 4", other.stderr)
+        holder.signal(signal.SIGTERM)
+        holder.wait()
+        self.expect("barrier meet met 1 --temporary")
+        self.expect("barrier wait closed --temporary --wait 50ms", code=1)
+        self.expect("resource list --no-header")
+
+    def test_a_count_is_set_once(self):
+        self.expect("barrier set start 2 --once", "true")
+        self.expect("barrier count-down start", "1")
+        self.expect("barrier set start 2 --once", "false", 1)
+        self.expect("barrier count-down start", "0")
+        self.expect("barrier set start 2 --once", "false", 1)
+        self.expect("barrier wait start --temporary --wait 0")
+        self.expect("counter increment other", "1")
+        self.expect("barrier set other 2 --once", code=3)
+
     def test_a_take_that_is_interrupted_or_killed_loses_no_element(self):
         for number in (signal.SIGINT, signal.SIGKILL):
             name = f"q{number}"

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix resource list|delete|prune`: what all types have in common.
+#include "resources/barrier/barrier.hpp"
 #include "resources/election/election.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/lock/lock.hpp"
+#include "resources/semaphore/semaphore.hpp"
 #include "resources/shared_lock/shared_lock.hpp"
 #include "resources/topic/topic.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "tools/cli/arguments.hpp"
@@ -43,13 +46,20 @@ int remove(const client& c, const call_arguments& a) {
   return exit_no;
 }
 
-std::vector<future<bool>> prune_each(const client& c, const std::vector<resource_name>& all) {
-  std::vector<future<bool>> calls;
+struct prune_call {
+  future<bool> is_gone;
+  bool may_be_unknown = false;  // to a cluster that prunes the other types
+};
+
+std::vector<prune_call> prune_each(const client& c, const std::vector<resource_name>& all) {
+  std::vector<prune_call> calls;
   for (const auto& [name, type] : all) {
-    if (type == lock::type_name) calls.push_back(c.get<lock>(name).prune());
-    if (type == shared_lock::type_name) calls.push_back(c.get<shared_lock>(name).prune());
-    if (type == election::type_name) calls.push_back(c.get<election>(name).prune());
-    if (type == topic<>::type_name) calls.push_back(c.get<topic<>>(name).prune());
+    if (type == lock::type_name) calls.push_back({c.get<lock>(name).prune()});
+    if (type == shared_lock::type_name) calls.push_back({c.get<shared_lock>(name).prune()});
+    if (type == election::type_name) calls.push_back({c.get<election>(name).prune()});
+    if (type == topic<>::type_name) calls.push_back({c.get<topic<>>(name).prune()});
+    if (type == semaphore::type_name) calls.push_back({c.get<semaphore>(name).prune(), true});
+    if (type == barrier::type_name) calls.push_back({c.get<barrier>(name).prune(), true});
   }
   return calls;
 }
@@ -57,6 +67,7 @@ std::vector<future<bool>> prune_each(const client& c, const std::vector<resource
 int prune(const client& c, const call_arguments& a) {
   constexpr std::size_t at_once = 1'000;
   std::uint64_t removed = 0;
+  bool has_skipped = false;
   const auto give_up = [&](const absl::Status& why) {
     if (removed != 0)
       say(absl::StrCat("Removed ", removed, " so far. The command may be repeated."));
@@ -66,10 +77,13 @@ int prune(const client& c, const call_arguments& a) {
     const auto part = await(c.resources_after(after, at_once, a.name), a.timeout);
     if (!part.ok()) return give_up(part.status());
     if (part->empty()) return show(a, absl::StatusOr<std::uint64_t>{removed});
-    for (const future<bool>& call : prune_each(c, *part)) {
-      const absl::StatusOr<bool> is_gone = await(call, a.timeout);
+    for (const prune_call& call : prune_each(c, *part)) {
+      const absl::StatusOr<bool> is_gone = await(call.is_gone, a.timeout);
+      const bool is_skipped = call.may_be_unknown && absl::IsInvalidArgument(is_gone.status());
+      if (is_skipped && !std::exchange(has_skipped, true))
+        say("Semaphores and barriers stay: to prune them, upgrade all members of the cluster.");
       // The name may have another type by now.
-      if (!is_gone.ok() && !absl::IsFailedPrecondition(is_gone.status()))
+      if (!is_gone.ok() && !is_skipped && !absl::IsFailedPrecondition(is_gone.status()))
         return give_up(is_gone.status());
       removed += is_gone.value_or(false) ? 1U : 0U;
     }
@@ -99,8 +113,8 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App& prune_verb = add_question(
       noun,
       "prune",
-      "Remove the locks, elections and topics that nobody holds, waits for or listens to;\n"
-      "print how many",
+      "Remove the locks, semaphores, barriers, elections and topics that nobody holds, waits for\n"
+      "or listens to, and that keep no total or count; print how many",
       *pruning);
   prune_verb.add_option("PREFIX", pruning->name, "Only names that begin with this");
   on_call<call_arguments>(prune_verb, pruning, exit_code, prune);

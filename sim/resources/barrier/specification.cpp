@@ -23,15 +23,18 @@ class barrier_specification final
  private:
   friend specification_of;
   using undo = resources::op_list<waiting_proto::Withdraw>;
+  using undo_since_1 = resources::op_list<barrier_proto::Prune>;
   using specified_requests::apply;
 
   static bool is_at_latch(const request& r) { return r.amount == 0; }
   static bool is_party(const request& r) { return r.amount != 0; }
 
   specified_answer apply(session_id from, const barrier_proto::Wait& m) {
+    make_temporary_if(m.temporary());
     return count_ == 0 ? success() : wait(from, m, 0);
   }
   specified_answer apply(session_id from, const barrier_proto::Meet& m) {
+    make_temporary_if(m.temporary());
     if (m.parties() < 1 || m.parties() > 40'000) return refused(absl::StatusCode::kInvalidArgument);
     if (sum(is_party) == 0) parties_ = m.parties();
     if (m.parties() != parties_) return refused(absl::StatusCode::kFailedPrecondition);
@@ -40,13 +43,21 @@ class barrier_specification final
     return success();
   }
   specified_answer apply(session_id, const barrier_proto::SetCount& m) {
-    count_ = m.count();
-    if (count_ == 0) end_if(waiting_proto::Ended::SUCCEEDED, is_at_latch);
+    change_count(m.count());
     return {};
   }
+  specified_answer apply(session_id, const barrier_proto::TrySetCount& m) {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    if (!has_changed_) return refused(absl::StatusCode::kFailedPrecondition);
+    if (*has_changed_) return yes(false);
+    change_count(m.count());
+    return yes(true);
+  }
+  specified_answer apply(session_id, const barrier_proto::Prune&) {
+    return prune<waiting_proto::Answer>();
+  }
   specified_answer apply(session_id, const barrier_proto::CountDown&) {
-    if (count_ > 0) --count_;
-    if (count_ == 0) end_if(waiting_proto::Ended::SUCCEEDED, is_at_latch);
+    change_count(count_ == 0 ? 0 : count_ - 1);
     barrier_proto::Count reply;
     reply.set_count(count_);
     return with(reply);
@@ -60,8 +71,22 @@ class barrier_specification final
     return with(reply);
   }
 
+  void change_count(std::uint64_t count) {
+    count_ = count;
+    has_changed_ = true;
+    if (count_ == 0) end_if(waiting_proto::Ended::SUCCEEDED, is_at_latch);
+  }
+  [[nodiscard]] bool holds_nothing() const override {
+    return !has_changed_.value_or(true) && waiting() == 0;
+  }
+  // Version 0 remembers only the count.
+  void on_upgrade(resources::type_version before) override {
+    if (before == 0 && count_ == 1) has_changed_.reset();
+  }
+
   std::uint64_t count_ = 1;
-  std::uint64_t parties_ = 0;  // of the last meeting
+  std::optional<bool> has_changed_ = false;  // the count; absent: unknown
+  std::uint64_t parties_ = 0;                // of the last meeting
 };
 
 }  // namespace

@@ -19,11 +19,28 @@ class semaphore_specification final
  private:
   friend specification_of;
   using undo = resources::op_list<waiting_proto::Withdraw, waiting_proto::Release>;
+  using undo_since_1 = resources::op_list<semaphore_proto::Prune>;
   using specified_requests::apply;
   using specified_requests::ask;
   static constexpr std::uint64_t most = 1'000'000'000;
 
   specified_answer apply(session_id from, const semaphore_proto::Acquire& m) {
+    make_temporary_if(m.temporary());
+    return ask_for_permits(from, m);
+  }
+  specified_answer apply(session_id from, const semaphore_proto::AcquireOfTotal& m) {
+    if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
+    make_temporary();
+    if (m.total() < 1 || m.total() > most) return refused(absl::StatusCode::kInvalidArgument);
+    if (holds_nothing()) permits_ = m.total();
+    if (permits_ != m.total()) return refused(absl::StatusCode::kFailedPrecondition);
+    return ask_for_permits(from, m);
+  }
+  specified_answer apply(session_id, const semaphore_proto::Prune&) {
+    return prune<waiting_proto::Answer>();
+  }
+  template <class Command>
+  specified_answer ask_for_permits(session_id from, const Command& m) {
     if (m.permits() < 1 || m.permits() > most) return refused(absl::StatusCode::kInvalidArgument);
     if (can_never_get(m.permits())) return refused(absl::StatusCode::kFailedPrecondition);
     return acquire(from, m, m.permits());
@@ -31,6 +48,7 @@ class semaphore_specification final
   specified_answer apply(session_id, const semaphore_proto::SetPermits& m) {
     if (m.permits() > most) return refused(absl::StatusCode::kInvalidArgument);
     permits_ = m.permits();
+    was_set_ = true;
     end_if(waiting_proto::Ended::TOO_LARGE, [this](const request& r) {
       return !r.holds && can_never_get(r.amount);
     });
@@ -53,8 +71,14 @@ class semaphore_specification final
   [[nodiscard]] std::uint64_t held() const {
     return sum([](const request& r) { return r.holds ? r.amount : 0; });
   }
+  [[nodiscard]] bool holds_nothing() const override { return !was_set_ && held() + waiting() == 0; }
+  // Version 0 remembers only the total.
+  void on_upgrade(resources::type_version before) override {
+    if (before == 0 && permits_ == 1) was_set_ = false;
+  }
 
   std::uint64_t permits_ = 1;
+  bool was_set_ = false;
 };
 
 }  // namespace
