@@ -8,7 +8,6 @@ namespace {
 
 constexpr timer_key sweep_timer = 0;  // the others are the ids of leases
 constexpr std::uint64_t swept_by_timer = 1'000;
-constexpr std::uint64_t lease_ms_max = 9'000'000'000'000;
 
 bool fails(commit_context& c, const absl::Status& check) {
   if (!check.ok()) c.fail(check);

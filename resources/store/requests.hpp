@@ -36,6 +36,7 @@ enum class refusal : std::uint8_t {
 [[nodiscard]] bool is_error_for(refusal why, const absl::Status& error);
 [[nodiscard]] absl::Status compacted_at(std::int64_t oldest);
 
+inline constexpr std::uint64_t lease_ms_max = 9'000'000'000'000;  ///< 285 years, as in etcd
 inline constexpr std::string_view lowest_key{"\0", 1};  ///< as a `range_end`: there is none
 
 template <class Request>

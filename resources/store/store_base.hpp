@@ -55,7 +55,8 @@ class store_base : public handle {
   [[nodiscard]] future<store_lease> keep_lease(std::chrono::milliseconds ttl) const;
   /// A lease that ends with the present session.
   [[nodiscard]] future<store_lease> session_lease() const;
-  /// A lease that ends after `ttl` in log time, unless a client renews it.
+  /// A lease that ends after `ttl` in log time, unless a client renews it. The longest duration
+  /// means for ever; `lease` then reports it as both times.
   [[nodiscard]] future<lease_id> grant(std::chrono::milliseconds ttl) const;
   /// Gives a lease its whole time to live again. False if it has ended.
   [[nodiscard]] future<bool> renew(lease_id id) const;
