@@ -16,6 +16,7 @@ set(atomix_internal_headers
     resources/host/machine_host.hpp
     resources/host/migration_context.hpp
     resources/host/session_table.hpp
+    resources/host/time_of_day.hpp
     resources/host/timers.hpp
     resources/host/typed_machine_host.hpp
     resources/host/versioned_machine.hpp

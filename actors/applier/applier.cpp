@@ -104,6 +104,18 @@ void show_state(const applier_state& s) {
   s.world.observer->applied_to(s.role.self, s.log.summary(), all);
 }
 
+void report_applied(applier_self self, std::vector<session_id> overdue) {
+  const log_applier& log = self->state.log;
+  self->send(
+      self->state.actors.node,
+      applied_upto{
+          log.applied(),
+          log.next_deadline(),
+          std::move(overdue),
+          log.changed(),
+          log.table().awaited_time_of_day()});
+}
+
 void finish_run(applier_self self) {
   auto& s = self->state;
   s.phase.end_run();
@@ -118,9 +130,7 @@ void finish_run(applier_self self) {
   publish_access(self);  // a rule is in force before its command is answered
   if (s.role.leads) self->send(s.actors.gateway, std::move(done.output));
   auto overdue = s.role.leads ? s.log.sessions().overdue() : std::vector<session_id>{};
-  self->send(
-      s.actors.node,
-      applied_upto{s.log.applied(), s.log.next_deadline(), std::move(overdue), s.log.changed()});
+  report_applied(self, std::move(overdue));
   report_if_snapshot_due(self);
   proceed(self);
 }
@@ -214,8 +224,7 @@ void continue_from(applier_self self, decoded_snapshot& snapshot) {
   if (s.world.observer != nullptr) s.world.observer->loaded_snapshot(s.role.self, s.log.applied());
   show_state(s);
   publish_access(self);
-  self->send(
-      s.actors.node, applied_upto{s.log.applied(), s.log.next_deadline(), {}, s.log.changed()});
+  report_applied(self, {});
 }
 
 applier_view view_of_applier(const applier_state& s, const view_request& wanted) {

@@ -93,6 +93,7 @@ void log_applier::plan_run() {
 // command finds it.
 bool log_applier::needs_next_run(const raft::entry& entry) const {
   if (to_hash_ || (budget_.is_used_up() && !planted(bug::commands_not_paced))) return true;
+  if (!clock_.empty() && table_.may_remove_by(reached_.time)) return true;
   if (!table_.may_remove_any() || entry.kind != raft::entry_kind::command) return false;
   if (planted(bug::used_temporary_removed)) return false;
   const auto e = parse<log::Entry>(entry.data.view());
@@ -127,6 +128,8 @@ void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
       if (const auto& c = e->compare(); !is_replaying())
         to_hash_ = {c.resource(), c.position(), c.bytes()};
       return;
+    case log::Entry::kTimeOfDay:
+      return table_.announce_time_of_day(at, e->time_of_day().ms());
     case log::Entry::BODY_NOT_SET:
       return;  // of a newer version: all replicas of this version skip it
   }

@@ -34,6 +34,18 @@ void resource_table::announce_restore(index_t index) {
   }
 }
 
+// Earlier tasks and timers of this run may change what a resource awaits. So all busy ones get the
+// task, and their hosts decide: the result must not depend on how the log is cut into runs.
+void resource_table::announce_time_of_day(resources::clock_mark at, std::uint64_t ms) {
+  wake(at.time);
+  for (auto i = times_of_day_.begin(); i != times_of_day_.end() && i->first <= ms; ++i)
+    busy_.try_emplace(i->second);
+  for (const auto& [number, to] : busy_) {
+    if (to.deleted_at.is_none() && slots_.at(number).host->hears_time_of_day())
+      add_task(number, {resources::task_kind::time_of_day, at.index, {}, 0, {}, 0, {}, ms});
+  }
+}
+
 bool resource_table::may_remove(resource_number number) const {
   const auto found = busy_.find(number);
   return found != busy_.end() && found->second.may_become_obsolete;
@@ -64,6 +76,7 @@ void resource_table::update(
     resource_number number, std::optional<log_time> deadline, std::uint64_t state_hash) {
   slot& one = slots_.at(number);
   set_deadline(number, deadline);
+  set_time_of_day(number, one.host->awaited_time_of_day());
   hash_ -= std::exchange(one.hash_share, resources::share_of_hash(number, state_hash));
   hash_ += one.hash_share;
   if (one.host->stayed_at()) {
@@ -74,10 +87,22 @@ void resource_table::update(
 }
 
 void resource_table::set_deadline(resource_number number, std::optional<log_time> deadline) {
-  if (const auto old = deadline_of_.extract(number)) deadlines_.erase({old.mapped(), number});
+  if (const auto old = deadline_of_.extract(number)) {
+    deadlines_.erase({old.mapped(), number});
+    temporary_deadlines_.erase({old.mapped(), number});
+  }
   if (!deadline) return;
   deadline_of_.emplace(number, *deadline);
   deadlines_.emplace(*deadline, number);
+  if (slots_.at(number).host->may_become_obsolete({}))
+    temporary_deadlines_.emplace(*deadline, number);
+}
+
+void resource_table::set_time_of_day(resource_number number, std::optional<std::uint64_t> awaited) {
+  if (const auto old = time_of_day_of_.extract(number)) times_of_day_.erase({old.mapped(), number});
+  if (!awaited) return;
+  time_of_day_of_.emplace(number, *awaited);
+  times_of_day_.emplace(*awaited, number);
 }
 
 void resource_table::make_dormant(resource_number number) {
@@ -95,6 +120,7 @@ std::vector<resource_number> resource_table::end_run() {
     ATOMIX_CHECK(done.tasks.empty(), "a run ends after its tasks");
     if (done.deleted_at.is_none() && !one.host->is_obsolete()) continue;
     set_deadline(number, std::nullopt);
+    set_time_of_day(number, std::nullopt);
     hash_ -= one.hash_share;
     unmigrated_.erase(number);
     slots_.erase(number);
@@ -106,6 +132,10 @@ std::vector<resource_number> resource_table::end_run() {
 
 std::optional<log_time> resource_table::next_deadline() const {
   return deadlines_.empty() ? std::nullopt : std::optional{deadlines_.begin()->first};
+}
+
+std::optional<std::uint64_t> resource_table::awaited_time_of_day() const {
+  return times_of_day_.empty() ? std::nullopt : std::optional{times_of_day_.begin()->first};
 }
 
 }  // namespace atomix::actors

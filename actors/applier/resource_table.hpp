@@ -42,6 +42,8 @@ class resource_table {
   void add_task(resource_number number, resources::task task);
   /// Gives a task to the resources that follow restores.
   void announce_restore(index_t index);
+  /// Gives a task to the resources that may await this time of day at this entry.
+  void announce_time_of_day(resources::clock_mark at, std::uint64_t ms);
   /// Makes the resources busy whose deadline is `now` or earlier.
   void wake(log_time now);
   /// Gives each busy resource its batch, in order of number. `clock` has all entries of the run.
@@ -59,21 +61,31 @@ class resource_table {
   /// Whether the current run may remove a temporary resource, or this one.
   [[nodiscard]] bool may_remove_any() const { return may_remove_any_; }
   [[nodiscard]] bool may_remove(resource_number number) const;
+  /// Whether a timer of a temporary resource is due by `now`. That may remove it without a task.
+  [[nodiscard]] bool may_remove_by(log_time now) const {
+    return !temporary_deadlines_.empty() && temporary_deadlines_.begin()->first <= now;
+  }
   /// Those whose migration has thrown.
   [[nodiscard]] const std::set<resource_number>& unmigrated() const { return unmigrated_; }
   [[nodiscard]] std::optional<log_time> next_deadline() const;
+  /// The earliest one.
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
  private:
   void set_deadline(resource_number number, std::optional<log_time> deadline);
+  void set_time_of_day(resource_number number, std::optional<std::uint64_t> awaited);
 
   all_slots slots_;
   std::map<resource_number, work> busy_;
   bool may_remove_any_ = false;
   std::set<resource_number> unmigrated_;
   std::map<resource_number, log_time> deadline_of_;
-  std::set<std::pair<log_time, resource_number>> deadlines_;  // the same, by time
-  std::uint64_t hash_ = 0;                                    // the sum of all shares
+  std::set<std::pair<log_time, resource_number>> deadlines_;            // the same, by time
+  std::set<std::pair<log_time, resource_number>> temporary_deadlines_;  // a part of these
+  std::uint64_t hash_ = 0;                                              // the sum of all shares
+  std::map<resource_number, std::uint64_t> time_of_day_of_;             // that it awaits
+  std::set<std::pair<std::uint64_t, resource_number>> times_of_day_;    // the same, by time
 };
 
 }  // namespace atomix::actors

@@ -170,6 +170,7 @@ node_parts running_replica::parts_of_node() {
   node_parts parts;
   parts.observer = world_.observer;
   parts.log = world_.log;
+  parts.time_of_day_ms = world_.time_of_day_ms;
   parts.view = view_;
   parts.compare_every = setup_.compare_every;
   parts.compared_bytes = setup_.compared_bytes;

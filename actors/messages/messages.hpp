@@ -72,6 +72,7 @@ struct applied_upto {
   /// Sessions that this replica, if it leads, is to end through the log.
   std::vector<session_id> overdue;
   index_t changed = {};  ///< no resource has changed since this entry; none: there never was one
+  std::optional<std::uint64_t> awaited_time_of_day = {};  ///< the earliest, of all resources
 };
 /// From another member.
 struct peer_hashes {

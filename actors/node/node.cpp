@@ -5,6 +5,7 @@
 #include "actors/node/node_kinds.hpp"
 #include "actors/node/node_members.hpp"
 #include "actors/node/node_reads.hpp"
+#include "actors/node/node_time_of_day.hpp"
 #include "actors/node/node_transfer.hpp"
 #include "actors/node/overdue_sessions.hpp"
 
@@ -156,6 +157,8 @@ void note_applied(node_self self, const applied_upto& a) {
   s.timing.applied(a.index);
   s.comparison.note_change(a.changed);
   step(self, raft::applied{a.index, a.deadline});
+  if (std::exchange(s.awaited_time_of_day, a.awaited_time_of_day) != a.awaited_time_of_day)
+    write_time_of_day(self);
   if (a.overdue.empty()) return;
   proposals closings{closings_of(a.overdue, s.core->unapplied())};
   if (!closings.commands.empty()) propose(self, closings);
@@ -230,6 +233,7 @@ void wake(node_self self, const tick_due& ring) {
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);
   request_comparison(self);
+  write_time_of_day(self);
   review_members(self);
   end_message(self);
 }

@@ -37,6 +37,7 @@ struct node_parts {
   std::vector<session_id> old_sessions;  ///< from before a restore: a leader closes them first
   core_observer* observer = nullptr;
   log_sink log;
+  std::function<std::uint64_t()> time_of_day_ms;  ///< see `world`
   slow_request_log slow;
   std::chrono::milliseconds compare_every{1'000};  ///< these two as in `replica_setup`
   std::size_t compared_bytes = 0;
@@ -111,6 +112,9 @@ struct node_state {
   bool told_difference = false;  // what the snapshot keeper knows
   absl::Status outvoted;         // why it stops at `stops_at`; ok: it does not
   alarm::time_point stops_at;
+  std::optional<std::uint64_t> awaited_time_of_day;  // by the applied state
+  raft::entry_id time_of_day_written;                // last, by this node
+  alarm::time_point next_time_of_day;                // none is written earlier
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

@@ -34,6 +34,7 @@ std::vector<session_id> sessions_of(const raft::entry& entry) {
     // The same token again finds its session, but its client counts from when it first asked.
     case body::kOpenSession:
     case body::kCompare:
+    case body::kTimeOfDay:
     case body::BODY_NOT_SET:
       return {};
   }

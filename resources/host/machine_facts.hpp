@@ -3,6 +3,7 @@
 #pragma once
 
 #include "resources/host/machine_host.hpp"
+#include "resources/host/time_of_day.hpp"
 #include "resources/machine/machine.hpp"
 #include "resources/machine/revocation.hpp"
 #include "resources/machine/versions.hpp"
@@ -23,6 +24,7 @@ class machine_facts : public machine_host {
  public:
   [[nodiscard]] std::string_view type_name() const override { return M::type_name; }
   [[nodiscard]] bool follows_restores() const override { return hears_restores<M>; }
+  [[nodiscard]] bool hears_time_of_day() const override { return awaits_time_of_day<M>; }
 
   [[nodiscard]] bool only_reads(std::string_view operation) const override {
     using commands = typename M::commands;

@@ -37,6 +37,7 @@ enum class task_kind : std::uint8_t {
   upgraded,        ///< `version` of its type is in force from here on
   revoked,         ///< `session` may no longer write
   restored,        ///< the cluster was restored; only if the host `follows_restores`
+  time_of_day,     ///< the leader's clock showed `time_of_day_ms`; only if it `hears_time_of_day`
 };
 
 struct task {
@@ -47,6 +48,7 @@ struct task {
   shared_bytes operation;
   type_version version = 0;
   std::shared_ptr<const std::string> tenant = {};  ///< see `commit_context`; null: none
+  std::uint64_t time_of_day_ms = 0;
 };
 
 /// A run of the log as one resource sees it.
@@ -146,6 +148,11 @@ class machine_host {
   }
   /// See `hears_restores`.
   [[nodiscard]] virtual bool follows_restores() const { return false; }
+  /// See `awaits_time_of_day`. A task with a time that it does not await changes nothing.
+  [[nodiscard]] virtual bool hears_time_of_day() const { return false; }
+  [[nodiscard]] virtual std::optional<std::uint64_t> awaited_time_of_day() const {
+    return std::nullopt;
+  }
   /// Whether the command only undoes an earlier one: see `has_undo`.
   [[nodiscard]] virtual bool undoes(std::string_view operation) const = 0;
   /// Whether read access is enough for the command: see `has_read_commands`.
@@ -175,6 +182,8 @@ class machine_host {
   [[nodiscard]] virtual std::unique_ptr<machine_host> awake() const { return nullptr; }
   /// See `has_holder`.
   [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }
+  /// See `has_summary`.
+  [[nodiscard]] virtual std::optional<summary_view> summary() const { return std::nullopt; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
   /// Shows the next part of the same. A host that cannot cut its state shows all of it.

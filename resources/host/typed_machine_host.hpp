@@ -95,6 +95,17 @@ class typed_machine_host final : public machine_facts<M>, private batch_target {
     });
   }
 
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const override {
+    if constexpr (awaits_time_of_day<M>) return machine().awaited_time_of_day();
+    return std::nullopt;
+  }
+  [[nodiscard]] std::optional<summary_view> summary() const override {
+    return machine_.visit([]<class Running>(const Running& machine) -> std::optional<summary_view> {
+      if constexpr (has_summary<Running>) return machine.summary();
+      return has_holder<Running> ? std::nullopt : std::optional{summary_view{}};
+    });
+  }
+
   [[nodiscard]] const M& machine() const { return machine_.newest(); }
 
   void begin_at(type_version version) override {
@@ -204,6 +215,8 @@ class typed_machine_host final : public machine_facts<M>, private batch_target {
         return revoke(context, next.session);
       case task_kind::restored:
         return restore(context);
+      case task_kind::time_of_day:
+        return tell_time_of_day(context, next.time_of_day_ms);
     }
   }
   void apply(run_context& context, const task& command) {
@@ -242,6 +255,12 @@ class typed_machine_host final : public machine_facts<M>, private batch_target {
   void restore(run_context& context) {
     call(context, "on_cluster_restored", [&]<class Running>(Running& machine) {
       if constexpr (hears_restores<Running>) machine.on_cluster_restored(context);
+    });
+  }
+  void tell_time_of_day(run_context& context, std::uint64_t ms) {
+    if (const auto awaited = awaited_time_of_day(); !awaited || ms < *awaited) return;
+    call(context, "on_time_of_day", [&]<class Running>(Running& machine) {
+      if constexpr (awaits_time_of_day<Running>) machine.on_time_of_day(context, ms);
     });
   }
 

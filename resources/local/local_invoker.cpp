@@ -121,14 +121,43 @@ void local_replica::pass_time(std::uint64_t ms) {
     ms -= step;
     index_ = index_.next();
     now_ = later(now_, step);
+    time_of_day_ms_ += step;
     const std::vector<session_id> ended = sessions_.advance(now_);
     keep_alive();
     run_closings(ended);
     notify_ended(ended, session_state::expired);
+    tell_time_of_day();
   }
   while (is_due())
     resources::run_callback({"A timer"}, timers_.extract(timers_.begin()).mapped());
   if (ms > 0) advance(ms);
+}
+
+std::chrono::system_clock::time_point local_replica::time_of_day() const {
+  return std::chrono::system_clock::time_point{std::chrono::milliseconds{time_of_day_ms_}};
+}
+
+void local_replica::set_time_of_day(std::chrono::system_clock::time_point time) {
+  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch());
+  enqueue([this, ms] {
+    time_of_day_ms_ = static_cast<std::uint64_t>(std::max<std::int64_t>(ms.count(), 0));
+    tell_time_of_day();
+  });
+}
+
+void local_replica::tell_time_of_day() {
+  const auto is_due = [this](const auto& each) {
+    const auto awaited = each.second->awaited_time_of_day();
+    return awaited && *awaited <= time_of_day_ms_;
+  };
+  if (std::ranges::none_of(hosts_, is_due)) return;
+  index_ = index_.next();
+  const resources::task told{
+      resources::task_kind::time_of_day, index_, {}, 0, {}, 0, {}, time_of_day_ms_};
+  for (const auto& [name, host] : hosts_)
+    run_host(name, *host, std::vector<resources::task>(host->hears_time_of_day() ? 1 : 0, told));
+  remove_obsolete();
+  deliver_events();
 }
 
 void local_replica::expire(const std::shared_ptr<local_invoker>& session) {
@@ -184,6 +213,7 @@ void local_replica::command(const call& c) {
   absl::StatusOr<outcome> reply = apply(c);
   c.done(std::move(reply));
   deliver_events();
+  tell_time_of_day();
 }
 
 void local_replica::query(const call& c, std::uint64_t wait) {

@@ -12,6 +12,7 @@
 #include "resources/host/session_table.hpp"
 #include "resources/local/local_port.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -92,6 +93,11 @@ class local_replica {
 
   /// The current log time. Only `advance` and `expire` move it.
   [[nodiscard]] log_time now() const { return now_; }
+  /// What tasks with `at` or `every` go by. It begins at 2020-01-01T00:00:00Z, and moves with log
+  /// time.
+  [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
+  /// Sets the time of day. Log time stays, as in a cluster without a leader.
+  void set_time_of_day(std::chrono::system_clock::time_point time);
   /// The index of the last applied entry.
   [[nodiscard]] index_t index() const { return index_; }
   /// A hash of all sessions and resources. Use it to check that two runs end in the same state.
@@ -118,6 +124,8 @@ class local_replica {
   [[nodiscard]] absl::StatusOr<outcome> apply(const call& c);
   [[nodiscard]] absl::Status check(const call& c) const;
   void keep_alive();
+  /// Adds an entry, if a resource awaits the present time of day.
+  void tell_time_of_day();
   resources::task_reply run_command(const std::string& name, const resources::task& command);
   void run_closings(const std::vector<session_id>& ended);
   std::vector<resources::task_reply> run_host(
@@ -135,6 +143,7 @@ class local_replica {
       std::make_shared<resources::local_services>();
   index_t index_;
   log_time now_;
+  std::uint64_t time_of_day_ms_ = 1'577'836'800'000;
   std::deque<std::function<void()>> waiting_;
   std::shared_ptr<resources::wait_table> waits_;
   std::map<std::uint64_t, call> parked_;                   // queries, by their tickets

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tasks, from their submission to their end. Workers and tries are in machine_workers.cpp.
+// Tasks, from their submission to their end. Workers and tries are in machine_workers.cpp, and
+// times of day in machine_timetable.cpp.
 #include "resources/tasks/machine.hpp"
 
 #include "raft/base/limit.hpp"
@@ -16,12 +17,6 @@ proto::Count count(std::size_t tasks) {
   return reply;
 }
 
-proto::Submitted submitted(index_t number) {
-  proto::Submitted reply;
-  reply.set_task(number.value());
-  return reply;
-}
-
 proto::Ended failure(const std::string& reason) {
   proto::Ended event;
   event.set_failed(true);
@@ -34,10 +29,21 @@ proto::Ended failure(const std::string& reason) {
 // --- Submissions -----------------------------------------------------------------------------
 
 void machine::apply(commit_context& c, const proto::Submit& op) {
-  add(c, {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, {}}, 0);
+  add(c, {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, {}}, 0, {});
 }
 
 void machine::apply(commit_context& c, const proto::Schedule& op) {
+  if (c.version() < 2 || op.at_ms() == 0) return submit(c, op, op.delay_ms(), {});
+  submit(c, op, op.own_delay_ms(), {op.at_ms()});
+}
+
+void machine::apply(commit_context& c, const proto::Plan& op) {
+  submit(c, op, op.delay_ms(), {op.at_ms(), op.every_ms()});
+}
+
+template <class Operation>
+void machine::submit(
+    commit_context& c, const Operation& op, std::uint64_t delay_ms, const plan& when) {
   if (op.key().size() > key_bytes_max) {
     return c.fail(absl::InvalidArgumentError(
         absl::StrCat("The key of a task has at most ", key_bytes_max, " bytes.")));
@@ -46,28 +52,44 @@ void machine::apply(commit_context& c, const proto::Schedule& op) {
     return repeat(c, known->second, op.reports());
   if (!op.key().empty() && keys_.size() >= count_limit(backlog_items_max))
     return c.fail(backlog_is_full("The list of keys of tasks has", backlog_items_max));
-  add(c, {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, op.key()}, op.delay_ms());
+  add(c,
+      {op.content(), op.reports() ? c.session() : session_id{}, 0, {}, op.key()},
+      delay_ms,
+      when);
 }
 
-void machine::add(commit_context& c, task added_task, std::uint64_t delay_ms) {
+void machine::add(commit_context& c, task added_task, std::uint64_t delay_ms, const plan& when) {
   if (tasks_.size() >= count_limit(backlog_items_max)
       || bytes_ + added_task.content.size() > bytes_limit(backlog_bytes_max))
     return c.fail(backlog_is_full("The list of tasks has", backlog_items_max));
   const index_t number = c.index();
   bytes_ += added_task.content.size();
   if (!added_task.key.empty()) keys_[added_task.key] = number;
+  added_task.never_began = c.version() >= 2;
   tasks_.insert(tasks_.end(), {number, std::move(added_task)});
-  c.reply(submitted(number));
+  proto::Submitted reply;
+  reply.set_task(number.value());
+  reply.set_is_scheduled(when.next_ms != 0 || when.every_ms != 0);
+  c.reply(reply);
+  if (reply.is_scheduled()) plans_.insert(plans_.end(), {number, when});
   if (delay_ms > 0) {
     delayed_.insert(number);
     return c.schedule(number.value(), later(c.now(), delay_ms));
   }
-  waiting_.push_back(number);
+  release(number);
   assign(c);
 }
 
 void machine::repeat(commit_context& c, index_t number, bool reports) {
-  c.reply(submitted(number));
+  proto::Submitted reply;
+  reply.set_task(number.value());
+  if (c.version() >= 2 && tasks_.contains(number)) {
+    reply.mutable_known()->set_stage(stage_of(number));
+    reply.mutable_known()->set_reason(tasks_.at(number).reason);
+  } else if (c.version() >= 2) {
+    reply.mutable_known()->set_is_done(true);
+  }
+  c.reply(reply);
   if (!reports) return;
   const bool has_failed = failed_.contains(number);
   if (tasks_.contains(number) && !has_failed) {
@@ -98,7 +120,7 @@ void machine::on_timer(commit_context& c, timer_key key) {
   } else if (delayed_.erase(number) == 0) {
     exceed_limit(c, number);
   } else if (tasks_.at(number).tries == 0) {
-    waiting_.push_back(number);
+    release(number);
   } else {
     retries_.insert(number);
   }
@@ -112,8 +134,11 @@ void machine::fail(
   const auto which = tasks_.find(number);
   tasks_.change(which).reason = reason.substr(0, reason_bytes_max);
   if (which->second.tries >= tries_max()) {
+    report(c, which, failure(which->second.reason));
+    const auto planned = plans_.find(number);
+    if (planned != plans_.end() && planned->second.is_due) return end_run(number);
     failed_.insert(number);
-    return report(c, which, failure(which->second.reason));
+    return;
   }
   if (pause_ms == 0) return put_first(c, number);
   delayed_.insert(number);
@@ -123,6 +148,7 @@ void machine::fail(
 void machine::report(commit_context& c, all_tasks::iterator which, proto::Ended how) {
   const index_t number = which->first;
   how.set_task(number.value());
+  how.set_never_began(which->second.never_began);
   const session_id submitter = std::exchange(tasks_.change(which).submitter, session_id{});
   if (!submitter.is_none()) c.publish(submitter, encode_op<events>(how));
   auto i = repeaters_.lower_bound({number, index_t{}});
@@ -134,6 +160,7 @@ void machine::report(commit_context& c, all_tasks::iterator which, proto::Ended 
 
 void machine::end(commit_context& c, all_tasks::iterator which, const proto::Ended& how) {
   report(c, which, how);
+  forget_plan(which->first);
   keys_.erase(which->second.key);
   bytes_ -= which->second.content.size();
   tasks_.erase(which);
@@ -163,7 +190,9 @@ void machine::apply(commit_context& c, const proto::Cancel& op) {
     if (was == phase::running) revoke(c, number, true);
     detach(c, number);
     if (was == phase::offered) make_idle(worker);
-  } else if (delayed_.erase(number) + retries_.erase(number) + failed_.erase(number) == 0) {
+  } else if (
+      !is_resting(number)
+      && delayed_.erase(number) + retries_.erase(number) + failed_.erase(number) == 0) {
     note_visits(waiting_.size());
     waiting_.erase(std::ranges::find(waiting_, number));
   }
@@ -192,7 +221,7 @@ void machine::apply(commit_context& c, const proto::Retry& op) {
 void machine::apply(commit_context& c, const proto::Discard& op) {
   const std::set<index_t> all = take_failed(op);
   for (const index_t number : all)
-    end(c, tasks_.find(number), {});
+    plans_.contains(number) ? end_run(number) : end(c, tasks_.find(number), {});
   c.reply(count(all.size()));
 }
 
@@ -306,7 +335,7 @@ void machine::query(query_context& c, const proto::List& op) const {
 
 proto::Stage machine::stage_of(index_t number) const {
   if (failed_.contains(number)) return proto::FAILED;
-  if (delayed_.contains(number)) return proto::DELAYED;
+  if (delayed_.contains(number) || is_resting(number)) return proto::DELAYED;
   return owners_.contains(number) ? proto::ASSIGNED : proto::WAITING;
 }
 
@@ -317,6 +346,7 @@ void machine::on_loaded() {
   owners_.clear();
   for (const auto& [worker, number] : workers_)
     if (!number.is_none() && phase_of(worker) != phase::detached) owners_[number] = worker;
+  load_timetable();
 }
 
 }  // namespace atomix::resources::tasks

@@ -7,6 +7,9 @@
 ///
 /// Version 1 adds delays, pauses, time limits, keys and confirmed starts. The timer of a task has
 /// the task's number as its key.
+///
+/// Version 2 adds the timetable: tasks that wait for a time of day, and tasks that repeat. A time
+/// that has come is served by the next try that begins, so missed runs become one.
 #pragma once
 
 #include "resources/machine/backlog_limit.hpp"
@@ -20,6 +23,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,7 +35,7 @@ namespace atomix::resources::tasks {
 class machine {
  public:
   static constexpr std::string_view type_name = "tasks";
-  static constexpr unsigned version = 1;
+  static constexpr unsigned version = 2;
   using commands = op_list<
       proto::Submit,
       proto::Work,
@@ -43,7 +47,8 @@ class machine {
       proto::Schedule,
       proto::Started,
       proto::Cancel,
-      proto::Reconfigure>;
+      proto::Reconfigure,
+      proto::Plan>;
   using read_commands = op_list<proto::StopWork>;
   using freeing_commands = op_list<proto::Work>;
   using undo = op_list<
@@ -53,10 +58,11 @@ class machine {
       proto::Discard,
       proto::Started,
       proto::Cancel>;
-  using queries = op_list<proto::GetCounts, proto::GetFailed, proto::List>;
+  using queries = op_list<proto::GetCounts, proto::GetFailed, proto::List, proto::ListScheduled>;
   using events = op_list<proto::Assigned, proto::Dismissed, proto::Ended, proto::Revoked>;
   using added = op_list<
-      added_in<1, proto::Schedule, proto::Started, proto::Cancel, proto::Reconfigure, proto::List>>;
+      added_in<1, proto::Schedule, proto::Started, proto::Cancel, proto::Reconfigure, proto::List>,
+      added_in<2, proto::Plan, proto::ListScheduled>>;
 
   static constexpr std::uint64_t tries_default = 10;
   static constexpr std::size_t reason_bytes_max = 1024;
@@ -75,17 +81,30 @@ class machine {
   void apply(commit_context& c, const proto::Started& op);
   void apply(commit_context& c, const proto::Cancel& op);
   void apply(commit_context& c, const proto::Reconfigure& op);
+  void apply(commit_context& c, const proto::Plan& op);
   void query(query_context& c, const proto::GetCounts& op) const;
   void query(query_context& c, const proto::GetFailed& op) const;
   void query(query_context& c, const proto::List& op) const;
+  void query(query_context& c, const proto::ListScheduled& op) const;
   void on_session_closed(commit_context& c, session_id session);
   void on_revoked(commit_context& c, session_id session);
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
+  /// See resources/host/time_of_day.hpp.
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
+  void on_time_of_day(commit_context& c, std::uint64_t ms);
   void on_loaded();
   /// While space is short, tries still end, but their reasons are not stored.
   [[nodiscard]] static std::optional<std::string> without_data(std::string_view operation);
+  [[nodiscard]] std::optional<summary_view> summary() const {
+    return summary_view{
+        .figures = {
+            {"waiting", tasks_.size() - owners_.size() - failed_.size()},
+            {"assigned", owners_.size()},
+            {"failed", failed_.size()},
+            {"workers", workers_.size()}}};
+  }
   auto state() {
     return fields(
         tasks_,
@@ -95,7 +114,8 @@ class machine {
         idle_,
         tries_max_,
         since<1>(times_, delayed_, retries_, is_holding_, keys_, done_keys_, repeaters_),
-        since<1>(confirming_, phases_, failures_));
+        since<1>(confirming_, phases_, failures_),
+        since<2>(plans_, time_of_day_ms_));
   }
 
  protected:
@@ -109,7 +129,18 @@ class machine {
     std::uint64_t tries = 0;  // with one that is only offered
     std::string reason;       // of the last failure
     std::string key;
-    auto state() { return fields(content, submitter, tries, reason, since<1>(key)); }
+    bool never_began = false;  // false also if that is not known
+    auto state() {
+      return fields(content, submitter, tries, reason, since<1>(key), since<2>(never_began));
+    }
+  };
+  /// Of a task that repeats, or has not had its time of day yet.
+  struct plan {
+    std::uint64_t next_ms = 0;   // 0: the next time of day that is told
+    std::uint64_t every_ms = 0;  // 0: it does not repeat
+    bool is_resting = false;     // the task waits for `next_ms`, and for nothing else
+    bool is_due = false;         // a time has come, and no try has begun since
+    auto state() { return std::tie(next_ms, every_ms, is_resting, is_due); }
   };
   struct times {
     std::uint64_t pause_ms = 1'000;
@@ -133,7 +164,10 @@ class machine {
   static constexpr timer_key holding_timer = 0;
 
   // In machine.cpp.
-  void add(commit_context& c, task added_task, std::uint64_t delay_ms);
+  /// `Operation` is `Schedule` or `Plan`.
+  template <class Operation>
+  void submit(commit_context& c, const Operation& op, std::uint64_t delay_ms, const plan& when);
+  void add(commit_context& c, task added_task, std::uint64_t delay_ms, const plan& when);
   void repeat(commit_context& c, index_t number, bool reports);
   /// Puts a task that has no worker before all that wait for their first try.
   void put_first(commit_context& c, index_t number);
@@ -171,6 +205,15 @@ class machine {
   [[nodiscard]] phase phase_of(worker_id worker) const;
   [[nodiscard]] std::uint64_t failures_of(session_id session) const;
 
+  // In machine_timetable.cpp.
+  /// A new task has no delay, or no more.
+  void release(index_t number);
+  /// A run of a task that repeats is over: it waits for its next time, unless that has come.
+  void end_run(index_t number);
+  void forget_plan(index_t number);
+  [[nodiscard]] bool is_resting(index_t number) const;
+  void load_timetable();
+
   all_tasks tasks_;
   many_numbers<std::deque<index_t>> waiting_;
   numbers failed_;
@@ -187,10 +230,13 @@ class machine {
   std::set<worker_id> confirming_;
   std::map<worker_id, phase> phases_;             // absent: idle or running
   std::map<session_id, std::uint64_t> failures_;  // in a row, of its workers; absent: 0
+  large_map<index_t, plan> plans_;
+  std::uint64_t time_of_day_ms_ = 0;  // the latest that it was told
   // Follow from the others.
-  std::size_t bytes_ = 0;                // of contents
-  std::map<index_t, worker_id> owners_;  // by task
-  std::set<session_id> closed_;          // at this entry, not settled yet
+  std::set<std::pair<std::uint64_t, index_t>> timetable_;  // by `next_ms`; after their delays
+  std::size_t bytes_ = 0;                                  // of contents
+  std::map<index_t, worker_id> owners_;                    // by task
+  std::set<session_id> closed_;                            // at this entry, not settled yet
 };
 
 }  // namespace atomix::resources::tasks

@@ -77,6 +77,9 @@ void machine::apply(commit_context& c, const proto::Started& op) {
 }
 
 void machine::start_try(commit_context& c, index_t number) {
+  tasks_[number].never_began = false;
+  if (const auto planned = plans_.find(number); planned != plans_.end())
+    plans_.change(planned).is_due = false;
   if (times_.limit_ms != 0) c.schedule(number.value(), later(c.now(), times_.limit_ms));
 }
 
@@ -99,8 +102,14 @@ void machine::apply(commit_context& c, const proto::Finish& op) {
   } else if (was == phase::running) {
     failures_.erase(c.session());
     const auto done = tasks_.find(number);
-    keep_key(c, done);
-    end(c, done, {});
+    if (plans_.contains(number)) {
+      report(c, done, {});
+      tasks_.change(done).reason.clear();
+      end_run(number);
+    } else {
+      keep_key(c, done);
+      end(c, done, {});
+    }
   }
   assign(c);
 }

@@ -46,11 +46,22 @@ class tasks : public tasks_base {
   [[nodiscard]] future<index_t> submit(const T& task, const task_options& options = {}) const {
     return submit_bytes(codec<T>::encode(task), options);
   }
-  /// Ready when a worker has done the task. Errors: as `submit`; aborted – it failed in all its
-  /// tries, with the last reason, it was cancelled, or the list of tasks was deleted.
-  /// Certainty: unknown if the session ends before; the task is done all the same.
+  /// As `submit`, but also says whether `options.key` was known, and what became of that task.
+  [[nodiscard]] future<submitted_task> submit_or_find(
+      const T& task, const task_options& options) const {
+    return submit_or_find_bytes(codec<T>::encode(task), options);
+  }
+  /// Ready when a worker has done the task; if it repeats, once. Errors: as `submit`; aborted – it
+  /// failed in all its tries, with the last reason, it was cancelled, or the list of tasks was
+  /// deleted: see `is_task_failure`.
+  /// Certainty: not_done only if the task was refused, or removed before any try began. A try that
+  /// failed may have had effects, and may still run. If the session ends, the task goes on.
   [[nodiscard]] future<void> run(const T& task, const task_options& options = {}) const {
     return run_bytes(codec<T>::encode(task), options);
+  }
+  /// `run` and `submit_or_find` in one call.
+  [[nodiscard]] task_run run_or_find(const T& task, const task_options& options) const {
+    return run_or_find_bytes(codec<T>::encode(task), options);
   }
 
   /// Calls `work` with one task after the other, on the thread of callbacks. A task is done if it
@@ -93,6 +104,17 @@ class tasks : public tasks_base {
           absl::StatusOr<T> content = resources::decode_one<T>(each.content);
           if (!content.ok()) return content.status();
           return failed_task<T>{each.number, *std::move(content), each.tries, each.reason};
+        });
+  }
+  /// The same for the tasks that repeat, or wait for a time of day.
+  [[nodiscard]] future<std::vector<scheduled_task<T>>> scheduled(
+      index_t after = {}, std::size_t count = 0, freshness level = {}) const {
+    return resources::all_decoded<scheduled_task<T>>(
+        scan_scheduled(after, count, level),
+        [](const auto& t) -> absl::StatusOr<scheduled_task<T>> {
+          absl::StatusOr<T> content = resources::decode_one<T>(t.content);
+          if (!content.ok()) return content.status();
+          return scheduled_task<T>{t.number, *std::move(content), t.stage, t.next, t.every, t.key};
         });
   }
 

@@ -5,8 +5,10 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 #include "resources/tasks/machine.hpp"
+#include "resources/tasks/submission.hpp"
 
-#include <algorithm>
+#include <absl/strings/cord.h>
+
 #include <utility>
 
 namespace atomix {
@@ -17,6 +19,10 @@ using tasks_machine = resources::tasks::machine;
 using resources::encode_op;
 using resources::parse_reply;
 using resources::reading;
+using resources::tasks::decode_submission;
+using resources::tasks::encode_submission;
+
+constexpr absl::string_view task_failure_mark = "atomix/task-failure";
 
 // Of `Retry`, `Discard` and `Cancel`.
 template <class Operation>
@@ -26,29 +32,17 @@ Operation about(std::optional<index_t> number) {
   return op;
 }
 
-// Without options it is a `Submit`, which every version of the type has.
-absl::StatusOr<std::string> encode_submission(
-    const invoker& session, std::string content, bool reports, const task_options& options) {
-  using std::chrono::milliseconds;
-  milliseconds delay = options.delay;
-  if (delay.count() < 0) return absl::InvalidArgumentError("A delay must not be negative.");
-  if (options.at) {
-    const auto now = session.time_of_day();
-    if (!now) return absl::FailedPreconditionError("This session has no time of day: use a delay.");
-    delay = std::max(delay, std::chrono::ceil<milliseconds>(std::max(*options.at, *now) - *now));
-  }
-  if (delay.count() == 0 && options.key.text().empty()) {
-    tasks_proto::Submit op;
-    op.set_content(std::move(content));
-    op.set_reports(reports);
-    return encode_op<tasks_machine::commands>(op);
-  }
-  tasks_proto::Schedule op;
-  op.set_content(std::move(content));
-  op.set_reports(reports);
-  op.set_delay_ms(static_cast<std::uint64_t>(delay.count()));
-  op.set_key(options.key.text());
-  return encode_op<tasks_machine::commands>(op);
+std::chrono::system_clock::time_point time_of_day_at(std::uint64_t ms) {
+  using time_point = std::chrono::system_clock::time_point;
+  constexpr std::uint64_t last = time_point::duration::max() / std::chrono::milliseconds{1};
+  return ms > last ? time_point::max() : time_point{std::chrono::milliseconds{ms}};
+}
+
+absl::Status end_of_run(const tasks_proto::Ended& event) {
+  if (!event.failed()) return absl::OkStatus();
+  absl::Status failure = absl::AbortedError(event.reason());
+  failure.SetPayload(task_failure_mark, absl::Cord());
+  return event.never_began() ? failure : unknown_outcome(std::move(failure));
 }
 
 absl::StatusOr<tasks_proto::Reconfigure> reconfiguration_of(const tasks_changes& c) {
@@ -79,12 +73,21 @@ tasks_config tasks_config_in(const tasks_proto::Configuration& reply) {
 
 }  // namespace
 
+bool is_task_failure(const absl::Status& status) {
+  return status.GetPayload(task_failure_mark).has_value();
+}
+
 struct tasks_base::requests final : resources::pending_requests<void> {
   void on_event(index_t /*at*/, std::string_view event) override {
     const auto e = resources::decode_as<tasks_machine::events, tasks_proto::Ended>(event);
     if (!e) return;
     const index_t request{e->request() == 0 ? e->task() : e->request()};
-    settle(request, e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
+    settle(request, end_of_run(*e));
+  }
+  void wait_after(const absl::StatusOr<outcome>& reply, const promise<void>& done) {
+    const absl::Status accepted = parse_reply<tasks_proto::Submitted>(reply).status();
+    if (!accepted.ok()) return done.set(accepted);
+    wait(reply->index, done);
   }
   // The tasks stay.
   void on_denied(const resources::denial_notice& notice) override {
@@ -94,29 +97,52 @@ struct tasks_base::requests final : resources::pending_requests<void> {
 
 tasks_base::tasks_base(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      running_(std::make_shared<requests>()) {
-  running_->start(session, {name, type()});
-}
+      running_(resources::shared_observer<requests>(session, {name, type()})) {}
 
 future<index_t> tasks_base::submit_bytes(std::string content, const task_options& options) const {
-  absl::StatusOr<std::string> op =
-      encode_submission(*session(), std::move(content), false, options);
-  if (!op.ok()) return ready_future<index_t>(op.status());
-  return command<index_t>(*std::move(op), reading<tasks_proto::Submitted>([](const auto& reply) {
-    return index_t{reply.task()};
-  }));
+  auto made = encode_submission(*session(), std::move(content), false, options);
+  if (!made.ok()) return ready_future<index_t>(made.status());
+  return command<index_t>(
+      std::move(made->operation),
+      reading<tasks_proto::Submitted>([](const auto& reply) { return index_t{reply.task()}; }));
+}
+
+future<submitted_task> tasks_base::submit_or_find_bytes(
+    std::string content, const task_options& options) const {
+  auto made = encode_submission(*session(), std::move(content), false, options);
+  if (!made.ok()) return ready_future<submitted_task>(made.status());
+  return command<submitted_task>(
+      std::move(made->operation),
+      [has_time = made->has_time](const absl::StatusOr<outcome>& reply) {
+        return decode_submission(reply, has_time);
+      });
 }
 
 future<void> tasks_base::run_bytes(std::string content, const task_options& options) const {
-  absl::StatusOr<std::string> op = encode_submission(*session(), std::move(content), true, options);
-  if (!op.ok()) return ready_future<void>(op.status());
+  auto made = encode_submission(*session(), std::move(content), true, options);
+  if (!made.ok()) return ready_future<void>(made.status());
   const promise<void> done{callbacks()};
-  send_command(*std::move(op), [running = running_, done](const absl::StatusOr<outcome>& reply) {
-    const absl::Status accepted = parse_reply<tasks_proto::Submitted>(reply).status();
-    if (!accepted.ok()) return done.set(accepted);
-    running->wait(reply->index, done);
-  });
+  send_command(
+      std::move(made->operation), [running = running_, done](const absl::StatusOr<outcome>& reply) {
+        running->wait_after(reply, done);
+      });
   return done.get_future();
+}
+
+task_run tasks_base::run_or_find_bytes(std::string content, const task_options& options) const {
+  auto made = encode_submission(*session(), std::move(content), true, options);
+  if (!made.ok())
+    return {ready_future<submitted_task>(made.status()), ready_future<void>(made.status())};
+  const promise<submitted_task> submitted{callbacks()};
+  const promise<void> done{callbacks()};
+  send_command(
+      std::move(made->operation),
+      [running = running_, submitted, done, has_time = made->has_time](
+          const absl::StatusOr<outcome>& reply) {
+        submitted.set(decode_submission(reply, has_time));
+        running->wait_after(reply, done);
+      });
+  return {submitted.get_future(), done.get_future()};
 }
 
 task_worker tasks_base::work_on_bytes(
@@ -197,6 +223,24 @@ future<std::vector<failed_task<std::string>>> tasks_base::scan_failed(
         list all;
         for (const tasks_proto::FailedTask& t : reply.tasks())
           all.push_back({index_t{t.task()}, t.content(), t.tries(), t.reason()});
+        return all;
+      }));
+}
+
+future<std::vector<scheduled_task<std::string>>> tasks_base::scan_scheduled(
+    index_t after, std::size_t limit, freshness level) const {
+  tasks_proto::ListScheduled op;
+  op.set_after(after.value());
+  op.set_limit(limit);
+  return query<tasks_machine>(
+      op, level, reading<tasks_proto::ScheduledTasks>([](const tasks_proto::ScheduledTasks& reply) {
+        std::vector<scheduled_task<std::string>> all;
+        for (const tasks_proto::ScheduledTask& t : reply.tasks()) {
+          const auto stage = static_cast<task_stage>(t.stage());
+          const std::chrono::milliseconds every{t.every_ms()};
+          all.push_back({index_t{t.task()}, t.content(), stage, {}, every, t.key()});
+          if (t.next_ms() != 0) all.back().next = time_of_day_at(t.next_ms());
+        }
         return all;
       }));
 }

@@ -63,11 +63,16 @@ class task_key {
 struct task_options {
   /// No worker gets the task earlier. In log time, which stands still while there is no leader.
   std::chrono::milliseconds delay{0};
-  /// The same as a time of day, which this client's clock turns into a delay. The later one counts.
+  /// Nor before this time of day, by the leader's clock: an outage does not postpone it. A cluster
+  /// without version 2 of `tasks` takes it as a delay, by this client's clock.
   std::optional<std::chrono::system_clock::time_point> at = {};
   /// If a task with this key is in the list, or was done within `key_lifetime`, the call stands for
   /// that task and adds none. At most 256 bytes; empty: no key.
   task_key key = {};
+  /// The task is due again this long after `at`, and so on, until it is cancelled. Without `at`,
+  /// the times count from when it is first due. It keeps its number and its key. Runs do not
+  /// overlap, and those that were missed become one. 0: it does not repeat.
+  std::chrono::milliseconds every{0};
 };
 
 /// The result of `tasks_base::counts`.
@@ -106,6 +111,40 @@ struct listed_task {
   std::string key;                         ///< `task_options::key`; empty if it has none
 };
 
+/// One entry of `tasks::scheduled`.
+template <class T>
+struct scheduled_task {
+  index_t number;                          ///< as `submit` returned it
+  T content;                               ///< as it was submitted
+  task_stage stage = task_stage::delayed;  ///< at the time of the query
+  /// When it is due next. None: at once, or after its delay.
+  std::optional<std::chrono::system_clock::time_point> next;
+  std::chrono::milliseconds every{0};  ///< `task_options::every`
+  std::string key;                     ///< `task_options::key`; empty if it has none
+};
+
+/// The task that a submission has added, or has found by its key. A cluster without version 2 of
+/// `tasks` does not say what became of a known task: it is neither done nor has a stage here.
+struct submitted_task {
+  index_t number;          ///< as `submit` returns it
+  bool was_known = false;  ///< nothing was added: this task has the key, and keeps its options
+  bool is_done = false;    ///< the known task is done
+  std::optional<task_stage> stage = {};  ///< of the known task, unless it is done
+  std::string reason = {};               ///< of the last failure of the known task
+  bool at_became_delay = false;          ///< see `task_options::at`
+};
+
+/// The result of `tasks::run_or_find`.
+struct task_run {
+  future<submitted_task> submitted;  ///< as from `submit_or_find`
+  future<void> ended;                ///< as from `run`
+};
+
+/// Whether `run` has ended with this error because its task failed in all its tries, was cancelled,
+/// or was deleted with its list. After other errors, such as the end of the session, the task may
+/// go on.
+[[nodiscard]] bool is_task_failure(const absl::Status& status);
+
 /// The calls of `tasks` that do not depend on its type. Programs use `tasks<T>`.
 class tasks_base : public handle {
  public:
@@ -116,7 +155,8 @@ class tasks_base : public handle {
   [[nodiscard]] future<task_counts> counts(freshness level = {}) const;
   /// Lets failed tasks start over: this one, or all. Returns how many there were.
   [[nodiscard]] future<std::uint64_t> retry(std::optional<index_t> number = {}) const;
-  /// Forgets failed tasks: this one, or all. Returns how many there were.
+  /// Forgets failed tasks: this one, or all. Returns how many there were. Of a task that repeats,
+  /// it forgets only the run that failed.
   [[nodiscard]] future<std::uint64_t> discard(std::optional<index_t> number = {}) const;
   /// Sets the configuration, unless that was done before, and returns what holds.
   /// Errors: invalid_argument – a value is out of its range.
@@ -124,8 +164,8 @@ class tasks_base : public handle {
   /// Changes the configuration, and returns what holds. Pauses and tries that have begun keep their
   /// times. Errors: as `configure`.
   [[nodiscard]] future<tasks_config> reconfigure(const tasks_changes& changes) const;
-  /// Forgets a task in any stage, with its key. A handler that runs is told by `revoked`. False if
-  /// there is no such task, for example because it is done.
+  /// Forgets a task in any stage, with its key and its repetitions. A handler that runs is told by
+  /// `revoked`. False if there is no such task, for example because it is done.
   [[nodiscard]] future<bool> cancel(index_t number) const;
 
  protected:
@@ -134,6 +174,9 @@ class tasks_base : public handle {
   [[nodiscard]] future<index_t> submit_bytes(
       std::string content, const task_options& options = {}) const;
   [[nodiscard]] future<void> run_bytes(std::string content, const task_options& options = {}) const;
+  [[nodiscard]] future<submitted_task> submit_or_find_bytes(
+      std::string content, const task_options& options) const;
+  [[nodiscard]] task_run run_or_find_bytes(std::string content, const task_options& options) const;
   [[nodiscard]] task_worker work_on_bytes(
       task_worker::body work,
       const worker_options& options = {},
@@ -141,6 +184,8 @@ class tasks_base : public handle {
   [[nodiscard]] future<std::vector<listed_task<std::string>>> scan(
       index_t after, std::size_t limit, freshness level) const;
   [[nodiscard]] future<std::vector<failed_task<std::string>>> scan_failed(
+      index_t after, std::size_t limit, freshness level) const;
+  [[nodiscard]] future<std::vector<scheduled_task<std::string>>> scan_scheduled(
       index_t after, std::size_t limit, freshness level) const;
 
  private:

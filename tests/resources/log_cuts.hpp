@@ -50,6 +50,9 @@ std::vector<log_entry> draw_log(const Draw& draw_command) {
     if (kind < 3) closing();
     if (kind == 0) closing();
     if (kind == 3) entry.tasks.push_back({task_kind::deleted, index, {}, 0, {}});
+    // The time of day goes back at every other entry.
+    const std::uint64_t ms = now.value() - 100 + index.value() % 2 * 10;
+    if (kind == 4) entry.tasks.push_back({task_kind::time_of_day, index, {}, 0, {}, 0, {}, ms});
     if (kind == 2 || kind > 5)
       entry.tasks.push_back(
           {task_kind::command, index, any_session(), index.value(), shared_bytes{draw_command()}});

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tasks that wait for a time of day, and tasks that repeat.
+#include "resources/tasks/machine.hpp"
+
+#include "raft/base/limit.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <vector>
+
+namespace atomix::resources::tasks {
+namespace {
+
+// The first of `due`, `due + every`, ... that is after `now`. Requires: `due <= now`.
+std::uint64_t next_time_after(std::uint64_t now, std::uint64_t due, std::uint64_t every) {
+  const std::uint64_t last = now - (now - due) % every;
+  return last + std::min(every, std::numeric_limits<std::uint64_t>::max() - last);
+}
+
+}  // namespace
+
+// A time that has passed by what the machine knows may be ahead of this leader's clock.
+std::optional<std::uint64_t> machine::awaited_time_of_day() const {
+  if (timetable_.empty()) return std::nullopt;
+  const std::uint64_t first = timetable_.begin()->first;
+  return first <= time_of_day_ms_ ? 0 : first;
+}
+
+void machine::on_time_of_day(commit_context& c, std::uint64_t ms) {
+  const std::uint64_t now = time_of_day_ms_ = std::max(time_of_day_ms_, ms);
+  std::vector<index_t> due;
+  while (!timetable_.empty() && timetable_.begin()->first <= now)
+    due.push_back(timetable_.extract(timetable_.begin()).value().second);
+  for (const index_t number : due) {
+    plan& when = plans_[number];
+    if (std::exchange(when.is_resting, false) || failed_.erase(number) != 0) {
+      tasks_[number].tries = 0;
+      waiting_.push_back(number);
+    }
+    if (when.every_ms == 0) {
+      plans_.erase(number);
+      continue;
+    }
+    when.is_due = true;
+    when.next_ms = next_time_after(now, when.next_ms == 0 ? now : when.next_ms, when.every_ms);
+    timetable_.emplace(when.next_ms, number);
+  }
+  assign(c);
+}
+
+void machine::release(index_t number) {
+  const auto planned = plans_.find(number);
+  if (planned == plans_.end()) return waiting_.push_back(number);
+  plans_.change(planned).is_resting = true;
+  timetable_.emplace(planned->second.next_ms, number);
+}
+
+void machine::end_run(index_t number) {
+  tasks_[number].tries = 0;
+  plan& when = plans_[number];
+  when.is_resting = !when.is_due;
+  if (when.is_due) waiting_.push_back(number);
+}
+
+void machine::forget_plan(index_t number) {
+  const auto planned = plans_.find(number);
+  if (planned == plans_.end()) return;
+  timetable_.erase({planned->second.next_ms, number});
+  plans_.erase(planned);
+}
+
+bool machine::is_resting(index_t number) const {
+  const auto planned = plans_.find(number);
+  return planned != plans_.end() && planned->second.is_resting;
+}
+
+void machine::load_timetable() {
+  timetable_.clear();
+  for (const auto& [number, when] : plans_) {
+    // After a try, a delay is a pause.
+    const bool is_held_back = delayed_.contains(number) && tasks_.at(number).tries == 0;
+    if (!is_held_back) timetable_.emplace(when.next_ms, number);
+  }
+}
+
+void machine::query(query_context& c, const proto::ListScheduled& op) const {
+  proto::ScheduledTasks reply;
+  std::size_t bytes = 0;
+  std::uint64_t listed = 0;
+  for (auto at = plans_.upper_bound(index_t{op.after()}); at != plans_.end(); ++at) {
+    if (op.limit() != 0 && listed++ == op.limit()) break;
+    const auto& [number, when] = *at;
+    const task& what = tasks_.at(number);
+    bytes += what.content.size() + what.key.size();
+    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+    auto& shown = *reply.add_tasks();
+    shown.set_task(number.value());
+    shown.set_content(what.content);
+    shown.set_stage(stage_of(number));
+    shown.set_next_ms(when.next_ms);
+    shown.set_every_ms(when.every_ms);
+    shown.set_key(what.key);
+  }
+  c.reply(reply);
+}
+
+}  // namespace atomix::resources::tasks
