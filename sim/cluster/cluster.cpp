@@ -3,6 +3,7 @@
 
 #include "actors/rules/peer_hello.hpp"
 #include "sim/disk/snapshot_audit.hpp"
+#include "sim/engine/time_of_day.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
@@ -178,6 +179,7 @@ void cluster::start(std::size_t replica) {
       log_to_trace(world_, m.box.id()),
       m.observer.get(),
   };
+  m.actor_world.time_of_day_ms = time_of_day_of(world_, m.actor_world.seed);
   properties_.restarted(m.number);
   if (recorder* const record = world_.recording()) {
     record->started(m.box.host());

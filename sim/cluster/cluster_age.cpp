@@ -25,6 +25,7 @@ std::set<std::string> newest_features() {
       actors::feature_of_type("multimap"),
       actors::feature_of_version("multimap", 1),
       actors::feature_of_version("tasks", 1),
+      actors::feature_of_version("tasks", 2),
       actors::feature_of_version("queue", 1),
       actors::feature_of_version("lock", 1),
       actors::feature_deletion_notices,

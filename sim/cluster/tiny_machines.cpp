@@ -25,6 +25,10 @@ class tiny_machine_host final : public resources::machine_host {
     const tiny_limits limits;
     return usual_->query(session, now, operation);
   }
+  [[nodiscard]] bool hears_time_of_day() const override { return usual_->hears_time_of_day(); }
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const override {
+    return usual_->awaited_time_of_day();
+  }
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     return usual_->undoes(operation);
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/fault_free_checks.hpp"
 
+#include "sim/engine/time_of_day.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -26,6 +28,7 @@ constexpr std::uint64_t far_ms = 3'600'000;  // behind the end of any history
 // Log time stands still without entries: the leader writes one when something is due.
 void fault_free_checks::follow(
     const committed_entry& last, sim_time next, const reference_replay& replayed) {
+  follow_time_of_day(last, next, replayed.awaited_time_of_day());
   if (!found_.empty() || next <= quiet_.begin + punctuality) return;
   const auto due = replayed.next_deadline();
   if (!due) return;
@@ -39,6 +42,26 @@ void fault_free_checks::follow(
            last.entry.id.index.value(),
            show_time(std::min(next, quiet_.end)),
            show_time(std::max(since, quiet_.begin))),
+       "replicas",
+       {}});
+}
+
+// However long the cluster was without a leader before.
+void fault_free_checks::follow_time_of_day(
+    const committed_entry& last, sim_time next, std::optional<std::uint64_t> awaited) {
+  if (std::exchange(awaited_, awaited) != awaited) awaited_since_ = last.at;
+  if (!found_.empty() || !awaited) return;
+  const std::uint64_t due_ms =
+      std::min(*awaited - std::min(*awaited, first_time_of_day_ms), far_ms);
+  const sim_time since =
+      std::max(awaited_since_, (due_ms + time_of_day_error_ms_max) * millisecond);
+  if (!quiet_.is_too_long(since, next, promptness)) return;
+  found_.push_back(
+      {"deadlines",
+       absl::StrFormat(
+           "no entry had the time of day until %s, although a task was due at %s",
+           show_time(std::min(next, quiet_.end)),
+           show_time(since)),
        "replicas",
        {}});
 }

@@ -10,7 +10,9 @@
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/reference_replay.hpp"
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace atomix::sim {
@@ -30,6 +32,8 @@ class fault_free_checks {
       const std::map<session_id, reference_session>& sessions);
 
  private:
+  void follow_time_of_day(
+      const committed_entry& last, sim_time next, std::optional<std::uint64_t> awaited);
   void check_calls();
   void check_closings(const std::map<session_id, reference_session>& sessions);
   [[nodiscard]] bool may_expire(sim_duration timeout, sim_time at) const;
@@ -38,6 +42,8 @@ class fault_free_checks {
   const history& book_;
   fault_free_window quiet_;
   std::vector<history_violation> found_;
+  std::optional<std::uint64_t> awaited_;  // a time of day
+  sim_time awaited_since_ = 0;
 };
 
 }  // namespace atomix::sim

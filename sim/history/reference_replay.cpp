@@ -50,6 +50,7 @@ void reference_replay::apply(const raft::entry& e) {
     for (const log::KeepAlive& k : body.keep_alives().sessions())
       keep(k);
     if (body.has_close_session()) close(body.close_session());
+    if (body.has_time_of_day()) tell_time_of_day(body.time_of_day().ms());
   }
   run_machines();
 }
@@ -82,6 +83,21 @@ std::optional<log_time> reference_replay::next_deadline() const {
   for (const auto& r : resources_)
     if (const auto due = r->deleted ? std::nullopt : r->machine.next_deadline()) consider(*due);
   return next;
+}
+
+std::optional<std::uint64_t> reference_replay::awaited_time_of_day() const {
+  std::optional<std::uint64_t> first;
+  for (const auto& r : resources_)
+    if (const auto ms = r->machine.awaited_time_of_day())
+      first = std::min(first.value_or(*ms), *ms);
+  return first;
+}
+
+void reference_replay::tell_time_of_day(std::uint64_t ms) {
+  for (const auto& r : resources_) {
+    if (!r->deleted && r->machine.hears_time_of_day())
+      r->tasks.push_back({resources::task_kind::time_of_day, applied_, {}, 0, {}, 0, {}, ms});
+  }
 }
 
 // Time stood still for the cluster, not for its clients: each session gets a full timeout. Who has

@@ -80,6 +80,8 @@ class reference_replay {
   }
   /// When a session ends, or something in a resource has its time, if no other entry comes.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
+  /// The earliest one that a resource awaits.
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
   /// How many sessions live.
   [[nodiscard]] std::size_t living() const { return alive_.size(); }
   /// Of all machines, as `actors::applied_state::resources`.
@@ -120,6 +122,7 @@ class reference_replay {
 
   void turn_on(const std::set<std::string>& features);
   [[nodiscard]] resources::type_version version_of(const std::string& type) const;
+  void tell_time_of_day(std::uint64_t ms);
   void expire();
   void keep(const log::KeepAlive& k);
   void end_session(session_id session);

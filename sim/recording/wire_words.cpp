@@ -57,6 +57,8 @@ std::string data_words(const std::string& bytes, const more_words& more) {
       return absl::StrCat("session ", e.close_session().session(), " closes");
     case log::Entry::kCompare:
       return absl::StrCat("compare the states from resource ", e.compare().resource());
+    case log::Entry::kTimeOfDay:
+      return absl::StrCat("the time of day is ", e.time_of_day().ms(), " ms");
     case log::Entry::BODY_NOT_SET:
       break;
   }

@@ -78,6 +78,12 @@ class specification {
   [[nodiscard]] bool is_obsolete() const { return is_temporary_ && holds_nothing(); }
   /// The first moment at which something ends by itself.
   [[nodiscard]] virtual std::optional<log_time> next_deadline() const { return std::nullopt; }
+  /// The first time of day at which something is due, in milliseconds since 1970.
+  [[nodiscard]] virtual std::optional<std::uint64_t> awaited_time_of_day() const {
+    return std::nullopt;
+  }
+  /// At an entry with the time of day, in place of a command.
+  virtual void tell_time_of_day(std::uint64_t /*ms*/) {}
   /// Queries whose answers show the state.
   [[nodiscard]] virtual std::vector<std::string> state_queries() const = 0;
   /// What was published since the last call, in order.

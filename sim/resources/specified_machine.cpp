@@ -113,6 +113,8 @@ specified_machine::done specified_machine::specified(
   if (removes(tasks)) specification_->remove();
   if (!tasks.empty() && tasks.back().kind == task_kind::upgraded)
     specification_->upgrade_to(version_);
+  if (!tasks.empty() && tasks.back().kind == task_kind::time_of_day)
+    specification_->tell_time_of_day(tasks.back().time_of_day_ms);
   all.events = specification_->take_events();
   sort_by_session(all.events);
   return all;
@@ -148,6 +150,8 @@ void specified_machine::compare_state(resources::clock_mark mark) {
   const std::string when = absl::StrCat(" after index ", mark.index.value());
   if (is_obsolete() != specification_->is_obsolete())
     object(absl::StrCat(is_obsolete() ? "is" : "is not", " removed", when));
+  if (awaited_time_of_day() != specification_->awaited_time_of_day())
+    object(absl::StrCat("awaits another time of day than its specification", when));
   for (const std::string& question : specification_->state_queries()) {
     const auto seen = machine_->query({}, mark.time, question);
     compare_answer(true, question, when, {seen.code, seen.result}, specification_->query(question));

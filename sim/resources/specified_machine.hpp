@@ -43,6 +43,10 @@ class specified_machine {
 
   /// When either of the two has something to do.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const {
+    return machine_->awaited_time_of_day();
+  }
+  [[nodiscard]] bool hears_time_of_day() const { return machine_->hears_time_of_day(); }
   /// The version in force.
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }

@@ -82,6 +82,10 @@ class checked_machine_host final : public resources::machine_host {
     return host_.query_again(session, now, operation, first_touch);
   }
   [[nodiscard]] bool follows_restores() const override { return host_.follows_restores(); }
+  [[nodiscard]] bool hears_time_of_day() const override { return host_.hears_time_of_day(); }
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const override {
+    return host_.awaited_time_of_day();
+  }
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     return host_.undoes(operation);
   }

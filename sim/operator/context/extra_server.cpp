@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/context/extra_server.hpp"
 
+#include "sim/engine/time_of_day.hpp"
+
 #include <utility>
 
 namespace atomix::sim {
@@ -39,8 +41,9 @@ absl::Status extra_server::start(actors::core_observer* observer) {
     to_trace(level, text);
   };
   const std::uint64_t seed = where.chance_of_life(who, "server").next();
-  auto started = actors::replica_actors::start(
-      process_->system(), {port_.get(), media_.get(), worker_.get(), seed, log, observer}, setup_);
+  actors::world outside{port_.get(), media_.get(), worker_.get(), seed, log, observer};
+  outside.time_of_day_ms = time_of_day_of(where, seed);
+  auto started = actors::replica_actors::start(process_->system(), outside, setup_);
   media_->complete_syncs();
   if (!started.ok()) {
     end(ending::killed);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/engine/time_of_day.hpp"
 #include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
 
@@ -20,6 +21,13 @@ inline std::string fields_of(const tasks_config& c) {
 inline std::string fields_of(const listed_task<std::string>& t) {
   return sim::text_of_all(t.number, t.content, t.stage, t.tries, t.reason, t.key);
 }
+inline std::string fields_of(const scheduled_task<std::string>& t) {
+  const auto next_ms = t.next ? t.next->time_since_epoch() / std::chrono::milliseconds{1} : 0;
+  return sim::text_of_all(t.number, t.content, t.stage, next_ms, t.every, t.key);
+}
+inline std::string fields_of(const submitted_task& t) {
+  return sim::text_of_all(t.number, t.is_done, t.stage, t.reason);
+}
 inline std::string fields_of(const task_counts& c) {
   return sim::text_of_all(c.waiting, c.assigned, c.failed, c.workers);
 }
@@ -40,7 +48,24 @@ using std::chrono_literals::operator""ms;
 std::string end_of_task(std::uint64_t request, const any_message& event) {
   const auto* e = message_as<tasks_proto::Ended>(event);
   if (e == nullptr || (e->request() == 0 ? e->task() : e->request()) != request) return {};
-  return as_text(e->failed() ? absl::AbortedError(e->reason()) : absl::OkStatus());
+  if (!e->failed()) return as_text(absl::OkStatus());
+  const absl::Status failure = absl::AbortedError(e->reason());
+  return as_text(e->never_began() ? failure : unknown_outcome(failure));
+}
+
+std::string number_in(const tasks_proto::Submitted& reply) {
+  return as_text(reply.task());
+}
+
+std::string submission_in(const tasks_proto::Submitted& reply) {
+  const tasks_proto::KnownTask& known = reply.known();
+  const auto stage =
+      reply.has_known() && !known.is_done() ? std::optional{known.stage()} : std::nullopt;
+  return text_of_all(reply.task(), known.is_done(), stage, known.reason());
+}
+
+std::chrono::system_clock::time_point time_of_day_at(std::uint64_t ms) {
+  return std::chrono::system_clock::time_point{std::chrono::milliseconds{ms}};
 }
 
 /// Every client submits tasks and does them. No task that the cluster has accepted may be lost: in
@@ -66,7 +91,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const std::string task = absl::StrCat(parts().client, " ", ++submitted_);
     const freshness level = draw_level(chance);
     const auto number = chance.chance(1, 2) ? std::optional{failed_} : std::nullopt;
-    switch (chance.below(has_everything() ? 17 : 8)) {
+    switch (chance.below(has_everything() ? 21 : 8)) {
       case 0:
       case 1:
       case 2:
@@ -91,22 +116,26 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       case 13:
         return read_list(number.value_or(index_t{}), chance.below(3), level);
       case 14:
-        return cancel(chance.chance(1, 2) ? newest_ : running_);
+        return wait_for(cancel(chance.chance(1, 2) ? newest_ : running_));
       case 15:
       case 16:
         return reconfigure(chance);
+      case 17:
+      case 18:
+      case 19:
+        return plan(chance, task);
+      case 20:
+        return read_scheduled(number.value_or(index_t{}), chance.below(3), level);
       default:
         return submit(task);
     }
   }
 
   void look() override {
-    if (has_everything()) {
-      return look_at(it().counts(consistency::atomic), "tasks are left", [](const auto& now) {
-        return now.waiting + now.assigned == 0 || now.workers == 0;
-      });
-    }
     by().call_began();
+    if (has_everything()) {
+      return it().counts(consistency::atomic).then([this](const auto& now) { check(now); });
+    }
     it().failed().then([this](const auto& failed) { check(failed); });
   }
 
@@ -122,6 +151,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
 
   void submit(const std::string& task) {
     command<tasks_proto::Submit, tasks_proto::Submitted>(task, false)
+        .gives<tasks_proto::Submitted>(number_in)
         .from(it().submit(task), [this, task](const absl::StatusOr<index_t>& accepted) {
           if (accepted.ok()) accept(*accepted, task);
         });
@@ -133,26 +163,67 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   }
 
   // All clients use the same few keys. A task with a key has that as its content.
+  [[nodiscard]] static std::string draw_key(prng& chance) {
+    return chance.chance(1, 2) ? absl::StrCat("key ", chance.below(4)) : "";
+  }
+
   void schedule(prng& chance, const std::string& unique) {
-    const std::string key = chance.chance(1, 2) ? absl::StrCat("key ", chance.below(4)) : "";
+    const std::string key = draw_key(chance);
     const std::string task = key.empty() ? unique : key;
     const bool waits = !key.empty() && chance.chance(1, 2);
     const auto drawn = draw_patience(chance, 800);
     const task_options options{.delay = key.empty() && drawn == 0ms ? 1ms : drawn, .key = key};
-    auto call =
-        command<tasks_proto::Schedule, tasks_proto::Submitted>(task, waits, options.delay, key);
+    send(
+        command<tasks_proto::Schedule>(task, waits, options.delay, key, 0, 0),
+        task,
+        waits,
+        options);
+  }
+
+  // Half of the clients have a clock, and then send what a cluster without version 2 understands.
+  void plan(prng& chance, const std::string& unique) {
+    const std::string key = draw_key(chance);
+    const std::string task = key.empty() ? unique : key;
+    const bool waits = chance.chance(1, 3);
+    const auto delay = chance.chance(1, 4) ? draw_patience(chance, 800) : 0ms;
+    const std::chrono::milliseconds every{chance.chance(1, 3) ? chance.between(200, 1'500) : 0};
+    const std::uint64_t now_ms = time_of_day_ms_at(by().present_time());
+    const std::uint64_t at_ms =
+        every != 0ms && chance.chance(1, 2) ? 0 : now_ms - 1'000 + chance.below(3'000);
+    task_options options{.delay = delay, .key = key, .every = every};
+    if (at_ms != 0) options.at = time_of_day_at(at_ms);
+    if (every != 0ms || at_ms <= now_ms || chance.chance(1, 2)) {
+      monitor()->show_time_of_day(std::nullopt);
+      return send(
+          command<tasks_proto::Plan>(task, waits, delay, key, at_ms, every), task, waits, options);
+    }
+    monitor()->show_time_of_day(time_of_day_at(now_ms));
+    const auto both = std::max(delay, std::chrono::milliseconds{at_ms - now_ms});
+    send(
+        command<tasks_proto::Schedule>(task, waits, both, key, at_ms, delay), task, waits, options);
+  }
+
+  void send(expected_call call, const std::string& task, bool waits, const task_options& options) {
     if (waits) {
       return call.gives<tasks_proto::Submitted>([](const auto&) { return std::string{}; })
           .or_ends_with(end_of_task)
           .from(it().run(task, options), is_done(task));
     }
-    call.from(it().submit(task, options), [this, task](const absl::StatusOr<index_t>& accepted) {
-      if (accepted.ok()) accept(*accepted, task);
-    });
+    call.gives<tasks_proto::Submitted>(submission_in)
+        .from(it().submit_or_find(task, options), [this, task](const auto& accepted) {
+          if (accepted.ok()) accept(accepted->number, task);
+        });
   }
 
-  void cancel(index_t number) {
-    command<tasks_proto::Cancel, tasks_proto::Answer>(number).from(it().cancel(number));
+  void read_scheduled(index_t after, std::size_t count, freshness level) {
+    query<tasks_proto::ListScheduled, tasks_proto::ScheduledTasks>(level, after, count)
+        .from(it().scheduled(after, count, level), [this](const auto& some) {
+          if (some.ok() && !some->empty()) newest_ = some->front().number;
+        });
+  }
+
+  [[nodiscard]] future<bool> cancel(index_t number) {
+    return command<tasks_proto::Cancel, tasks_proto::Answer>(number).checked(it().cancel(number));
   }
 
   // Pauses are short, so that tasks which exceed a limit again and again still end in time.
@@ -180,7 +251,17 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     return [this, task](const absl::Status& done) {
       if (done.ok() && !parts().notes.contains(task))
         by().report("tasks", "the task \"" + task + "\" is reported as done, but no worker did it");
+      if (is_task_failure(done) && certainty_of(done) == certainty::not_done)
+        note_once(task, "not done: ", "begun: ");
     };
+  }
+
+  // No handler ever sees a task whose `run` has ended with not_done. Keys are used again.
+  void note_once(const std::string& task, const char* note, const char* opposite) {
+    if (task.starts_with("key ")) return;
+    parts().notes.insert(note + task);
+    if (parts().notes.contains(opposite + task))
+      by().report("tasks", "the task \"" + task + "\" is reported as not_done, but a try began");
   }
 
   void run(const text_tasks& with, const std::string& task) {
@@ -216,8 +297,11 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       check_assignment(worker, task);
       const std::uint64_t number = ++begun_;
       running_ = task.number;
-      by().after(duration_of(task), [this, number, task, of] {
-        end(number, task, of.lock() == monitor());
+      // Time limits and `cancel` take a task from its worker, who hears of that only later.
+      const grant_terms terms{
+          .total = has_everything() ? ~0U : 1, .item = absl::StrCat("task ", task.number.value())};
+      by().after(duration_of(task), [=, this, held = believe(task.revoked, terms)] {
+        end(number, task, of, held);
       });
       return at_work_[number].get_future();
     };
@@ -235,6 +319,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
 
   void check_assignment(std::uint64_t worker, const assignment& task) {
     if (worker != workers_) by().report("tasks", "a worker that was stopped got a task");
+    note_once(task.content, "begun: ", "not done: ");
     const std::string got = text_of_all(task.number, task.tries, task.content);
     if (!assigned_.contains(got))
       by().report("tasks", absl::StrCat("a worker got the task ", got, ", which was not assigned"));
@@ -246,13 +331,32 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     return absl::OkStatus();
   }
 
-  void end(std::uint64_t number, const assignment& task, bool is_of_this_handle) {
+  // Every other handler needs the event loop, so it holds its task throughout a stall.
+  void end(
+      std::uint64_t number,
+      const assignment& task,
+      const std::weak_ptr<call_monitor>& of,
+      const std::shared_ptr<belief>& held) {
+    if (number % 2 == 0 && by().is_stalled())
+      return by().after(50 * millisecond, [=, this] { end(number, task, of, held); });
     const auto ended = at_work_.extract(number);
     const absl::Status how = work_on(task);
-    if (!is_of_this_handle) return ended.mapped().set(how);
+    if (of.lock() != monitor()) return ended.mapped().set(how);
     auto finish = command<tasks_proto::Finish>(task.number, !how.ok(), std::string{how.message()});
     ended.mapped().set(how);
     finish.was_sent();
+  }
+
+  // Tasks that repeat never end by themselves.
+  void check(const absl::StatusOr<task_counts>& now) {
+    if (!now.ok() || now->waiting + now->assigned == 0 || now->workers == 0)
+      return by().call_ended(now.status());
+    if (!is_bound()) return by().call_ended(absl::UnavailableError("tasks are left"));
+    it().scheduled({}, 0, consistency::atomic).then([this](const auto& all) {
+      for (std::size_t i = 0; all.ok() && is_bound() && i < all->size(); ++i)
+        if (all->at(i).every != 0ms) static_cast<void>(cancel(all->at(i).number));
+      by().call_ended(absl::UnavailableError("tasks are left"));
+    });
   }
 
   void check(const absl::StatusOr<std::vector<failed_task<std::string>>>& failed) {
@@ -272,7 +376,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   task_worker worker_;
   std::uint64_t workers_ = 0;       // so far; only the last one is not stopped
   std::set<std::string> assigned_;  // by events
-  index_t newest_{1};               // the last task that this client has submitted
+  index_t newest_{1};               // the last task that this client has submitted or listed
   index_t running_{1};              // the last one that it has begun
   bool has_hung_ = false;
   index_t failed_{1};  // the number of a task that has failed, once there is one

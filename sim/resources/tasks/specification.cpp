@@ -2,6 +2,7 @@
 #include "sim/resources/machine_operations.hpp"
 #include "sim/resources/resource_type.hpp"
 #include "sim/resources/tasks/specified_tasks.hpp"
+#include "sim/resources/tasks/specified_timetable.hpp"
 
 #include "resources/tasks/machine.hpp"
 
@@ -65,9 +66,17 @@ class tasks_specification final
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
     return earliest(deadlines_, [](const auto& each) { return each.second; });
   }
+  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const override {
+    return timetable_.awaited(tasks_);
+  }
+  void tell_time_of_day(std::uint64_t ms) override {
+    for (const number n : timetable_.tell(tasks_, ms))
+      start_over(n);
+    assign();
+  }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     if (version() == 0) return encoded(tasks_proto::GetCounts{}, tasks_proto::GetFailed{});
-    return encoded(tasks_proto::GetCounts{}, tasks_proto::List{});
+    return encoded(tasks_proto::GetCounts{}, tasks_proto::List{}, tasks_proto::ListScheduled{});
   }
 
  private:
@@ -81,36 +90,36 @@ class tasks_specification final
   static constexpr const char* too_slow = "The try exceeded its time limit.";
   static constexpr number any_worker = 0;  // its deadline: the first retry takes any worker
 
-  struct worker {
-    session_id session;
-    std::uint64_t listener = 0;
-    bool confirms = false;
-    number task = 0;    // 0: it is idle
-    bool owns = false;  // that task
-    bool has_started = false;
-    bool is_overdue = false;
-  };
+  using worker = specified_tasks::worker;
   using some_worker = std::vector<worker>::iterator;
 
-  // Version 0 has the first seven commands.
+  // Version 0 has the first seven commands, and version 1 eleven.
   [[nodiscard]] bool exists(std::string_view command) const {
-    return version() >= 1 || command.empty() || static_cast<unsigned char>(command.front()) < 7;
+    if (version() >= 2 || command.empty()) return true;
+    return static_cast<unsigned char>(command.front()) < (version() == 0 ? 7 : 11);
   }
 
   // --- Commands
   specified_answer apply(session_id from, const tasks_proto::Submit& m) {
-    tasks_proto::Schedule same;
-    same.set_content(m.content());
-    same.set_reports(m.reports());
-    return apply(from, same);
+    return apply(from, specified_tasks::plan_of(m));
   }
   specified_answer apply(session_id from, const tasks_proto::Schedule& m) {
+    return apply(from, specified_tasks::plan_of(m, version() >= 2));
+  }
+  specified_answer apply(session_id from, const tasks_proto::Plan& m) {
     if (m.key().size() > 256) return refused(absl::StatusCode::kInvalidArgument);
     const number request = index().value();
     const number n = m.key().empty() ? request : keys_.try_emplace(m.key(), request).first->second;
+    tasks_proto::Submitted reply;
+    reply.set_task(n);
     if (n == request) {
-      tasks_[n] = {m.content(), m.key()};
-      m.delay_ms() == 0 ? waiting_.push_back(n) : delay(n, m.delay_ms());
+      tasks_[n] = {.content = m.content(), .key = m.key(), .may_have_begun = version() < 2};
+      tasks_[n].next_ms = m.at_ms();
+      tasks_[n].every_ms = m.every_ms();
+      reply.set_is_scheduled(tasks_[n].is_scheduled());
+      m.delay_ms() == 0 ? release(n) : delay(n, m.delay_ms());
+    } else if (version() >= 2) {
+      *reply.mutable_known() = specified_tasks::state_of(tasks_, n);
     }
     const waiter w{from, n == request ? 0 : request};
     if (m.reports() && !tasks_.contains(n)) {
@@ -120,8 +129,6 @@ class tasks_specification final
     } else if (m.reports()) {
       tasks_[n].waiters.push_back(w);
     }
-    tasks_proto::Submitted reply;
-    reply.set_task(n);
     return with(reply);
   }
   specified_answer apply(session_id from, const tasks_proto::Work& m) {
@@ -155,8 +162,9 @@ class tasks_specification final
     const std::string key = tasks_[was.task].key;
     failures_.erase(from);
     report(was.task, std::nullopt);
-    forget(was.task);
-    if (!key.empty() && config_.now().key_lifetime_ms() != 0) {
+    tasks_[was.task].reason.clear();
+    end_run(was.task);
+    if (!tasks_.contains(was.task) && !key.empty() && config_.now().key_lifetime_ms() != 0) {
       keys_[key] = was.task;
       deadlines_[was.task] = later(now(), config_.now().key_lifetime_ms());
     }
@@ -188,14 +196,10 @@ class tasks_specification final
     return with(reply);
   }
   specified_answer apply(session_id, const tasks_proto::Retry& m) {
-    return with_failed(m, [this](number n) {
-      tasks_[n].tries = 0;
-      tasks_[n].at = tasks_proto::WAITING;
-      waiting_.push_back(n);
-    });
+    return with_failed(m, [this](number n) { start_over(n); });
   }
   specified_answer apply(session_id, const tasks_proto::Discard& m) {
-    return with_failed(m, [this](number n) { forget(n); });
+    return with_failed(m, [this](number n) { end_run(n); });
   }
   template <class Operation>
   specified_answer with_failed(const Operation& m, const std::function<void(number)>& act) {
@@ -219,6 +223,10 @@ class tasks_specification final
     if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
     return with(specified_tasks::page_of<tasks_proto::Tasks>(tasks_, m.after(), m.limit()));
   }
+  [[nodiscard]] specified_answer ask(const tasks_proto::ListScheduled& m) const {
+    if (version() < 2) return refused(absl::StatusCode::kInvalidArgument);
+    return with(specified_tasks::scheduled_page_of(tasks_, m.after(), m.limit()));
+  }
 
   // --- Time
   void expire() override {
@@ -239,8 +247,7 @@ class tasks_specification final
     } else if (!tasks_.contains(n)) {
       std::erase_if(keys_, [n](const auto& each) { return each.second == n; });
     } else if (w == workers_.end()) {
-      tasks_[n].at = tasks_proto::WAITING;
-      tasks_[n].tries == 0 ? waiting_.push_back(n) : put_first(n);
+      tasks_[n].is_released ? put_first(n) : release(n);
     } else if (std::exchange(w->is_overdue, true)) {
       w->owns = false;
       fail_try(*w, too_slow);
@@ -252,6 +259,16 @@ class tasks_specification final
   void delay(number n, std::uint64_t ms) {
     tasks_[n].at = tasks_proto::DELAYED;
     deadlines_[n] = later(now(), ms);
+  }
+  void release(number n) {
+    tasks_[n].is_released = true;
+    tasks_[n].at = tasks_proto::DELAYED;
+    if (!tasks_[n].is_scheduled()) start_over(n);
+  }
+  void start_over(number n) {
+    tasks_[n].tries = 0;
+    tasks_[n].at = tasks_proto::WAITING;
+    waiting_.push_back(n);
   }
 
   // --- Workers
@@ -280,26 +297,18 @@ class tasks_specification final
     std::erase(waiting_, n);
     tasks_[n].at = tasks_proto::ASSIGNED;
     w = {w.session, w.listener, w.confirms, n, true};
-    tasks_proto::Assigned event;
-    event.set_task(n);
-    event.set_listener(w.listener);
-    event.set_tries(++tasks_[n].tries);
-    event.set_content(tasks_[n].content);
-    event.set_needs_start(w.confirms);
-    tell(w.session, event);
+    ++tasks_[n].tries;
+    tell(w.session, specified_tasks::assignment_of(w, tasks_[n]));
     if (!w.confirms) start(w);
   }
   void start(worker& w) {
-    w.has_started = true;
+    w.has_started = tasks_[w.task].may_have_begun = true;
+    tasks_[w.task].owes_run = false;
     if (config_.now().time_limit_ms() != 0)
       deadlines_[w.task] = later(now(), config_.now().time_limit_ms());
   }
   void revoke(const worker& w, bool is_cancelled) {
-    tasks_proto::Revoked event;
-    event.set_task(w.task);
-    event.set_listener(w.listener);
-    event.set_is_cancelled(is_cancelled);
-    tell(w.session, event);
+    tell(w.session, specified_tasks::revocation_of(w, is_cancelled));
   }
   // The one that has been idle for longest is the first.
   void make_idle(some_worker w) {
@@ -341,6 +350,14 @@ class tasks_specification final
     deadlines_.erase(n);
     tasks_[n].at = tasks_proto::FAILED;
     report(n, reason);
+    if (tasks_[n].every_ms != 0 && tasks_[n].owes_run) start_over(n);
+  }
+  void end_run(number n) {
+    if (tasks_[n].every_ms == 0) return forget(n);
+    deadlines_.erase(n);
+    tasks_[n].tries = 0;
+    tasks_[n].at = tasks_proto::DELAYED;
+    if (tasks_[n].owes_run) start_over(n);
   }
   void forget(number n) {
     keys_.erase(tasks_[n].key);
@@ -354,12 +371,7 @@ class tasks_specification final
       report_to(w, n, failure);
   }
   void report_to(const waiter& w, number n, const std::optional<std::string>& failure) {
-    tasks_proto::Ended event;
-    event.set_task(n);
-    event.set_failed(failure.has_value());
-    event.set_reason(failure.value_or(""));
-    event.set_request(w.request);
-    tell(w.session, event);
+    tell(w.session, specified_tasks::end_for(w, tasks_, n, failure));
   }
 
   specified_tasks::by_number tasks_;
@@ -370,6 +382,7 @@ class tasks_specification final
   std::map<std::string, number> keys_;
   std::map<number, log_time> deadlines_;  // of a delay, a pause, a try or a key
   specified_tasks::configuration config_;
+  specified_tasks::timetable timetable_;
 };
 
 }  // namespace

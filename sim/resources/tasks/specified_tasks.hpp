@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Parts of the specification of `tasks`: a task, what queries show of it, and the
-/// configuration.
+/// \file Parts of the specification of `tasks`: a task, a worker, what replies and events show of
+/// them, and the configuration.
 #pragma once
 
 #include "resources/tasks/tasks.pb.h"
@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -29,8 +30,82 @@ struct task {
   std::uint64_t tries = 0;
   std::string reason = {};
   std::vector<waiter> waiters = {};
+  bool may_have_begun = true;
+  bool is_released = false;  ///< its first delay is over
+  std::uint64_t next_ms = 0;
+  std::uint64_t every_ms = 0;
+  bool owes_run = false;  ///< a time has come since its last try began
+
+  [[nodiscard]] bool is_scheduled() const { return next_ms != 0 || every_ms != 0; }
 };
 using by_number = std::map<std::uint64_t, task>;
+
+struct worker {
+  session_id session;
+  std::uint64_t listener = 0;
+  bool confirms = false;
+  std::uint64_t task = 0;  ///< 0: it is idle
+  bool owns = false;       ///< that task
+  bool has_started = false;
+  bool is_overdue = false;
+};
+
+/// Every submission as the newest kind.
+[[nodiscard]] inline proto::Plan plan_of(const proto::Submit& m) {
+  proto::Plan same;
+  same.set_content(m.content());
+  same.set_reports(m.reports());
+  return same;
+}
+[[nodiscard]] inline proto::Plan plan_of(const proto::Schedule& m, bool knows_times) {
+  proto::Plan same;
+  same.set_content(m.content());
+  same.set_reports(m.reports());
+  same.set_key(m.key());
+  same.set_at_ms(knows_times ? m.at_ms() : 0);
+  same.set_delay_ms(same.at_ms() != 0 ? m.own_delay_ms() : m.delay_ms());
+  return same;
+}
+
+/// Of a task whose key is known.
+[[nodiscard]] inline proto::KnownTask state_of(const by_number& all, std::uint64_t number) {
+  proto::KnownTask known;
+  known.set_is_done(!all.contains(number));
+  if (known.is_done()) return known;
+  known.set_stage(all.at(number).at);
+  known.set_reason(all.at(number).reason);
+  return known;
+}
+
+[[nodiscard]] inline proto::Assigned assignment_of(const worker& w, const task& t) {
+  proto::Assigned event;
+  event.set_task(w.task);
+  event.set_listener(w.listener);
+  event.set_tries(t.tries);
+  event.set_content(t.content);
+  event.set_needs_start(w.confirms);
+  return event;
+}
+[[nodiscard]] inline proto::Revoked revocation_of(const worker& w, bool is_cancelled) {
+  proto::Revoked event;
+  event.set_task(w.task);
+  event.set_listener(w.listener);
+  event.set_is_cancelled(is_cancelled);
+  return event;
+}
+[[nodiscard]] inline proto::Ended end_for(
+    const waiter& w,
+    const by_number& all,
+    std::uint64_t number,
+    const std::optional<std::string>& failure) {
+  proto::Ended event;
+  event.set_task(number);
+  event.set_failed(failure.has_value());
+  event.set_reason(failure.value_or(""));
+  event.set_request(w.request);
+  event.set_never_began(all.contains(number) && !all.at(number).may_have_begun);
+  return event;
+}
 
 [[nodiscard]] inline proto::Counts counts_of(const by_number& all, std::size_t workers) {
   std::map<proto::Stage, std::uint64_t> in;

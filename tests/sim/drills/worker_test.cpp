@@ -129,9 +129,7 @@ TEST_P(worker_drill, keys_and_times_of_tasks_are_checked) {
   };
   const index_t number = value_of(list.submit("task"));
   EXPECT_TRUE(value_of(list.cancel(number))) << "a task that waits is cancelled";
-  const task_options timed{.at = clock::time_point{} + std::chrono::hours{1}};
-  const tasks<> wrapped{std::make_shared<resources::without_callback_queue>(session_), "options"};
-  EXPECT_TRUE(is_error(submit(wrapped, timed), kFailedPrecondition, "time of day"));
+  const task_options timed{.at = clock::time_point::max()};
   actors::session_options with_clock;
   with_clock.time_of_day = [] {
     return clock::time_point{};

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Part of the specification of `tasks`: when tasks are due by the time of day.
+#pragma once
+
+#include "sim/resources/tasks/specified_tasks.hpp"
+
+#include <absl/numeric/int128.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace atomix::sim::specified_tasks {
+
+[[nodiscard]] inline proto::ScheduledTasks scheduled_page_of(
+    const by_number& all, std::uint64_t after, std::uint64_t limit) {
+  proto::ScheduledTasks reply;
+  for (const auto& [number, t] : all) {
+    const bool is_full = limit != 0 && static_cast<std::uint64_t>(reply.tasks_size()) == limit;
+    if (number <= after || is_full || !t.is_scheduled()) continue;
+    auto& shown = *reply.add_tasks();
+    shown.set_task(number);
+    shown.set_content(t.content);
+    shown.set_stage(t.at);
+    shown.set_next_ms(t.next_ms);
+    shown.set_every_ms(t.every_ms);
+    shown.set_key(t.key);
+  }
+  return reply;
+}
+
+class timetable {
+ public:
+  /// 0: a task is due by what is known already.
+  [[nodiscard]] std::optional<std::uint64_t> awaited(const by_number& all) const {
+    const auto times = in_order(all);
+    if (times.empty()) return std::nullopt;
+    return times.front().first <= now_ms_ ? 0 : times.front().first;
+  }
+
+  /// Moves the tasks that are due to their next time. Returns those that begin a run, in order.
+  [[nodiscard]] std::vector<std::uint64_t> tell(by_number& all, std::uint64_t ms) {
+    if (const auto first = awaited(all); !first || ms < *first) return {};
+    now_ms_ = std::max(now_ms_, ms);
+    std::vector<std::uint64_t> beginning;
+    for (const auto& [due_ms, number] : in_order(all)) {
+      if (due_ms > now_ms_) break;
+      task& t = all.at(number);
+      const bool is_resting = t.at == proto::DELAYED && t.tries == 0;
+      if (is_resting || t.at == proto::FAILED) beginning.push_back(number);
+      t.owes_run = true;
+      t.next_ms = t.every_ms == 0 ? 0 : next_after(due_ms == 0 ? now_ms_ : due_ms, t.every_ms);
+    }
+    return beginning;
+  }
+
+ private:
+  /// Times and numbers.
+  [[nodiscard]] static std::vector<std::pair<std::uint64_t, std::uint64_t>> in_order(
+      const by_number& all) {
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> times;
+    for (const auto& [number, t] : all)
+      if (t.is_scheduled() && t.is_released) times.emplace_back(t.next_ms, number);
+    std::ranges::sort(times);
+    return times;
+  }
+  [[nodiscard]] std::uint64_t next_after(std::uint64_t due_ms, std::uint64_t every_ms) const {
+    const absl::uint128 runs = absl::uint128{(now_ms_ - due_ms) / every_ms} + 1;
+    const absl::uint128 never = std::numeric_limits<std::uint64_t>::max();
+    return absl::Uint128Low64(std::min(due_ms + runs * every_ms, never));
+  }
+
+  std::uint64_t now_ms_ = 0;  // never goes back
+};
+
+}  // namespace atomix::sim::specified_tasks
