@@ -5,6 +5,7 @@ import json
 import os
 import signal
 import unittest
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from cluster import Cluster, Process, wait_until
@@ -102,6 +103,50 @@ class Tasks(unittest.TestCase):
         self.assertEqual(self.listed("value", flags=("--after", first, "--limit", "1")), [("b",)])
         self.tasks("submit", "d", "--at", "tomorrow", code=2)
         self.tasks("reconfigure", "--pause", "soon", code=2)
+
+    def test_an_outage_does_not_postpone_a_time_of_day(self) -> None:
+        due = datetime.now(UTC) + timedelta(seconds=3)
+        self.tasks("submit", "a", "--at", due.isoformat())
+        self.cluster.kill("n1")
+        wait_until(lambda: datetime.now(UTC) > due, "the time has passed")
+        self.cluster.start("n1")
+        self.cluster.leader()
+        wait_until(lambda: self.listed("stage") == [("waiting",)], "the task is due at once", patience=2)
+
+    def test_a_task_repeats_until_it_is_cancelled(self) -> None:
+        number = self.tasks("submit", "a", "--every", "50ms")
+        self.assertEqual(self.tasks("work", "--count", "3", "--", "sh", "-c", "echo $ATOMIX_TASK").split(), [number] * 3)
+        self.assertEqual(self.tasks("cancel", number), "true")
+        self.tasks("submit", "b", "--at", "2100-01-01T02:00:00+02:00", "--every", "24h", "--key", "k")
+        self.assertEqual(self.tasks("scheduled", "--no-header").split()[1:], ["delayed", "2100-01-01T00:00:00Z", "24h", "k", "b"])
+
+    def test_submit_says_what_became_of_the_task_with_its_key(self) -> None:
+        def again(*flags: str) -> tuple[int, str, str]:
+            done = self.cluster.call("tasks", "submit", "jobs", "a", "--key", "k", *flags)
+            return done.returncode, done.stdout.strip(), done.stderr.strip()
+
+        self.tasks("configure", "--tries", "1")
+        _, number, remark = again()
+        self.assertEqual(remark, "")
+        known = f"atomix: Nothing was added: task {number} has this key, and"
+        self.assertEqual(again(), (0, number, f"{known} is waiting."))
+        self.tasks("work", "--count", "1", "--", "false")
+        self.assertEqual(again("--wait"), (1, "", f"{known} has failed (last failure: exit code 1).\natomix: exit code 1"))
+        self.tasks("retry")
+        self.tasks("work", "--count", "1", "--", "true")
+        self.assertEqual(again("--wait"), (0, "ok", f"{known} is done."))
+        self.assertEqual(json.loads(again("-o", "json")[1]), {"value": int(number), "known": True, "state": "done"})
+
+    def test_wrong_arguments_need_no_cluster(self) -> None:
+        self.cluster.kill("n1")
+        for wrong in (("configure", "--tries", "0"), ("reconfigure", "--tries", "0"), ("submit", "a", "--every", "0"),
+                      ("submit", "a", "--key", "k" * 257), ("submit", "a", "--wait", "--every", "often")):
+            self.tasks(*wrong, code=2)
+
+    def test_a_configure_that_changes_nothing_says_so(self) -> None:
+        for flags, is_ignored in ((("--tries", "3"), False), (("--tries", "3"), False), (("--tries", "4"), True), (("--pause", "5s"), True)):
+            done = self.cluster.call("tasks", "configure", "jobs", *flags)
+            self.assertEqual((done.returncode, done.stdout, "Nothing was changed" in done.stderr), (0, "3\n", is_ignored))
 
 
 if __name__ == "__main__":

@@ -2,12 +2,14 @@
 // `atomix tasks VERB NAME ...`
 #include "actors/config/quantities.hpp"
 
+#include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/time/time.h>
 
 #include <array>
+#include <limits>
 
 #include "tools/cli/bench_operation.hpp"
 #include "tools/cli/read_in_parts.hpp"
@@ -23,6 +25,7 @@ using text = std::optional<std::string>;
 struct arguments : work_arguments {
   bool wait = false;
   std::chrono::milliseconds delay{0};
+  std::chrono::milliseconds every{0};
   text at;
   std::string key;
   std::uint64_t number = 0;  // 0: all
@@ -37,39 +40,74 @@ struct arguments : work_arguments {
 };
 using strings = tasks<>;
 
-int wrong_usage(const char* flag, const std::string& why) {
-  say(absl::StrCat(flag, ": ", why));
-  return exit_usage;
+std::string name_of(task_stage stage) {
+  constexpr std::array stages{"waiting", "delayed", "assigned", "failed"};
+  return stages.at(static_cast<std::size_t>(stage));
+}
+
+// Empty if the cluster does not say.
+std::string state_of(const submitted_task& known) {
+  if (known.is_done) return "done";
+  return known.stage ? name_of(*known.stage) : "";
+}
+
+void remark_on(const submitted_task& task) {
+  if (task.at_became_delay) {
+    say("The cluster does not use version 2 of tasks yet, so --at became a delay, which an outage "
+        "prolongs. Upgrade all members, and run: atomix upgrade finish");
+  }
+  if (!task.was_known) return;
+  std::string sentence =
+      absl::StrCat("Nothing was added: task ", task.number.value(), " has this key");
+  if (const std::string state = state_of(task); !state.empty()) {
+    const char* const verb = task.stage == task_stage::failed ? "has" : "is";
+    absl::StrAppend(&sentence, ", and ", verb, " ", state);
+  }
+  if (!task.reason.empty()) absl::StrAppend(&sentence, " (last failure: ", task.reason, ")");
+  say(sentence + ".");
 }
 
 // `--timeout` limits the wait for the cluster, not that for the worker.
 int run(const strings& t, const arguments& a, const task_options& options) {
-  const future<void> done = t.run(a.value, options);
-  // A query is answered after the commands before it.
-  const absl::Status reached = await(t.counts(), a.timeout).status();
-  if (!reached.ok() && !done.is_ready()) return show(a, unknown_outcome(reached));
-  const absl::Status how = done.get();
-  const int code = show(a, how);
-  const bool is_no = absl::IsAborted(how) || absl::IsResourceExhausted(how);
-  return reached.ok() && is_no && certainty_of(how) == certainty::not_done ? exit_no : code;
+  const task_run started = t.run_or_find(a.value, options);
+  const auto task = await(started.submitted, a.timeout);
+  if (!task.ok()) {
+    const int code = show(a, task.status());
+    const bool is_refused = certainty_of(task.status()) == certainty::not_done;
+    return is_refused && absl::IsResourceExhausted(task.status()) ? exit_no : code;
+  }
+  remark_on(*task);
+  const absl::Status how = started.ended.get();
+  if (!is_task_failure(how)) return show(a, how);
+  say(std::string{how.message()});
+  return exit_no;
+}
+
+int add(const strings& t, const arguments& a, const task_options& options) {
+  const auto task = await(t.submit_or_find(a.value, options), a.timeout);
+  if (!task.ok()) return show(a, task.status());
+  remark_on(*task);
+  record line{{"value", task->number.value()}};
+  if (task->was_known && a.output == output_format::json) {
+    line.push_back({"known", true});
+    line.push_back({"state", unless_empty(state_of(*task))});
+  }
+  print_record(a.output, line);
+  return exit_ok;
 }
 
 int submit(const arguments& given) {
-  task_options options{.delay = given.delay, .key = given.key};
+  task_options options{.delay = given.delay, .key = given.key, .every = given.every};
   if (given.at) {
     absl::Time at;
     if (!absl::ParseTime(absl::RFC3339_full, *given.at, &at, nullptr))
-      return wrong_usage("--at", "expected a time with its zone, such as 2030-01-31T08:00:00Z");
+      return refuse_usage("--at: expected a time with its zone, such as 2030-01-31T08:00:00Z");
     options.at = absl::ToChronoTime(at);
   }
   arguments a = given;
   if (a.wait) a.failed = exit_no_answer;
-  return with_client(a, [&](const client& c) {
-    if (a.wait) return run(c.get<strings>(a.name), a, options);
-    const auto number = await(c.get<strings>(a.name).submit(a.value, options), a.timeout);
-    if (!number.ok()) return show(a, number.status());
-    return show(a, absl::StatusOr<std::uint64_t>{number->value()});
-  });
+  return with_client(
+      a, [&](const client& c) { return (a.wait ? run : add)(c.get<strings>(a.name), a, options); });
 }
 
 int print_counts(const strings& t, const arguments& a) {
@@ -111,13 +149,31 @@ int print_list(const strings& t, const arguments& a) {
   const auto all = read_tasks<listed_task<std::string>>(
       a, [&](index_t after, std::size_t count) { return t.list(after, count, a.level); });
   return show_table(a, all, {"task", "stage", "tries", "key", "reason", "value"}, [](auto& task) {
-    constexpr std::array stages{"waiting", "delayed", "assigned", "failed"};
     return table_row{
         task.number.value(),
-        std::string{stages.at(static_cast<std::size_t>(task.stage))},
+        name_of(task.stage),
         task.tries,
         unless_empty(task.key),
         unless_empty(task.reason),
+        task.content};
+  });
+}
+
+std::string time_text(std::chrono::system_clock::time_point time) {
+  if (time == std::chrono::system_clock::time_point::max()) return "never";
+  return absl::FormatTime("%Y-%m-%dT%H:%M:%E*SZ", absl::FromChrono(time), absl::UTCTimeZone());
+}
+
+int print_scheduled(const strings& t, const arguments& a) {
+  const auto all = read_tasks<scheduled_task<std::string>>(
+      a, [&](index_t after, std::size_t count) { return t.scheduled(after, count, a.level); });
+  return show_table(a, all, {"task", "stage", "next", "every", "key", "value"}, [](auto& task) {
+    return table_row{
+        task.number.value(),
+        name_of(task.stage),
+        unless_empty(task.next ? time_text(*task.next) : ""),
+        unless_empty(task.every.count() == 0 ? "" : format_duration(task.every)),
+        unless_empty(task.key),
         task.content};
   });
 }
@@ -135,7 +191,7 @@ int with_changes(
     if (!given) return;
     const auto value = parse(*given);
     if (value.ok()) into = *value;
-    if (!value.ok()) code = wrong_usage(flag, std::string(value.status().message()));
+    if (!value.ok()) code = refuse_usage(absl::StrCat(flag, ": ", value.status().message()));
   };
   read("--tries", a.tries, parse_count, changes.tries_max);
   read("--pause", a.pause, parse_duration, changes.pause);
@@ -156,6 +212,15 @@ int configure(const strings& t, const arguments& a, const tasks_changes& given) 
       given.key_lifetime.value_or(usual.key_lifetime)};
   const auto now = await(t.configure(wanted), a.timeout);
   if (!now.ok()) return show(a, now.status());
+  const auto differs = [](const auto& asked, const auto& present) {
+    return asked && *asked != present;
+  };
+  if (wanted.tries_max != now->tries_max || differs(given.pause, now->pause)
+      || differs(given.pause_max, now->pause_max) || differs(given.time_limit, now->time_limit)
+      || differs(given.key_lifetime, now->key_lifetime)) {
+    say("Nothing was changed, because only the first `configure` of a list of tasks counts. Use "
+        "`reconfigure` to change the configuration.");
+  }
   return show(a, absl::StatusOr<std::uint64_t>{now->tries_max});
 }
 
@@ -189,7 +254,16 @@ void add_submit_and_work(task_verbs& verbs) {
            &arguments::at,
            "Nor before this time: 2030-01-31T08:00:00Z",
            {.type_name = "TIME"}),
-       takes::option("--key", &arguments::key, "If a task has this key, no other is added")},
+       takes::option(
+           "--every",
+           &arguments::every,
+           "Repeat it until it is cancelled; missed runs become one",
+           {.check = must_be::positive_duration()}),
+       takes::option(
+           "--key",
+           &arguments::key,
+           "If a task has this key, no other is added",
+           {.check = must_be::bytes(resources::tasks::machine::key_bytes_max)})},
       submit);
   verbs.add_program(
       "work",
@@ -214,7 +288,12 @@ void add_submit_and_work(task_verbs& verbs) {
 void add_configuration(task_verbs& verbs) {
   const takes::style duration{.type_name = "DURATION"};
   verb_options options{
-      takes::option("--tries", &arguments::tries, "At least 1; at first 10", {.type_name = "UINT"}),
+      takes::option(
+          "--tries",
+          &arguments::tries,
+          "At least 1; at first 10",
+          {.type_name = "UINT",
+           .check = must_be::number(1, std::numeric_limits<std::uint64_t>::max())}),
       takes::option(
           "--pause",
           &arguments::pause,
@@ -260,8 +339,12 @@ void add_to(CLI::App& app, int& exit_code) {
   verbs.add("list", "Print the tasks that are not done", page, print_list);
   verbs.add("failed", "Print the tasks that failed in all their tries", page, print_failed);
   verbs.add(
+      "scheduled", "Print the tasks that repeat or wait for a time of day", page, print_scheduled);
+  verbs.add(
       "cancel",
-      "Forget a task, and end its command if that runs; exit code 1 if there is no such task",
+      "Forget a task, also one that repeats, and end its command if that runs; exit code 1 if "
+      "there\n"
+      "is no such task",
       {takes::required("TASK", &arguments::number, "Its number"), takes::no_as_answer},
       [](auto& t, auto& a) { return finish(a, t.cancel(index_t{a.number})); });
   verbs.add(
