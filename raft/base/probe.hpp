@@ -143,6 +143,7 @@
   X(event_overtakes, "an event arrives before an earlier one") \
   X(event_missed, "a client notices that an event was lost") \
   X(session_gives_itself_up, "a client's own clock says that its session has expired") \
+  X(stalled_holder_told, "a client whose event loop is stalled is told that it has lost a grant") \
   X(session_reopened, "a client whose session has expired opens the next one by itself") \
   X(server_silent, "a client leaves a server that does not answer") \
   X(server_without_leader, "a client leaves a server that knows no leader") \

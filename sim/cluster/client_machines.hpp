@@ -32,7 +32,7 @@ class client_machines {
   }
   /// What the clock of its machine shows, in milliseconds.
   [[nodiscard]] virtual std::uint64_t shown_to_client(std::size_t client) const = 0;
-  /// It is paused, or was a moment ago: it may not know yet that its session has ended.
+  /// It is paused or stalled, or was a moment ago: it may not know yet that its session has ended.
   [[nodiscard]] virtual bool is_behind(std::size_t /*client*/) const { return false; }
 };
 

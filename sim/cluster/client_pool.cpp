@@ -25,6 +25,7 @@ void client_pool::start(world& w, network& n) {
     }
     added.box.start();
     added.actor_world.network = added.box.port();
+    if (options_.clients_have_timers) added.actor_world.timer = added.box.timer();
     added.actor_world.log = log_to_trace(w, added.box.id());
   }
 }

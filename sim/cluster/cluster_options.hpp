@@ -77,6 +77,7 @@ struct cluster_options {
   sim_duration grain = 1;              ///< time passes in steps of so much
   sim_duration step = 0;               ///< what a step of an actor takes, about
   bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
+  bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
 
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }

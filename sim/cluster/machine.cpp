@@ -44,6 +44,7 @@ void machine::start() {
 void machine::kill(bool kernel_alive) {
   if (!is_running()) return;
   is_paused_ = false;
+  stalls_ = 0;
   port_->detach_now(kernel_alive);
   process_->kill();
 }
@@ -82,6 +83,18 @@ void machine::thaw() {
   process_->hold_clock(paused_at_);
   record_clock();
   unpause();
+}
+
+void machine::stall() {
+  if (!is_running() || stalls_++ != 0) return;
+  world_.stall(id());
+  announce(machine_event::stalled);
+}
+
+void machine::unstall() {
+  if (stalls_ == 0 || --stalls_ != 0) return;
+  world_.unstall(id());
+  announce(machine_event::unstalled);
 }
 
 void machine::jump_clock(sim_duration by) {

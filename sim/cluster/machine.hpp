@@ -15,7 +15,16 @@ namespace atomix::sim {
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
 
-enum class machine_event : std::uint8_t { started, stopping, killed, lost_power, paused, unpaused };
+enum class machine_event : std::uint8_t {
+  started,
+  stopping,
+  killed,
+  lost_power,
+  paused,
+  unpaused,
+  stalled,
+  unstalled
+};
 
 class machine {
  public:
@@ -35,6 +44,7 @@ class machine {
     if (watcher_) watcher_(what);
   }
   [[nodiscard]] bool is_paused() const { return is_paused_; }
+  [[nodiscard]] bool is_stalled() const { return stalls_ != 0; }
 
   /// Switches it on and starts a process. Requires: none runs.
   void start();
@@ -47,9 +57,10 @@ class machine {
 
   [[nodiscard]] bool is_running() const { return process_ != nullptr; }
   [[nodiscard]] bool runs(process_id who) const { return is_running() && id() == who; }
-  // These three require that it runs.
+  // These four require that it runs.
   [[nodiscard]] process_id id() const { return process_->id(); }
   [[nodiscard]] caf::actor_system& system() const { return process_->system(); }
+  [[nodiscard]] std::shared_ptr<alarm_clock> timer() const { return process_->timer(); }
   [[nodiscard]] endpoint* port() const { return port_.get(); }
 
   // These do nothing if it does not run.
@@ -57,12 +68,15 @@ class machine {
   void unpause();
   /// As `unpause`, but its clock has been stopped too, as in a frozen virtual machine.
   void thaw();
+  /// Its event loop stalls, until each of these calls has had its `unstall`.
+  void stall();
+  void unstall();
   void jump_clock(sim_duration by);
   void set_clock_rate(std::uint64_t rate_ppm);
 
-  /// It is paused, and has work waiting.
+  /// It is paused or stalled, and has work waiting.
   [[nodiscard]] bool is_held_up() const { return is_running() && world_.is_held_up(id()); }
-  /// It runs, and has no work left from a pause.
+  /// It runs, and has no work left from a pause or a stall.
   [[nodiscard]] bool is_responsive() const { return is_running() && !world_.is_behind(id()); }
   /// What its clock shows; 0 if it does not run.
   [[nodiscard]] std::uint64_t clock_ms() const;
@@ -83,6 +97,7 @@ class machine {
   std::function<void(machine_event)> watcher_;
   bool is_paused_ = false;
   sim_time paused_at_ = 0;
+  unsigned stalls_ = 0;
   std::uint64_t clock_jumps_ = 0;
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;

@@ -2,6 +2,7 @@
 #include "sim/engine/process.hpp"
 
 #include "sim/engine/coordinator.hpp"
+#include "sim/engine/process_timer.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -14,6 +15,7 @@ struct process::parts {
   caf::actor_system_config config;
   coordinator* scheduler = nullptr;  // owned by the system
   std::unique_ptr<caf::actor_system> system;
+  std::shared_ptr<process_timer> timer;
 };
 
 process::process(world& w, std::string name, local_clock time)
@@ -22,6 +24,7 @@ process::process(world& w, std::string name, local_clock time)
       time_(time),
       parts_(std::make_unique<parts>()) {
   parts* const p = parts_.get();
+  p->timer = std::make_shared<process_timer>(w, id_, time_);
   // CAF's group manager looks at the policy's name: with this one it does not wait for threads.
   p->config.set("scheduler.policy", caf::atom("testing"));
   p->config.module_factories.push_back(
@@ -41,6 +44,9 @@ process::~process() {
 caf::actor_system& process::system() {
   return *parts_->system;
 }
+std::shared_ptr<alarm_clock> process::timer() const {
+  return parts_->timer;
+}
 void process::jump_clock(sim_duration by) {
   time_.jump(world_.now(), by);
   parts_->scheduler->clock_changed();
@@ -54,6 +60,7 @@ void process::hold_clock(sim_time since) {
   parts_->scheduler->clock_changed();
 }
 void process::kill() {
+  parts_->timer->stop();
   parts_->scheduler->kill_all();
 }
 

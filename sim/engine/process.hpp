@@ -10,6 +10,10 @@
 #include <memory>
 #include <string>
 
+namespace atomix {
+class alarm_clock;
+}  // namespace atomix
+
 namespace atomix::sim {
 
 class coordinator;
@@ -31,6 +35,8 @@ class process {
   /// Its clock has stood still since then. Requires: it was paused all that time.
   void hold_clock(sim_time since);
   [[nodiscard]] const local_clock& clock() const { return time_; }
+  /// For `actors::world::timer`.
+  [[nodiscard]] std::shared_ptr<alarm_clock> timer() const;
   /// Ends it abruptly: no actor does anything any more. Then handles to actors may be dropped, then
   /// this object. Requires: between two steps of the world.
   void kill();

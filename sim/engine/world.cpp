@@ -79,11 +79,26 @@ void world::unpause(process_id who) {
   catch_up(who, paused.pauses);
 }
 
+void world::stall(process_id who) {
+  process_entry& one = entry(who);
+  if (!one.stalled) one.stalled_at = now_;
+  one.stalled = one.behind = true;
+  ++one.pauses;
+  set_idle(who);
+}
+
+void world::unstall(process_id who) {
+  process_entry& one = entry(who);
+  one.stalled = false;
+  if (one.can_run()) set_ready(who);
+  if (!one.paused) catch_up(who, one.pauses);
+}
+
 // Behind the events that were held for it. Of several pauses the last one counts.
 void world::catch_up(process_id who, std::uint64_t pause) {
   at(now_, who, [this, who, pause] {
     process_entry& late = entry(who);
-    if (late.pauses != pause) return;
+    if (late.pauses != pause || late.stalled) return;
     late.behind = late.busy || !late.actors.empty();
     if (late.behind)
       after(step_time_ + 1, process_id{}, [this, who, pause] { catch_up(who, pause); });
@@ -105,7 +120,7 @@ void world::at(sim_time when, process_id owner, action what) {
 
 bool world::is_held_up(process_id who) const {
   const process_entry& one = entry(who);
-  return one.paused && !(one.held_events.empty() && one.actors.empty());
+  return (one.paused || one.stalled) && !(one.held_events.empty() && one.actors.empty());
 }
 
 void world::after_actor_steps(std::uint64_t count, action what) {

@@ -59,14 +59,21 @@ class world {
   /// A paused process runs nothing and hears nothing until `unpause`; then all of it at once.
   void pause(process_id who);
   void unpause(process_id who);
+  /// The actors of a stalled process do not run until `unstall`: their messages queue up. Its
+  /// events go on, as its other threads would.
+  void stall(process_id who);
+  void unstall(process_id who);
+  [[nodiscard]] bool is_stalled(process_id who) const { return entry(who).stalled; }
+  /// Requires: it is stalled.
+  [[nodiscard]] sim_time stalled_since(process_id who) const { return entry(who).stalled_at; }
   /// A time that goes on while it is not paused; to compare within one life.
   [[nodiscard]] sim_time time_awake(process_id who) const {
     const process_entry& one = entry(who);
     return (one.paused ? one.paused_at : now_) - one.slept;
   }
-  /// It is paused, or was and has not done yet what came meanwhile.
+  /// It is paused or stalled, or was and has not done yet what came meanwhile.
   [[nodiscard]] bool is_behind(process_id who) const { return entry(who).behind; }
-  /// Whether it would do something now if it were not paused.
+  /// Whether it would do something now if it were not paused or stalled.
   [[nodiscard]] bool is_held_up(process_id who) const;
 
   /// From now on events happen at multiples of this only, so that many coincide.
@@ -167,8 +174,10 @@ class world {
     std::uint64_t turn = 0;  // among processes that can run the one with the smallest is next
     bool alive = true;
     bool paused = false;
+    bool stalled = false;
     bool behind = false;
-    std::uint64_t pauses = 0;
+    std::uint64_t pauses = 0;  // and stalls
+    sim_time stalled_at = 0;
     sim_time paused_at = 0;
     sim_duration slept = 0;  // before that
     bool busy = false;
@@ -178,7 +187,7 @@ class world {
     bool reads_held_events = false;
     std::vector<runnable> actors;  // with messages
     [[nodiscard]] bool can_run() const {
-      return alive && !paused && !busy && !reads_held_events && !actors.empty();
+      return alive && !paused && !stalled && !busy && !reads_held_events && !actors.empty();
     }
   };
 

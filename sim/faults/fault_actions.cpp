@@ -194,6 +194,15 @@ void fault_actions::pause_client(const fault& f) {
       f, [&m] { return m.is_held_up(); }, [&m] { m.unpause(); });
 }
 
+void fault_actions::stall_client(const fault& f) {
+  machine& m = cluster_.all_clients().machine_of(f.target % cluster_.clients());
+  describe(to_string(f.kind), f.duration, {{m.host()}, "has a stalled event loop"});
+  client_pauses_.emplace_back(f).start = world_.now();
+  m.stall();
+  undo_later(
+      f, [&m] { return m.is_held_up(); }, [&m] { m.unstall(); });
+}
+
 bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {
   return std::any_of(client_pauses_.begin(), client_pauses_.end(), [&](const fault& f) {
     return f.target % cluster_.clients() == client && f.start <= at && at <= f.start + f.duration;

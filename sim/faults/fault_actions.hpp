@@ -36,7 +36,8 @@ class fault_actions {
   void crash_at_point(const fault& f, std::size_t replica, std::string_view point);
   void pause(const fault& f);
   void pause_client(const fault& f);
-  /// Whether a fault of the kind `client_paused` held that client at that time.
+  void stall_client(const fault& f);
+  /// Whether a fault of the kind `client_paused` or `client_stalled` held that client at that time.
   [[nodiscard]] bool was_client_paused(std::size_t client, sim_time at) const;
   void change_clock(const fault& f);
   void slow_disk(const fault& f) { slow_disks(f, {replica_of(f)}, 4 + f.detail * f.detail / 4); }

@@ -124,10 +124,9 @@ void fault_injector::begin(const fault& f) {
     case fault_kind::paused:
       return actions_.pause(f);
     case fault_kind::client_paused:
-      // In half of the cases just when it is about to be answered.
-      return f.detail % 2 == 0 ? hunt(f) : actions_.pause_client(f);
+    case fault_kind::client_stalled:
     case fault_kind::client_fading:
-      return actions_.fade_client(f);
+      return delay_client(f);
     case fault_kind::clock_jump:
     case fault_kind::clock_rate:
       return actions_.change_clock(f);
@@ -162,6 +161,13 @@ void fault_injector::begin(const fault& f) {
     default:
       return operator_.begin(f);
   }
+}
+
+void fault_injector::delay_client(const fault& f) {
+  if (f.kind == fault_kind::client_stalled) return actions_.stall_client(f);
+  if (f.kind == fault_kind::client_fading) return actions_.fade_client(f);
+  // Half of the pauses begin just when the client is about to be answered.
+  return f.detail % 2 == 0 ? hunt(f) : actions_.pause_client(f);
 }
 
 void fault_injector::crash_group(const fault& f, std::uint64_t group, ending how) {

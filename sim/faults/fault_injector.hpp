@@ -32,7 +32,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   /// Schedules all its faults. None begins after `fault_actions::heal`.
   void play(const fault_plan& plan);
 
-  /// `listener` is offered every fault that begins, for users' processes.
+  /// `listener` is offered every fault that begins, for the workload and users' processes.
   void share_with(std::function<void(const fault&)> listener) { share_ = std::move(listener); }
   /// The planned starts of the faults that found no leader.
   [[nodiscard]] const std::multiset<sim_time>& missed() const { return without_leader_; }
@@ -59,6 +59,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
   void start_at_leader(const fault& f);
   void begin(const fault& f);
+  void delay_client(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
   void hunt(const fault& f) { hunts_.emplace_back(world_, cluster_, actions_, f); }
   void arm(const fault& f);

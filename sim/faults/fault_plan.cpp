@@ -72,6 +72,7 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::emptied_disk, "emptied-disk", 20, 4'000},
     {fault_kind::removed_member, "removed-member", 20, 4'000},
     {fault_kind::moved_member, "moved-member", 20, 2'000},
+    {fault_kind::client_stalled, "client-stalled", 200, 10'000},
     {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
     {fault_kind::damaged_snapshot, "damaged-snapshot", 6'000, 20'000},
     {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
@@ -186,6 +187,7 @@ std::string aim_text(const fault& f) {
 void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::set<fault_kind> allowed = limits.kinds;
   allowed.erase(fault_kind::hunted_newcomer);
+  allowed.erase(fault_kind::client_stalled);
   std::erase_if(allowed, needs_operator);
   const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
   if (kinds.empty()) return;
@@ -197,6 +199,17 @@ void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
     plan.faults.push_back(draw_fault(chance, kind, at, limits));
     at += draw_exponential(chance, pause) + 1 * millisecond;
   }
+}
+
+/// Beside the other faults, in a quarter of the runs; in all, if a few kinds were chosen.
+void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
+  if (!limits.kinds.contains(fault_kind::client_stalled)) return;
+  if (limits.kinds.size() > 4 && !chance.chance(1, 4)) return;
+  for (sim_time at = chance.between(500, 3'000) * millisecond; at < limits.duration;) {
+    plan.faults.push_back(draw_fault(chance, fault_kind::client_stalled, at, limits));
+    at += plan.faults.back().duration / 2 + chance.between(500, 4'000) * millisecond;
+  }
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
 /// Of all kinds, half of the runs have an operator, who does a third of what operators do. A
@@ -373,6 +386,7 @@ fault_plan draw_fault_plan(prng chance, const plan_limits& limits) {
   if (const auto f = draw_newcomers(prng{chance}.fork(), limits)) plan.faults.push_back(*f);
   draw_accidents(chance, limits, plan);
   draw_operator(prng{chance}.fork().fork(), limits, plan);
+  draw_stalls(prng{chance}.fork().fork().fork(), limits, plan);
   return plan;
 }
 

@@ -62,6 +62,7 @@ enum class fault_kind : std::uint8_t {
   emptied_disk,      ///< one replica comes back with an empty disk, and takes its old place
   removed_member,  ///< one replica is removed from the cluster, and joins again with an empty disk
   moved_member,    ///< one replica comes back at another address
+  client_stalled,  ///< one client's event loop handles nothing, while its program goes on
   // The operator's.
   slow_disks,          ///< all disks take about an election timeout for each sync
   damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
@@ -125,7 +126,7 @@ enum class fault_kind : std::uint8_t {
 [[nodiscard]] constexpr bool aims_at_client(fault_kind kind) {
   return kind == fault_kind::client_cut || kind == fault_kind::client_paused
          || kind == fault_kind::client_fading || kind == fault_kind::client_reset
-         || needs_processes(kind);
+         || kind == fault_kind::client_stalled || needs_processes(kind);
 }
 
 /// "all", "none", or names separated by commas. Errors: invalid_argument, with the names there are.

@@ -213,6 +213,8 @@ std::string mistake_in_target(
   }
   const std::optional<fault_kind> kind = is_client ? action.of_client : action.of_server;
   if (!kind) return name + " is not possible: this fault is for servers";
+  if (!is_client && aims_at_client(*kind))
+    return name + " is not possible: this fault is for clients";
   if (kind != fault_kind::cut && kind != fault_kind::client_cut)
     return lack_of_kind(*kind, name, w);
   if (!w.is_real || !is_client || t.which == pick::all) return {};

@@ -34,6 +34,7 @@ constexpr plan_action plan_actions[] = {
     {"kill", form::targets, fault_kind::killed, fault_kind::process_killed},
     {"stop", form::targets, fault_kind::stopped, fault_kind::process_stopped},
     {"pause", form::targets, fault_kind::paused, fault_kind::client_paused},
+    {"stall", form::targets, fault_kind::client_stalled, fault_kind::client_stalled},
     {"power-cut", form::targets, fault_kind::power_loss, fault_kind::process_power_loss},
     {"isolate", form::targets, fault_kind::isolated, fault_kind::client_cut},
     {"partition", form::partition},

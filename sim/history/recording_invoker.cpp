@@ -3,6 +3,7 @@
 
 #include "resources/counter/counter.hpp"
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/map/map.hpp"
 #include "resources/value/value.hpp"
 
@@ -29,19 +30,21 @@ recording_invoker::recording_invoker(
     history& book, std::size_t client, std::shared_ptr<actors::session> session, bool reopens)
     : book_(book),
       session_(std::move(session)),
-      number_(std::make_shared<std::size_t>(book.add_session(client))) {
+      client_(client),
+      reopens_(reopens),
+      numbers_(std::make_shared<session_numbers>(session_numbers{book.add_session(client)})) {
   // The session outlives its watchers: they are dropped with its end.
   session_->watch_state([&to = book_,
                          client,
                          reopens,
-                         number = number_,
+                         numbers = numbers_,
                          s = std::weak_ptr<actors::session>(session_)](session_state state) {
     const auto alive = s.lock();
-    to.session_changed(*number, alive == nullptr ? session_id{} : alive->id(), state);
+    to.session_changed(numbers->present, alive == nullptr ? session_id{} : alive->id(), state);
     if (state != session_state::expired || !reopens) return;
-    const bool is_disturbed = to.sessions()[*number].is_disturbed;
-    *number = to.add_session(client);
-    if (is_disturbed) to.disturb(*number);
+    const bool is_disturbed = to.sessions()[numbers->present].is_disturbed;
+    *numbers = {numbers->next ? *numbers->next : to.add_session(client)};
+    if (is_disturbed) to.disturb(numbers->present);
   });
 }
 
@@ -92,7 +95,7 @@ std::shared_ptr<direct_port> recording_invoker::direct() {
 }
 
 void recording_invoker::leave() {
-  book_.session_left(*number_);
+  book_.session_left(numbers_->present);
   session_->close({});
 }
 
@@ -101,10 +104,20 @@ void recording_invoker::expire() {
   session_->expire();
 }
 
+// Once the deadline was seen to pass, calls wait for the next session.
+std::size_t recording_invoker::number_for_call() {
+  const session_state state = book_.sessions()[numbers_->present].state;
+  const bool is_open = state == session_state::connected || state == session_state::suspended;
+  const auto until = reopens_ && is_open ? deadline() : nullptr;
+  if (until == nullptr || !until->was_seen_passed()) return numbers_->present;
+  if (!numbers_->next) numbers_->next = book_.add_session(client_);
+  return *numbers_->next;
+}
+
 completion recording_invoker::record(
     recorded_call call, const std::string& operation, completion done) {
   static_cast<void>(hear(call.resource.name));
-  call.session = *number_;
+  call.session = number_for_call();
   call.operation = operation;
   const std::size_t position = book_.add_call(std::move(call));
   return [&to = book_, position, done = std::move(done)](absl::StatusOr<outcome> answer) {
@@ -114,7 +127,7 @@ completion recording_invoker::record(
 }
 
 completion recording_invoker::record_barrier(completion done) {
-  return [&to = book_, number = *number_, covers = *writes_, done = std::move(done)](
+  return [&to = book_, number = number_for_call(), covers = *writes_, done = std::move(done)](
              absl::StatusOr<outcome> answer) {
     if (answer.ok()) to.add_barrier(number, covers, answer->index);
     done(std::move(answer));
@@ -129,13 +142,13 @@ const std::shared_ptr<recording_invoker::listener_set>& recording_invoker::hear(
   of = std::make_shared<listener_set>();
   session_->listen(
       resource,
-      [&to = book_, number = number_, resource, of](index_t index, std::string_view event) {
+      [&to = book_, numbers = numbers_, resource, of](index_t index, std::string_view event) {
         recorded_event heard;
         heard.index = index;
         heard.resource = resource;
         heard.event = event;
         heard.wanted = of->wants(index);
-        to.add_event(*number, std::move(heard));
+        to.add_event(numbers->present, std::move(heard));
       });
   if (!resources::is_deletion_notice(resource, {})) hear(resources::deletion_notices_of(resource));
   return of;

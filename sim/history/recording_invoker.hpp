@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -41,13 +42,17 @@ class recording_invoker final : public invoker {
   void finish_before_close(const std::weak_ptr<background_work>& work) override {
     session_->finish_before_close(work);
   }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return session_->deadline();
+  }
+  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
 
   /// Closes the session.
   void leave();
   /// Gives the session up, as after an outage.
   void expire();
   /// See `recorded_session::is_disturbed`. It holds for the following sessions too.
-  void disturb() { book_.disturb(*number_); }
+  void disturb() { book_.disturb(numbers_->present); }
 
  private:
   /// Who listens to a resource in this session, and what the cluster knows of it.
@@ -62,6 +67,14 @@ class recording_invoker final : public invoker {
     }
   };
 
+  /// Positions in the book.
+  struct session_numbers {
+    std::size_t present = 0;
+    std::optional<std::size_t> next = {};  // once a call was made for it
+  };
+
+  /// Of the session that gets a call that is made now.
+  [[nodiscard]] std::size_t number_for_call();
   [[nodiscard]] completion record(
       recorded_call call, const std::string& operation, completion done);
   [[nodiscard]] completion record_barrier(completion done);
@@ -70,7 +83,9 @@ class recording_invoker final : public invoker {
   history& book_;
   std::weak_ptr<void> book_life_ = book_.life();
   std::shared_ptr<actors::session> session_;
-  std::shared_ptr<std::size_t> number_;  // of the present session, in the book
+  std::size_t client_;
+  bool reopens_;
+  std::shared_ptr<session_numbers> numbers_;
   std::shared_ptr<client_writes> writes_ = std::make_shared<client_writes>();
   // Of all resources whose events are written down. The session may outlive this.
   std::map<std::string, std::shared_ptr<listener_set>> audiences_;

@@ -19,7 +19,8 @@ constexpr std::chrono::seconds check_time_max{20};
 
 /// Whether who believed in a session that was over would see the same.
 bool rests_on_clocks(const sim::violation& v) {
-  constexpr std::array<std::string_view, 3> properties{"mutual exclusion", "lock", "election"};
+  constexpr std::array<std::string_view, 4> properties{
+      "mutual exclusion", "believed grants", "lock", "election"};
   return std::find(properties.begin(), properties.end(), v.property) != properties.end();
 }
 

@@ -155,6 +155,7 @@ std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) 
       options.servers.end());
   options.timeout_ms = session_timeout_ms;
   options.reopen = reopens_sessions(client);
+  options.has_one_thread = true;  // programs and checks are not thread-safe
   std::shared_ptr<actors::session> opened;
   runtime_->call([&](caf::actor_system& system, const actors::world& outside) {
     opened = actors::start_session(system, outside, options);

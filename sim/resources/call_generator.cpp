@@ -22,7 +22,7 @@ void call_generator::read_outcome() {
 }
 
 void call_generator::remove() {
-  expected_call{by(), monitor(), {}}.from(untyped().destroy());
+  expected_call{by(), monitor(), {}}.from(noted(untyped().destroy(), beliefs().begin_revocation()));
 }
 
 void call_generator::wait_for_events() {

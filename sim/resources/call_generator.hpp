@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sim/engine/time.hpp"
+#include "sim/resources/grant_beliefs.hpp"
 
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/future.hpp"
@@ -43,14 +44,17 @@ class calling_client {
   virtual void call_began() = 0;
   virtual void call_ended(const absl::Status& how) = 0;
   virtual void after(sim_duration delay, std::function<void()> then) = 0;
+  [[nodiscard]] virtual sim_time present_time() = 0;
   /// Something was seen that must not be.
   virtual void report(const std::string& check, const std::string& sentence) = 0;
 
   [[nodiscard]] virtual bool is_connected() const = 0;
   /// It closes its session: another one comes.
   [[nodiscard]] virtual bool is_leaving() const = 0;
-  /// It does, or the session has ended.
+  /// It does, or the session has ended, or its deadline was seen to pass.
   [[nodiscard]] virtual bool is_without_session() const = 0;
+  /// Its event loop handles nothing at the moment.
+  [[nodiscard]] virtual bool is_stalled() = 0;
 };
 
 /// Gets the result of a call before the call counts as ended. May be null.
@@ -89,6 +93,7 @@ struct generator_parts {
   std::string host;      ///< where others reach that client
   repertoire calls = repertoire::everything;
   exclusive_holders& holders;  ///< of all clients; for `modelled`
+  grant_beliefs& beliefs;      ///< of all clients
   client_notes& notes;         ///< of all clients
   calling_client& by;
   prng noise{0};  ///< for what happens between the planned calls
@@ -150,6 +155,22 @@ class call_generator {
   template <class T>
   void wait_for(const future<T>& call, const inspection<T>& inspect = {}) {
     wait_for_call(by(), call, inspect);
+  }
+  [[nodiscard]] grant_beliefs& beliefs() const { return parts_.beliefs; }
+  /// This client has just got a grant: a `fenced_grant`, or the future of its loss. It is checked
+  /// while the result lives.
+  template <class Grant>
+  [[nodiscard]] std::shared_ptr<belief> believe(const Grant& grant, grant_terms terms) const {
+    const auto is_leaving = [&by = by()] {
+      return by.is_leaving();
+    };
+    return beliefs().add({parts_.client, {}, std::move(terms), {}, is_leaving}, grant);
+  }
+  /// Returns `call`. `end` gets its status.
+  template <class T>
+  [[nodiscard]] static future<T> noted(future<T> call, grant_beliefs::call_end end) {
+    call.then([end = std::move(end)](const result_t<T>& result) { end(status_of(result)); });
+    return call;
   }
   /// For `look`: the call ends with the error `why_not` unless its answer `is_final`.
   template <class T, class IsFinal>

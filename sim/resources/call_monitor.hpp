@@ -58,6 +58,17 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   void forget(listener_id listener) override;
   void when_there_is_room(std::function<void(const absl::Status&)> then) override;
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return session_->direct(); }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return session_->deadline();
+  }
+  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
+  [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
+    return time_of_day_;
+  }
+  /// What the client's clock shows from now on. None: it has no such clock.
+  void show_time_of_day(std::optional<std::chrono::system_clock::time_point> now) {
+    time_of_day_ = now;
+  }
 
   /// Calls between these two belong to one public call.
   void begin_capture() { captured_.emplace(); }
@@ -105,6 +116,7 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   void show_first(index_t at, const any_message& event);
 
   std::shared_ptr<invoker> session_;
+  std::optional<std::chrono::system_clock::time_point> time_of_day_;
   resource_name resource_;
   const machine_messages& messages_;
   prng noise_;

@@ -95,18 +95,23 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
   /// One that neither waits nor releases.
   virtual void call_other(prng& chance) = 0;
 
+  /// The most that the amounts of all grants could add up to since then.
+  [[nodiscard]] virtual std::uint64_t total_since(call_moment moment) const = 0;
+
   template <class Make>
-  void acquire(const expected_call& expected, Make make) {
+  void acquire(const expected_call& expected, std::uint64_t amount, Make make) {
     using granted = typename decltype(make())::result::value_type;
-    this->template await<granted>(expected, make, [this](const absl::StatusOr<granted>& got) {
-      if (got.ok() && this->is_bound() && !this->by().is_leaving()) keep(*got);
+    const call_moment asked = this->beliefs().now();
+    this->template await<granted>(expected, make, [=, this](const absl::StatusOr<granted>& got) {
+      if (got.ok() && this->is_bound() && !this->by().is_leaving())
+        keep(*got, {asked, amount, total_since(asked)});
     });
   }
 
  private:
   struct holding {
     fenced_grant grant;
-    std::shared_ptr<bool> was_told;
+    std::shared_ptr<belief> believed;
     bool is_lost = false;
   };
 
@@ -116,16 +121,14 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
       if (found != held_.end()) found->second.is_lost = true;
     });
   }
-  void keep(const std::optional<fenced_grant>& grant) {
-    if (!grant) return;
-    const auto was_told = std::make_shared<bool>(false);
-    grant->on_lost([was_told] { *was_told = true; });
-    held_.emplace(grant->token(), holding{*grant, was_told});
+  void keep(const std::optional<fenced_grant>& grant, const grant_terms& terms) {
+    if (grant) held_.emplace(grant->token(), holding{*grant, this->believe(*grant, terms)});
   }
   void forget_lost() {
     std::erase_if(held_, [this](const auto& each) {
       const holding& h = each.second;
-      if (h.grant.is_held() == h.is_lost || *h.was_told != h.is_lost) {
+      const bool differs = h.grant.is_held() == h.is_lost || h.believed->was_told != h.is_lost;
+      if (differs && (h.is_lost || !this->by().is_without_session())) {
         this->by().report(
             "handles",
             h.is_lost ? "a grant was not told of its loss" : "a grant ended for no reason");

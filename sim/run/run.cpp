@@ -39,6 +39,7 @@ constexpr sim_duration time_to_miss_others = 15 * second;
 cluster_options cluster_for(const scenario& what, const run_options& options) {
   cluster_options chosen = what.cluster;
   if (options.about != nullptr) chosen.clients_reopen = 1;
+  chosen.clients_have_timers = options.clients_have_timers;
   return chosen;
 }
 
@@ -64,7 +65,7 @@ class simulation {
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
         injector_(world_, cluster_, faults_, operator_),
         processes_({world_, network_, cluster_, findings_, book_, *system_}, faults_) {
-    injector_.share_with([this](const fault& f) { processes_.on_fault(f); });
+    injector_.share_with([this](const fault& f) { on_fault(f); });
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     world_.set_visit_time(what.cluster.step / 5);
@@ -111,6 +112,13 @@ class simulation {
     } catch (const broken_invariant&) {
       // Found outside an actor, such as during a recovery; the finding is written down.
     }
+  }
+
+  void on_fault(const fault& f) {
+    processes_.on_fault(f);
+    if (f.kind != fault_kind::client_stalled) return;
+    const sim_duration timeout = scenario_.cluster.session_timeout_ms * millisecond;
+    workload_.on_stall(f.target % cluster_.clients(), timeout);
   }
 
   // Before there is anything that would tell it something.

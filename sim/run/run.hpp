@@ -41,6 +41,8 @@ struct run_options {
   bool models = true;
   /// Plants a bug that the checks must find: disks say that they synced and did not.
   bool disks_lie = false;
+  /// False, for tests of the checks: only the event loop of a client notices its deadlines.
+  bool clients_have_timers = true;
   std::shared_ptr<const topic> about;             ///< null: the catalog
   std::function<void(const std::string&)> trace;  ///< gets each line, if set
   /// Ends after so many events and steps of actors, as `--until` has it. 0: never.

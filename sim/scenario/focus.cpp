@@ -252,9 +252,11 @@ fault_plan draw_focus_faults(
   const std::uint64_t eighths_kept = is_forming ? 8 : chance.below(3);
   fault_plan plan;
   for (const fault& f : mix.faults) {
-    // What the operator does once hardly disturbs the episodes. A lost replica would stop them.
+    // Stalls, and what the operator does once, hardly disturb the episodes. A lost replica would
+    // stop them.
     const bool is_single_act = needs_operator(f.kind) && f.duration <= millisecond;
-    if (!costs_replicas(f.kind) && (is_single_act || chance.chance(eighths_kept, 8)))
+    const bool stays = is_single_act || f.kind == fault_kind::client_stalled;
+    if (!costs_replicas(f.kind) && (stays || chance.chance(eighths_kept, 8)))
       plan.faults.push_back(f);
   }
   sim_time end = is_forming ? std::min(limits.duration, 3 * millisecond) : limits.duration;

@@ -96,6 +96,10 @@ class watched_session final : public invoker {
     session_->call_after(delay, then);
   }
   void forget(listener_id listener) override { session_->forget(listener); }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return session_->deadline();
+  }
+  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
 
  private:
   completion noting(sent_operation what, completion done) {

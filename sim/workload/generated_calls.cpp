@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/workload/generated_calls.hpp"
 
+#include "resources/counter/counter.hpp"
+#include "resources/handle/grant_deadline.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -19,12 +22,14 @@ void generated_calls::use(
        parts().host,
        calls,
        holdings.of(resource),
+       holdings.beliefs_of(resource),
        holdings.notes_of(resource),
        *this,
        at().chance_for(absl::StrCat("handle of ", resource, " at ", parts().client))}));
 }
 
 void generated_calls::bind(const std::shared_ptr<invoker>& session) {
+  bound_to_ = session;
   for (const auto& each : uses_)
     each->bind(session);
 }
@@ -48,7 +53,25 @@ void generated_calls::read_outcome() {
   uses_[looked_]->read_outcome();
 }
 
+// A call would go to the next session, and generators would take its result for one of this. Only
+// the history follows the one that is made here.
+bool generated_calls::sees_deadline_passed() {
+  if (deadline_ == nullptr || !deadline_->has_passed()) return false;
+  const auto session = bound_to_.lock();
+  if (session != nullptr && !std::exchange(has_called_late_, true))
+    static_cast<void>(atomix::counter{session, "late calls"}.increment_and_get());
+  return true;
+}
+
+bool generated_calls::is_without_session() const {
+  return has_no_session() || (deadline_ != nullptr && deadline_->was_seen_passed());
+}
+
 void generated_calls::session_changed(session_state state) {
+  const bool is_open = state == session_state::connected || state == session_state::suspended;
+  const auto session = is_open ? bound_to_.lock() : nullptr;
+  deadline_ = session == nullptr ? nullptr : session->deadline();
+  has_called_late_ = has_called_late_ && is_open;
   for (const auto& each : uses_)
     each->session_changed(state);
 }

@@ -32,6 +32,7 @@ class generated_calls : public program, private calling_client {
 
   bool let_go() override;
   void read_outcome() override;
+  bool sees_deadline_passed() override;
   void session_changed(session_state state) override;
   void session_left() override;
   void check_farewell() override;
@@ -42,14 +43,19 @@ class generated_calls : public program, private calling_client {
   void call_began() override;
   void call_ended(const absl::Status& how) override;
   void after(sim_duration delay, std::function<void()> then) override;
+  [[nodiscard]] sim_time present_time() override { return at().now(); }
   void report(const std::string& check, const std::string& sentence) override;
   [[nodiscard]] bool is_connected() const override { return connected(); }
   [[nodiscard]] bool is_leaving() const override { return leaving(); }
-  [[nodiscard]] bool is_without_session() const override { return has_no_session(); }
+  [[nodiscard]] bool is_without_session() const override;
+  [[nodiscard]] bool is_stalled() override { return at().is_stalled(parts().process); }
 
   uses_of_resources uses_;
-  std::size_t open_ = 0;    // calls under way
-  std::size_t looked_ = 0;  // at so many of the resources, in the end
+  std::weak_ptr<invoker> bound_to_;
+  std::shared_ptr<grant_deadline> deadline_;  // null unless the event loop has an open session
+  bool has_called_late_ = false;              // in this session
+  std::size_t open_ = 0;                      // calls under way
+  std::size_t looked_ = 0;                    // at so many of the resources, in the end
 };
 
 }  // namespace atomix::sim

@@ -38,25 +38,28 @@ void user_process::start() {
   const process_id id = life_->host->id();
   life_->port = parts_.network.attach(host_.host(), id);
   life_->worker = std::make_unique<disk_worker>(w, id, media_, manner_);
-  const actors::world outside{
+  actors::world outside{
       life_->port.get(),
       &media_,
       life_->worker.get(),
       w.chance_of_life(id, "program").next(),
       log_to_trace(w, id)};
+  outside.timer = life_->host->timer();
   note("starts");
   health_.on_start();
   life_->program = std::make_unique<actors::running_program>(
       life_->host->system(), outside, open_session(outside), program_.main);
   if (host_.is_paused()) w.pause(id);
+  if (host_.is_stalled()) w.stall(id);
 }
 
 actors::program_setup user_process::open_session(const actors::world& outside) {
   actors::program_setup setup;
   setup.name = host_.name();
   setup.directory = "/files";
-  setup.session = actors::start_session(
-      life_->host->system(), outside, parts_.cluster.all_clients().session_options(false));
+  actors::session_options options = parts_.cluster.all_clients().session_options(false);
+  options.has_one_thread = true;  // as in `atomix::run`
+  setup.session = actors::start_session(life_->host->system(), outside, options);
   const auto calls = std::make_shared<recording_invoker>(parts_.book, client_, setup.session, true);
   calls->disturb();
   setup.calls = calls;
@@ -128,6 +131,10 @@ void user_process::on_machine(machine_event what) {
       return is_running() ? parts_.world.pause(life_->host->id()) : void();
     case machine_event::unpaused:
       return is_running() ? parts_.world.unpause(life_->host->id()) : void();
+    case machine_event::stalled:
+      return is_running() ? parts_.world.stall(life_->host->id()) : void();
+    case machine_event::unstalled:
+      return is_running() ? parts_.world.unstall(life_->host->id()) : void();
   }
 }
 

@@ -4,6 +4,8 @@
 #include "sim/history/recording_invoker.hpp"
 #include "sim/workload/system_under_test.hpp"
 
+#include "resources/tasks/tasks_base.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -25,7 +27,7 @@ void program::start(const std::vector<planned_call>& calls) {
 }
 
 void program::call(std::uint64_t word) {
-  if (busy_ || stopping_ || over_ || leaving_) return;
+  if (stopping_ || over_ || leaving_ || sees_deadline_passed() || busy_) return;
   busy_ = true;
   parts_.chance = prng{word};
   operate();
@@ -49,6 +51,8 @@ void program::stop() {
 }
 
 void program::go_on() {
+  if (sees_deadline_passed())
+    return parts_.at.after(short_wait, parts_.process, [this] { go_on(); });
   busy_ = true;
   if (checking_) return read_outcome();
   if (let_go()) return;
@@ -82,7 +86,8 @@ void program::one_ended(const absl::Status& status) {
     case certainty::unknown:
       ++parts_.counts.unknown;
       // A last look may give what a call of a session before had ended with.
-      if (!checking_) check_session_ends();
+      // The cluster does not know what the tries of a failed task have done.
+      if (!checking_ && !is_task_failure(status)) check_session_ends();
       break;
   }
 }
@@ -114,6 +119,16 @@ exclusive_holders& client_holdings::of(const std::string& resource) {
     return clocks_trusted && !may_err(client);
   };
   return holders_.try_emplace(resource, findings_, resource, is_reliable).first->second;
+}
+
+grant_beliefs& client_holdings::beliefs_of(const std::string& resource) {
+  return beliefs_.try_emplace(resource, findings_, resource, clocks_trusted).first->second;
+}
+
+void client_holdings::on_stall(
+    const std::string& client, process_id who, sim_duration session_timeout) {
+  for (auto& [resource, beliefs] : beliefs_)
+    beliefs.on_stall(client, who, session_timeout);
 }
 
 workload::workload(
@@ -232,6 +247,11 @@ void workload::stop() {
     for (auto& p : c->programs)
       p->stop();
   }
+}
+
+void workload::on_stall(std::size_t number, sim_duration session_timeout) {
+  holdings_.on_stall(
+      machines_.name_of_client(number), machines_.process_of_client(number), session_timeout);
 }
 
 void workload::check_outcome() {

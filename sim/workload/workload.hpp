@@ -8,6 +8,7 @@
 #include "sim/engine/world.hpp"
 #include "sim/history/history.hpp"
 #include "sim/resources/exclusive_holders.hpp"
+#include "sim/resources/grant_beliefs.hpp"
 #include "sim/workload/planned_call.hpp"
 
 #include "resources/handle/invoker.hpp"
@@ -97,6 +98,8 @@ class program {
   /// The last operation; ends in `finished`; repeated until that says ok.
   virtual void read_outcome() = 0;
 
+  /// Asked before an operation. True: it must wait for the next session.
+  virtual bool sees_deadline_passed() { return false; }
   virtual void session_changed(session_state) {}
   virtual void session_left() {}
   /// What it should have heard of the end of its session; asked once it has ended.
@@ -149,6 +152,9 @@ class client_holdings {
   client_holdings& operator=(const client_holdings&) = delete;
 
   [[nodiscard]] exclusive_holders& of(const std::string& resource);
+  [[nodiscard]] grant_beliefs& beliefs_of(const std::string& resource);
+  /// See `grant_beliefs::on_stall`.
+  void on_stall(const std::string& client, process_id who, sim_duration session_timeout);
   [[nodiscard]] client_notes& notes_of(const std::string& resource) { return notes_[resource]; }
 
   bool clocks_trusted = true;  ///< no clock jumps, or runs at another speed
@@ -158,6 +164,7 @@ class client_holdings {
  private:
   findings& findings_;
   std::map<std::string, exclusive_holders> holders_;  // by resource
+  std::map<std::string, grant_beliefs> beliefs_;
   std::map<std::string, client_notes> notes_;
 };
 
@@ -180,6 +187,8 @@ class workload {
   void stop();
   /// Whether clocks keep to the speed that sessions rely on; see `exclusive_holders`.
   void trust_clocks(bool trusted) { holdings_.clocks_trusted = trusted; }
+  /// The event loop of that client stalls now.
+  void on_stall(std::size_t number, sim_duration session_timeout);
   /// Last reads; `at_rest` again once they have succeeded.
   void check_outcome();
   [[nodiscard]] bool at_rest() const;

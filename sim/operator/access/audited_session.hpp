@@ -60,6 +60,10 @@ class audited_session final : public invoker {
     session_->call_after(delay, then);
   }
   void forget(listener_id listener) override { session_->forget(listener); }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return session_->deadline();
+  }
+  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     session_->when_there_is_room(std::move(then));
   }

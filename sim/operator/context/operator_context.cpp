@@ -43,6 +43,7 @@ void operator_context::create_host() {
   process_ = std::make_unique<process>(world, operator_name, local_clock{});
   port_ = network.attach(host_, process_->id());
   actor_world_.network = port_.get();
+  actor_world_.timer = process_->timer();
   actor_world_.seed = world.chance_for(operator_name).next();
 }
 

@@ -41,6 +41,7 @@ class refused_client {
     context.network.expect_refusals(process_.id());
     actors::world where;
     where.network = &filter_;
+    where.timer = process_.timer();
     where.seed = context.world.chance_of_life(process_.id(), "client").next();
     session_ = actors::start_session(process_.system(), where, options);
   }

@@ -32,7 +32,16 @@ class election_calls : public calls_of<election, resources::election::machine> {
  public:
   using calls_of::calls_of;
 
+  void unbind() override {
+    belief_.reset();
+    calls_of::unbind();
+  }
+
  protected:
+  void believe_in(index_t epoch, call_moment asked) {
+    if (is_bound()) belief_ = believe(it().leadership(epoch), {asked});
+  }
+
   [[nodiscard]] expected_call resignation() const {
     return command<election_proto::Resign, election_proto::Answer>();
   }
@@ -48,6 +57,9 @@ class election_calls : public calls_of<election, resources::election::machine> {
             [](const auto& r) { return r.epoch() == 0 ? "nil" : as_text(r); })
         .from(it().leader(level));
   }
+
+ private:
+  std::shared_ptr<belief> belief_;  // in the last leadership, also after its end
 };
 
 /// All clients run for one leadership. Two that are connected never lead both; epochs only grow.
@@ -63,7 +75,7 @@ class contended_election final : public election_calls {
   }
   void unbind() override {
     hears_of_loss_.cancel();
-    calls_of::unbind();
+    election_calls::unbind();
   }
   void next_session() override {
     forget();
@@ -115,6 +127,7 @@ class contended_election final : public election_calls {
   void elected(index_t epoch, std::uint64_t run) {
     if (run != run_) return by().report("election", "won by a session after it had expired");
     if (!resigning_ && !by().is_leaving()) grant_.granted(epoch);
+    believe_in(epoch, 0);
   }
   void resign() {
     by().call_began();
@@ -182,7 +195,7 @@ class shared_election final : public election_calls {
   }
   void unbind() override {
     hears_of_loss_.cancel();
-    calls_of::unbind();
+    election_calls::unbind();
   }
 
   void call(prng& chance) override {
@@ -249,8 +262,12 @@ class shared_election final : public election_calls {
       told_ = entry;
       candidate_ = is_own_handle ? std::optional{entry.text} : std::nullopt;
     };
+    const auto elected = [this, entry, is_own_handle, asked = beliefs().now()](index_t epoch) {
+      *entry.is_elected = true;
+      if (is_own_handle) believe_in(epoch, asked);
+    };
     command<election_proto::Run>(entry.text, is_temporary())
-        .from(with.run(entry.text, [entry](index_t) { *entry.is_elected = true; }), entered);
+        .from(with.run(entry.text, elected), entered);
   }
 
   std::optional<std::string> candidate_;  // by the handle that stays

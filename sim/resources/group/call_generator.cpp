@@ -66,6 +66,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   }
   void session_over() override { expect_no_term("its session has ended"); }
   void unbind() override {
+    belief_.reset();
     states_.cancel();
     losses_.cancel();
     removals_.cancel();
@@ -83,7 +84,8 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       case 2:
         return resign();
       case 3:
-        return command<group_proto::Remove, group_proto::Answer>(id).from(it().remove_member(id));
+        return command<group_proto::Remove, group_proto::Answer>(id).from(
+            noted(it().remove_member(id), beliefs().begin_revocation(id)));
       case 4:
       case 5:
       case 6:
@@ -142,10 +144,21 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       const auto* elected = message_as<group_proto::Elected>(event);
       const bool is_news = member_ && at > joined_ && !may_hear_old_term_;
       if (elected != nullptr && is_news && elected->member() == member_->first)
-        term_ = index_t{elected->term()};
+        lead_in(index_t{elected->term()});
       const auto* gone = message_as<group_proto::Removed>(event);
       removed_ = gone != nullptr && at > joined_ ? gone->member() : "";
       if (const auto* e = message_as<group_proto::Message>(event)) message_ = as_text(*e);
+    });
+  }
+
+  // The handle hears of the term after this generator.
+  void lead_in(index_t term) {
+    term_ = term;
+    if (term.is_none()) return;
+    by().after(0, [this, term] {
+      if (!is_bound() || !member_) return;
+      belief_.reset();  // it may be of the same term
+      belief_ = believe(it().leadership(term), {.asked = asked_, .revoked_as = member_->first});
     });
   }
 
@@ -155,18 +168,21 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     const auto stays = is_forever ? std::chrono::milliseconds{} : as.stays;
     auto expected = command<group_proto::Join>(id, as.data, stays, is_forever, 0);
     expected.gives<group_proto::Joined>([this, data = as.data](const group_proto::Joined& r) {
-      term_ = index_t{r.term()};
+      lead_in(index_t{r.term()});
       may_hear_old_term_ = false;
       return text_of_all(r.member(), data.empty() ? r.kept_data() : data, r.joined(), false);
     });
     if (as.data.empty()) parts().notes.insert("without data: " + as.id);
     is_joining_ = true;
-    expected.from(it().join(std::move(as)), [this](const absl::StatusOr<group_member>& joined) {
-      is_joining_ = false;
-      if (!joined.ok()) return;
-      member_ = {joined->id, joined->data};
-      joined_ = joined->joined;
-    });
+    const call_moment asked = beliefs().now();
+    expected.from(
+        it().join(std::move(as)), [this, asked](const absl::StatusOr<group_member>& joined) {
+          is_joining_ = false;
+          if (!joined.ok()) return;
+          asked_ = asked;
+          member_ = {joined->id, joined->data};
+          joined_ = joined->joined;
+        });
   }
 
   void leave() {
@@ -189,7 +205,8 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   // The answer to a join may have overtaken the event of a removal.
   void on_lost(index_t term) {
     const index_t known = std::exchange(term_, {});
-    const bool has_cause = is_expired_ || !removed_.empty() || is_joining_;
+    const bool has_cause =
+        is_expired_ || by().is_without_session() || !removed_.empty() || is_joining_;
     if (!has_cause || (!known.is_none() && known != term)) {
       by().report(
           "group", absl::StrCat("term ", term.value(), " was reported as lost, but is not"));
@@ -316,7 +333,9 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   std::optional<std::pair<std::string, std::string>> member_;  // id and data, as the handle told
   index_t joined_;
   bool is_joining_ = false;
-  index_t term_;  // that it is known to lead in
+  index_t term_;                    // that it is known to lead in
+  call_moment asked_ = 0;           // for the membership
+  std::shared_ptr<belief> belief_;  // in the last term, also after its end
   bool may_hear_old_term_ = false;
   bool is_expired_ = false;
   listening states_;

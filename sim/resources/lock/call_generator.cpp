@@ -79,6 +79,7 @@ class contended_lock final : public lock_calls {
   }
   void unbind() override {
     hears_of_loss_.cancel();
+    belief_.reset();
     calls_of::unbind();
   }
   void next_session() override {
@@ -125,6 +126,7 @@ class contended_lock final : public lock_calls {
     if (generation != generation_)
       return by().report("lock", "granted to a session after it had expired");
     grant_.granted(grant->token);
+    belief_ = believe(it().grant_of(*grant), {});
   }
 
   void check() {
@@ -157,6 +159,7 @@ class contended_lock final : public lock_calls {
   }
 
   exclusive_grant grant_;
+  std::shared_ptr<belief> belief_;  // in the last grant, also after its release
   listening hears_of_loss_;
   std::uint64_t generation_ = 0;  // of the session
 };
@@ -221,6 +224,7 @@ class lock_of_many_handles final : public lock_calls {
 
   void ask(const lock& with, patience limit, bool makes_hold) {
     is_asking_ = true;
+    asked_at_ = beliefs().now();
     // A release that a hold repeats may come behind this call.
     const bool is_free = !monitor()->has_own_calls();
     const auto inspect = [=, this, g = generation_](const absl::StatusOr<optional_grant>& got) {
@@ -249,11 +253,25 @@ class lock_of_many_handles final : public lock_calls {
     if (got != expected) by().report("lock", "hold returned " + got + ", not " + expected);
     if (!made.ok()) return;
     is_lost_ = was_told_ = false;
-    hold_.emplace(*std::move(made)).on_lost([this] { was_told_ = true; });
+    belief_.reset();
+    hold_.emplace(*std::move(made)).on_lost([this] { on_hold_lost(); });
+    const auto is_held = [this] {
+      return hold_ && hold_->is_held();
+    };
+    const auto is_over = [this] {
+      return !hold_ || by().is_leaving();
+    };
+    belief_ = beliefs().add({parts().client, "a hold", {asked_at_}, is_held, is_over});
     check_hold();
   }
 
+  void on_hold_lost() {
+    was_told_ = true;
+    if (belief_) belief_->was_told = true;
+  }
+
   void check_hold() {
+    if (!is_lost_ && by().is_without_session()) return;
     if (!hold_ || (hold_->is_held() != is_lost_ && was_told_ == is_lost_)) return;
     by().report(
         "lock", is_lost_ ? "a hold was not told of its loss" : "a hold ended for no reason");
@@ -274,7 +292,7 @@ class lock_of_many_handles final : public lock_calls {
   void ask_and_withdraw(prng& chance) {
     ask(it(), patience{2'000}, false);
     by().after(chance.below(800) * millisecond, [this] {
-      if (!is_asking_ || !is_bound()) return;
+      if (!is_asking_ || !is_bound() || by().is_without_session()) return;
       if (noise().chance(1, 2)) return asked_->cancel();
       command<lock_proto::Withdraw, lock_proto::Answer>(0).from(it().cancel());
     });
@@ -292,8 +310,10 @@ class lock_of_many_handles final : public lock_calls {
   bool may_hold_ = false;
   std::uint64_t generation_ = 0;  // of the session
   std::optional<lock_hold> hold_;
-  bool is_lost_ = false;   // the lock of the hold, with the session or the resource
-  bool was_told_ = false;  // by the hold
+  call_moment asked_at_ = 0;
+  std::shared_ptr<belief> belief_;  // in the hold
+  bool is_lost_ = false;            // the lock of the hold, with the session or the resource
+  bool was_told_ = false;           // by the hold
 };
 
 }  // namespace

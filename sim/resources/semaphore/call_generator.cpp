@@ -24,6 +24,10 @@ class semaphore_calls final
   using granting_calls_of::granting_calls_of;
 
  private:
+  // Deletions and temporary handles set totals too, of at most 3.
+  [[nodiscard]] std::uint64_t total_since(call_moment moment) const override {
+    return std::max<std::uint64_t>(beliefs().largest_total_since(moment), has_everything() ? 3 : 0);
+  }
   void look() override {
     look_at(
         it().state(consistency::atomic),
@@ -34,18 +38,35 @@ class semaphore_calls final
     const std::uint64_t n = chance.chance(1, 2) ? 1 : chance.below(4);
     const auto limit =
         chance.chance(1, 4) ? std::chrono::milliseconds{} : draw_patience(chance, 500);
-    if (chance.chance(1, 3)) {
-      return acquire(
-          command<semaphore_proto::Acquire>(std::nullopt, n), [&] { return it().acquire(n); });
+    const auto wait = chance.chance(1, 3) ? std::nullopt : std::optional{limit};
+    if (has_everything() && chance.chance(1, is_temporary() ? 2 : 8)) {
+      const std::uint64_t total = chance.chance(3, 4) ? 3 : chance.below(3);
+      const auto expected = wait ? command<semaphore_proto::AcquireOfTotal>(limit, n, total)
+                                 : command<semaphore_proto::AcquireOfTotal>(std::nullopt, n, total);
+      return request_by(it().temporary(total), expected, wait, n);
     }
-    acquire(
-        command<semaphore_proto::Acquire>(limit, n), [&] { return it().try_acquire(limit, n); });
+    const auto expected = wait ? command<semaphore_proto::Acquire>(limit, n, is_temporary())
+                               : command<semaphore_proto::Acquire>(std::nullopt, n, is_temporary());
+    request_by(it(), expected, wait, n);
+  }
+  void request_by(
+      const atomix::semaphore& s,
+      const expected_call& expected,
+      std::optional<std::chrono::milliseconds> wait,
+      std::uint64_t n) {
+    if (!wait) return acquire(expected, n, [&] { return s.acquire(n); });
+    acquire(expected, n, [&] { return s.try_acquire(*wait, n); });
   }
   void call_other(prng& chance) override {
     const std::uint64_t n = chance.chance(1, 16) ? 1'000'000'001 : chance.below(6);
-    if (chance.chance(1, 2))
-      return command<semaphore_proto::SetPermits>(n).from(it().set_permits(n));
+    // A semaphore whose total was set is never removed, so temporary handles seldom set it.
+    if (chance.chance(1, is_temporary() ? 16 : 2)) {
+      return command<semaphore_proto::SetPermits>(n).from(
+          noted(it().set_permits(n), beliefs().begin_change_of_total(n)));
+    }
     const freshness level = draw_level(chance);
+    if (has_everything() && chance.chance(1, 3))
+      return command<semaphore_proto::Prune, waiting_proto::Answer>().from(it().prune());
     query<semaphore_proto::GetState, semaphore_proto::State>(level).from(it().state(level));
   }
 };

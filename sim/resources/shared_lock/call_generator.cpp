@@ -24,6 +24,11 @@ class shared_lock_calls final
   using granting_calls_of::granting_calls_of;
 
  private:
+  static constexpr std::uint64_t readers_max = 1'000;  // a writer counts as so many
+
+  [[nodiscard]] std::uint64_t total_since(call_moment /*moment*/) const override {
+    return readers_max;
+  }
   void look() override {
     look_at(
         it().state(consistency::atomic),
@@ -32,13 +37,15 @@ class shared_lock_calls final
   }
   void request(prng& chance) override {
     const bool shares = chance.chance(2, 3);
+    const std::uint64_t amount = shares ? 1 : readers_max;
     const auto limit = draw_patience(chance, 500);
     if (chance.chance(1, 3)) {
       return acquire(
-          command<shared_lock_proto::Acquire>(std::nullopt, shares, is_temporary()),
-          [&] { return shares ? it().acquire_shared() : it().acquire(); });
+          command<shared_lock_proto::Acquire>(std::nullopt, shares, is_temporary()), amount, [&] {
+            return shares ? it().acquire_shared() : it().acquire();
+          });
     }
-    acquire(command<shared_lock_proto::Acquire>(limit, shares, is_temporary()), [&] {
+    acquire(command<shared_lock_proto::Acquire>(limit, shares, is_temporary()), amount, [&] {
       return shares ? it().try_acquire_shared(limit) : it().try_acquire(limit);
     });
   }

@@ -49,6 +49,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
   }
   // A watch that has not ended must catch up.
   void look() override {
+    belief_.reset();
     kept_ = {};
     mirror_.reset();
     look_at(it().usage(consistency::atomic), "a watch is behind", [this](const store_usage& now) {
@@ -62,6 +63,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
   void stop_all() {
     watch_ = {};
     mirror_.reset();
+    belief_.reset();
     kept_ = {};
   }
 
@@ -235,18 +237,40 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
     wait_for(command<store_proto::Compact>(revision).made(it().compact(revision)));
   }
 
+  [[nodiscard]] static std::string name_of(lease_id id) { return absl::StrCat("lease ", id); }
+
+  [[nodiscard]] inspection<store_lease> keep(std::chrono::milliseconds ttl) {
+    const sim_duration lifetime = static_cast<std::uint64_t>(ttl.count()) * millisecond;
+    return [this, lifetime, asked = beliefs().now()](const absl::StatusOr<store_lease>& made) {
+      if (!made.ok() || !is_bound()) return;
+      lease_ = (kept_ = *made).id();
+      const std::string name = name_of(lease_);
+      belief_ = believe(
+          kept_.lost(), {.asked = asked, .item = name, .revoked_as = name, .lifetime = lifetime});
+    };
+  }
+
+  void list_leases(freshness level) {
+    const bool is_atomic = level ? level == consistency::atomic : !has_everything();
+    const call_moment asked = beliefs().now();
+    wait_for<std::vector<lease_info>>(it().leases(level), [=, this](const auto& all) {
+      if (!all.ok() || !is_atomic) return;
+      std::vector<std::string> names;
+      for (const lease_info& each : *all)
+        names.push_back(name_of(each.id));
+      beliefs().check_items(names, asked, parts().client);
+    });
+  }
+
   void use_lease(prng& chance) {
     const std::chrono::milliseconds ttl{chance.between(300, 3'000)};
-    const auto keep = [this](const absl::StatusOr<store_lease>& made) {
-      if (made.ok() && is_bound()) lease_ = (kept_ = *made).id();
-    };
     switch (chance.below(7)) {
       case 0:
         return wait_for<store_lease>(
-            command<store_proto::Grant>(0, ttl).made(it().keep_lease(ttl)), keep);
+            command<store_proto::Grant>(0, ttl).made(it().keep_lease(ttl)), keep(ttl));
       case 1:
         return wait_for<store_lease>(
-            command<store_proto::Grant>(0, 0).made(it().session_lease()), keep);
+            command<store_proto::Grant>(0, 0).made(it().session_lease()), keep({}));
       case 2:
         return wait_for<lease_id>(
             command<store_proto::Grant>(0, ttl).made(it().grant(ttl)),
@@ -254,9 +278,11 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
       case 3:
         return wait_for(it().renew(lease_));
       case 4:
-        return wait_for(command<store_proto::Revoke>(lease_).made(it().revoke(lease_)));
+        return wait_for(noted(
+            command<store_proto::Revoke>(lease_).made(it().revoke(lease_)),
+            beliefs().begin_revocation(name_of(lease_))));
       case 5:
-        return wait_for(it().leases(draw_level(chance)));
+        return list_leases(draw_level(chance));
       default:
         return wait_for(command<store_proto::TimeToLive>(lease_, true).made(it().lease(lease_)));
     }
@@ -267,6 +293,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
   std::optional<store_revision> goal_;
   lease_id lease_ = 0;
   store_lease kept_;
+  std::shared_ptr<belief> belief_;  // in that lease
   key_range watched_keys_ = key_range::all();
   std::shared_ptr<watch_check> watched_;
   store_watch watch_;

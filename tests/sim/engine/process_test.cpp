@@ -2,6 +2,8 @@
 // The scheduler under actors that know nothing of it.
 #include "sim/engine/process.hpp"
 
+#include "resources/handle/alarm_clock.hpp"
+
 #include <caf/all.hpp>
 
 #include <gtest/gtest.h>
@@ -163,6 +165,28 @@ TEST(process, a_pause_holds_timers_and_messages_until_it_ends) {
   at.unpause(sleeper.id());
   at.run_until(1 * second);
   EXPECT_EQ(rang, 300 * millisecond);
+}
+
+TEST(process, a_stall_holds_actors_but_not_the_timer_even_across_a_pause) {
+  world at{5};
+  process stalled{at, "stalled", local_clock{7 * second, 500'000}};
+  std::optional<sim_time> rang;
+  std::optional<sim_time> timer_rang;
+  stalled.system().spawn(alarm_clock, std::uint64_t{10}, &at, &rang);
+  stalled.timer()->call_at(7'050, [&] { timer_rang = at.now(); });
+  at.run_until(1 * millisecond);
+  at.stall(stalled.id());
+  at.pause(stalled.id());
+  at.run_until(50 * millisecond);
+  at.unpause(stalled.id());
+  at.run_until(300 * millisecond);
+  EXPECT_EQ(timer_rang, 100 * millisecond);
+  EXPECT_FALSE(rang);
+  EXPECT_TRUE(at.is_behind(stalled.id()));
+  at.unstall(stalled.id());
+  at.run_until(1 * second);
+  EXPECT_EQ(rang, 300 * millisecond);
+  EXPECT_FALSE(at.is_behind(stalled.id()));
 }
 
 TEST(world, what_a_pause_held_comes_before_what_is_due_when_it_ends) {

@@ -26,6 +26,13 @@ TEST(plan_file, each_takes_the_servers_in_turn) {
   EXPECT_EQ(faults[2].start, 10 * second);
 }
 
+TEST(plan_file, a_stall_hits_the_named_client) {
+  const fault stall = fitted("stall = 'c2'\nfor = '7s'").value()->faults(prng{1}).faults.at(0);
+  EXPECT_EQ(stall.kind, fault_kind::client_stalled);
+  EXPECT_EQ(stall.target, 1U);
+  EXPECT_EQ(stall.duration, 7 * second);
+}
+
 TEST(plan_file, a_server_stays_down_until_its_last_outage_ends) {
   const auto plan = fitted("kill = 'n1'\n[[step]]\nkill = 'n1'\nat = '3s'\nfor = '5s'");
   const fault first = plan.value()->faults(prng{1}).faults.at(0);
@@ -40,6 +47,8 @@ TEST(plan_file, mistakes_are_named_with_their_line) {
       {"kill = 'n1'\nstop = 'n2'", "a step has one fault"},
       {"kill = 'n4'", "the number of servers is 3"},
       {"kill = 'c1'", "needs an experiment with processes"},
+      {"stall = 'n1'", "this fault is for clients"},
+      {"stall = 'c1'", "only the simulator can inject"},
       {"kill = 'n1'\nat = '1m'", "the faults end at"},
       {"partition = ['n1', 'n1']", "cut no link"},
       {"partition = ['n1', 'leader']", "not both"},

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// A client's event loop stalls while it holds a grant. The checks pass with the client's timer, and
+// fail without it.
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "tests/sim/run/clean_run.hpp"
+
+namespace atomix::sim::stall_test {
+namespace {
+
+constexpr std::uint64_t seeds = 3;
+
+/// Three clients use only this type. They stall in turn, for twice the session timeout.
+scenario stalls_of(const std::string& type, std::uint64_t seed) {
+  const std::vector<std::string>& names = catalog_topic().programs;
+  std::size_t program = 0;
+  while (names.at(program) != type && names.at(program) != "atomix." + type)
+    ++program;
+  scenario made;
+  made.seed = seed;
+  made.time = 10 * second;
+  made.cluster.replicas = 1;
+  made.cluster.session_timeout_ms = 500;
+  made.cluster.clients_reopen = seed % 2;
+  prng words{seed};
+  for (sim_time at = second; at < made.time; at += 10 * millisecond)
+    made.calls.push_back({at, made.calls.size() % 3, program, words.next()});
+  for (sim_time at = 2 * second; at + second < made.time; at += 1'100 * millisecond) {
+    made.faults.faults.push_back(
+        {fault_kind::client_stalled, at, second, made.faults.faults.size()});
+  }
+  return made;
+}
+
+/// The checks that fail if only the event loops notice deadlines.
+std::set<std::string> failures_without_timers(const std::string& type, fault_kind kind) {
+  run_options options;
+  options.clients_have_timers = false;
+  std::set<std::string> checks;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    scenario what = stalls_of(type, seed);
+    for (fault& f : what.faults.faults) {
+      f.kind = kind;
+      f.detail = 1;  // a pause begins at once
+    }
+    for (const violation& v : run(what, options).violations)
+      checks.insert(v.property);
+  }
+  return checks;
+}
+
+TEST(stalled_client, a_call_that_waits_for_room_ends_with_its_session) {
+  EXPECT_EQ(clean_run_of_seed(1113).fired[fault_kind::client_stalled], 1U);
+}
+
+class stalled_holder : public testing::TestWithParam<std::string> {};
+
+TEST_P(stalled_holder, is_told_of_its_loss_and_believes_in_nothing) {
+  std::uint64_t told = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const run_report report = clean_run(stalls_of(GetParam(), seed));
+    told += report.probed[static_cast<std::size_t>(probe::stalled_holder_told)];
+  }
+  EXPECT_GT(told, 0U);
+}
+
+TEST_P(stalled_holder, is_found_if_it_has_no_timer) {
+  std::set<std::string> checks = failures_without_timers(GetParam(), fault_kind::client_stalled);
+  EXPECT_GT(checks.erase("believed grants") + checks.erase("losses are reported"), 0U);
+  EXPECT_EQ(checks, std::set<std::string>{});
+}
+
+// No notice is due during a pause, so only the rival's grant can show it.
+TEST_P(stalled_holder, is_found_by_its_rival_if_it_is_paused_and_has_no_timer) {
+  EXPECT_EQ(
+      failures_without_timers(GetParam(), fault_kind::client_paused),
+      std::set<std::string>{"believed grants"});
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    types,
+    stalled_holder,
+    testing::Values("lock", "election", "group", "semaphore", "shared_lock", "tasks", "store"),
+    [](const auto& type) { return type.param; });
+
+}  // namespace
+}  // namespace atomix::sim::stall_test
