@@ -12,7 +12,6 @@
 #include <atomic>
 #include <functional>
 #include <optional>
-#include <thread>
 #include <utility>
 
 namespace atomix {
@@ -42,6 +41,7 @@ struct client::parts {
   actors::user_queues queues;
   client_options options;
   std::atomic<bool> closed{false};
+  const fork_mark origin;
 
   /// Calls from now on fail. The result comes with the cluster's answer.
   [[nodiscard]] future<void> begin_close() const {
@@ -50,23 +50,27 @@ struct client::parts {
     session->close([done] { done.set(absl::OkStatus()); });
     return done.get_future();
   }
-  // Waits for the cluster's answer, except on the thread that receives it.
+  // Waits for the cluster's answer, except on an event loop.
   void close() {
-    if (closed.exchange(true)) return;
+    if (origin.is_inherited() || closed.exchange(true)) return;
     const auto done = begin_close();
-    if (!runtime->is_here()) (void)done.get_for(close_timeout);
+    if (may_block()) (void)done.get_for(close_timeout);
   }
   static void end(std::unique_ptr<parts> p) {
+    // Its threads and its session are the parent's.
+    if (p->origin.is_inherited())
+      return static_cast<void>(p.release());  // NOLINT(bugprone-unused-return-value)
     if (!p->runtime->is_within()) {
       p->close();
       return p->queues.finish();
     }
     // A callback cannot wait for the end of its own thread: another one does.
+    const actors::runtime& host = *p->runtime;
     auto closing = p->begin_close();
-    std::thread{[closing = std::move(closing), p = std::move(p)] {
+    host.run_detached([closing = std::move(closing), last = std::shared_ptr{std::move(p)}] {
       (void)closing.get_for(close_timeout);
-      p->queues.finish();
-    }}.detach();
+      last->queues.finish();
+    });
   }
 };
 
@@ -86,11 +90,16 @@ absl::StatusOr<client> client::connect(const client_options& options) {
   p->options = options;
   const auto credentials = net::tls_credentials::open(options.tls);
   if (!credentials.ok()) return credentials.status();
-  p->runtime = std::make_shared<actors::runtime>(*credentials);
+  const absl::Status started = actors::with_runtime([&] {
+    p->runtime = std::make_shared<actors::runtime>(*credentials);
+    return absl::OkStatus();
+  });
+  if (!started.ok()) return started;
   return open(std::move(p));
 }
 
 absl::StatusOr<client> client::another() const {
+  if (parts_->origin.is_inherited()) return inherited_by_fork();
   auto p = std::make_unique<parts>();
   p->options = parts_->options;
   p->runtime = parts_->runtime;
@@ -98,10 +107,12 @@ absl::StatusOr<client> client::another() const {
 }
 
 absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
+  check_blocking_is_allowed();
   const auto& options = p->options;
   auto translated = actors::session_options_from(options);
   if (!translated.ok()) return translated.status();
   p->queues = p->runtime->queues();
+  translated->new_thread = p->queues.new_thread;
   if (options.callback_threads) {
     translated->callbacks = p->queues.callbacks;
     translated->notices = p->queues.notices;
@@ -147,7 +158,7 @@ absl::Status client::last_refusal() const {
   return parts_->session->last_refusal();
 }
 void client::on_state_change(state_listener listener) const {
-  actors::notify_of_states(*parts_->session, std::move(listener));
+  actors::notify_of_states(parts_->session, std::move(listener));
 }
 
 cluster_view client::cluster() const {

@@ -40,7 +40,8 @@ struct client_options {
   /// tells of it. False: the end is final, and each later call fails.
   bool reopen_session = true;
   /// False: callbacks run on the thread that keeps the session alive. That saves two threads, but
-  /// little time. They must not wait for anything, nor take long.
+  /// little time. They must not take long, and waiting for a future throws. If one stalls that
+  /// thread until the session is lost, `on_lost` is called on another.
   bool callback_threads = true;
   /// This client's certificate, and the authorities that it trusts. By default TLS is off.
   tls_options tls = {};
@@ -60,14 +61,17 @@ struct client_options {
 ///
 /// Callbacks (continuations of futures, listeners) run on another thread, one at a time, in the
 /// order of the log; they may wait, also for futures. Losses and states are told on a third one
-/// (unless `callback_threads` is off). What a callback throws is written to standard error, and the
-/// client goes on.
+/// (unless `callback_threads` is off), and on further ones while such a listener blocks. What a
+/// callback throws is written to standard error, and the client goes on.
+///
+/// In the child of a `fork`, its calls fail and it holds nothing: connect again there.
 class client {
  public:
   /// Connects and opens a session.
   /// Errors: invalid_argument – an address that is none, with what is expected;
   ///         failed_precondition – the servers refuse us (another cluster, TLS, no rule), at once;
-  ///         unavailable – no session in time; each with every server's own reason.
+  ///         unavailable – no session in time; each with every server's own reason;
+  ///         resource_exhausted – the process lacks threads or descriptors at the moment.
   [[nodiscard]] static absl::StatusOr<client> connect(const client_options& options);
   /// Same, with defaults: `connect("127.0.0.1:5001,127.0.0.1:5002")`.
   [[nodiscard]] static absl::StatusOr<client> connect(std::string_view servers);
@@ -188,7 +192,8 @@ class client {
   /// A live view of the cluster's members and its leader.
   [[nodiscard]] cluster_view cluster() const;
 
-  /// The state of the session, as this client last saw it. Sends no request.
+  /// The state of the session, as this client last saw it: `expired` once its deadline has passed.
+  /// Sends no request.
   [[nodiscard]] session_state state() const;
   /// Why the cluster refuses this client; ok if it has not since the client was last connected.
   /// unauthenticated: the leader rejects its certificate, or TLS fails with most servers;

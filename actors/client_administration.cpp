@@ -15,7 +15,7 @@
 namespace atomix {
 namespace {
 
-absl::StatusOr<wire::Response> ask_for(
+absl::StatusOr<wire::Response> ask_on_new_runtime(
     const std::string& server,
     wire::Request what,
     std::chrono::milliseconds timeout,
@@ -37,6 +37,16 @@ absl::StatusOr<wire::Response> ask_for(
   if (result) return *result;
   return absl::DeadlineExceededError(
       absl::StrCat(server, " did not answer within ", timeout.count(), " ms"));
+}
+
+absl::StatusOr<wire::Response> ask_for(
+    const std::string& server,
+    wire::Request what,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  check_blocking_is_allowed();
+  return actors::with_runtime(
+      [&] { return ask_on_new_runtime(server, std::move(what), timeout, tls); });
 }
 
 absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r) {

@@ -2,7 +2,6 @@
 #include "actors/client_options.hpp"
 
 #include "actors/base/name_check.hpp"
-#include "actors/handler_thread.hpp"
 #include "actors/runtime/reactor.hpp"
 
 #include "net/address.hpp"
@@ -44,7 +43,6 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
   out.ends_if_rejected = true;
   out.ends_if_refused = options.end_if_refused;
   out.reopen = options.reopen_session;
-  out.new_thread = new_handler_thread;
   out.time_of_day = time_of_day;
   return out;
 }

@@ -144,7 +144,9 @@ absl::Status client::save_snapshot(
   if (!address.ok()) return address.status();
   auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();
-  return snapshot_download{*address, *std::move(credentials), timeout}.run(at_least, take);
+  return actors::with_runtime([&] {
+    return snapshot_download{*address, *std::move(credentials), timeout}.run(at_least, take);
+  });
 }
 
 }  // namespace atomix

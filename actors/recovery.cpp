@@ -23,10 +23,7 @@ namespace atomix {
 namespace {
 
 std::string random_uuid() {
-  actors::runtime host;
-  std::uint64_t seed = 0;
-  host.call([&seed](caf::actor_system&, const actors::world& world) { seed = world.seed; });
-  return actors::fresh_uuid(seed);
+  return actors::fresh_uuid(actors::seed_of_process());
 }
 
 resources::machine_registry all_machines(const resources::machine_registry* given) {

@@ -4,6 +4,7 @@
 #include "actors/client.hpp"
 #include "actors/replica_options.hpp"
 #include "actors/replica_parts.hpp"
+#include "actors/runtime/reactor.hpp"
 
 #include "net/tcp_lookup.hpp"
 #include "resources/handle/callback_guard.hpp"
@@ -17,12 +18,21 @@
 #include <algorithm>
 #include <cstdio>
 #include <mutex>
-#include <thread>
+#include <tuple>
 #include <utility>
 
 namespace atomix {
 
 namespace {
+
+actors::world with_time_of_day(actors::world world) {
+  world.time_of_day_ms = [] {
+    const auto since_1970 = actors::time_of_day().time_since_epoch();
+    return static_cast<std::uint64_t>(
+        std::max<std::int64_t>(since_1970 / std::chrono::milliseconds{1}, 0));
+  };
+  return world;
+}
 
 std::string_view severity_name(actors::severity level) {
   switch (level) {
@@ -107,7 +117,10 @@ replica& replica::operator=(replica&& other) noexcept {
 }
 
 replica::~replica() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-  if (parts_) stop();
+  if (parts_ == nullptr) return;
+  // Its threads and its directory are the parent's.
+  if (parts_->origin.is_inherited()) std::ignore = parts_.release();
+  if (parts_ != nullptr) stop();
 }
 
 actors::reachability_check::parts replica::parts::what_to_watch(
@@ -129,6 +142,17 @@ actors::reachability_check::parts replica::parts::what_to_watch(
           }};
 }
 
+absl::Status replica::parts::start_runtime(bool is_in_memory) {
+  return actors::with_runtime([&] {
+    runtime = std::make_shared<actors::runtime>(
+        tls,
+        is_in_memory ? raft::memory_file_system() : raft::posix_file_system(),
+        sink_of(options));
+    queues = runtime->queues();
+    return absl::OkStatus();
+  });
+}
+
 absl::StatusOr<replica> replica::start(const replica_options& options) {
   auto setup = actors::setup_from(options);
   if (!setup.ok()) return permanent(setup.status());
@@ -143,15 +167,11 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
-  p->runtime = std::make_shared<actors::runtime>(
-      p->tls,
-      setup->is_in_memory ? raft::memory_file_system() : raft::posix_file_system(),
-      sink_of(options));
-  p->queues = p->runtime->queues();
+  if (auto s = p->start_runtime(setup->is_in_memory); !s.ok()) return s;
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;
   p->runtime->call([&](caf::actor_system& system, const actors::world& world) {
-    auto made = actors::replica_actors::start(system, world, *setup);
+    auto made = actors::replica_actors::start(system, with_time_of_day(world), *setup);
     started = made.status();
     if (!made.ok()) return;
     p->actors = std::move(*made);
@@ -178,6 +198,7 @@ std::string replica::address() const {
 }
 
 bool replica::parts::call(const std::function<void(actors::replica_actors&)>& task) {
+  if (origin.is_inherited()) return false;
   std::shared_ptr<actors::runtime> host;
   std::shared_ptr<actors::replica_actors> member;  // goes before the runtime
   {
@@ -199,6 +220,7 @@ bool replica::is_leader() const {
 
 absl::StatusOr<member_status> replica::status(
     std::chrono::milliseconds patience, const status_scope& scope) const {
+  if (parts_->origin.is_inherited()) return inherited_by_fork();
   const promise<member_status> answer;
   const auto ask = [&](actors::replica_actors& member) {
     member.report(scope, [answer](member_status found) { answer.set(std::move(found)); });
@@ -258,6 +280,7 @@ void wind_down(
 
 void replica::stop() {
   auto& p = *parts_;
+  if (p.origin.is_inherited()) return;
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::replica_actors> actors;
   std::shared_ptr<parts::watches> watch;
@@ -268,7 +291,7 @@ void replica::stop() {
     actors = std::move(p.actors);
     watch = std::move(p.watch);
   }
-  const bool within = runtime->is_within();
+  const actors::runtime& host = *runtime;
   auto end = [runtime = std::move(runtime),
               actors = std::move(actors),
               watch = std::move(watch),
@@ -280,8 +303,8 @@ void replica::stop() {
     over.set(absl::OkStatus());
   };
   // In a callback of its own session it cannot wait for that callback: another thread does.
-  if (within) {
-    std::thread{std::move(end)}.detach();
+  if (host.is_within()) {
+    host.run_detached(std::move(end));
   } else {
     end();
   }
@@ -290,6 +313,7 @@ void replica::stop() {
 // A leader that leaves hands over first, so the request may have to be repeated.
 absl::Status replica::leave(std::chrono::milliseconds patience) {
   auto& p = *parts_;
+  if (p.origin.is_inherited()) return inherited_by_fork();
   const future<void> over = p.over.get_future();
   if (over.is_ready()) return absl::FailedPreconditionError("this member has stopped");
   const auto remove = [&p](std::chrono::milliseconds left) {

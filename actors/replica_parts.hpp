@@ -20,8 +20,9 @@ struct replica::parts {
     std::optional<actors::directory_watch> directory;
   };
 
+  const fork_mark origin;
   replica_options options;
-  promise<void> over;
+  promise<void> over{nullptr};
   const std::shared_ptr<std::atomic<bool>> is_leaving = std::make_shared<std::atomic<bool>>(false);
   std::string address;
   std::vector<net::address> servers;  // for its sessions; its own address first
@@ -36,6 +37,7 @@ struct replica::parts {
   std::vector<std::weak_ptr<actors::session>> sessions;  // that one, and those of `create`
   bool stopped = false;
 
+  [[nodiscard]] absl::Status start_runtime(bool is_in_memory);
   enum class sharing : std::uint8_t { shared, separate };
   /// After the stop, one whose calls fail.
   [[nodiscard]] std::shared_ptr<actors::session> get_session(sharing which = sharing::shared);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // A replica as a client of its own cluster.
-#include "actors/handler_thread.hpp"
 #include "actors/replica_parts.hpp"
 #include "actors/runtime/reactor.hpp"
 #include "actors/session/owner_calls.hpp"
@@ -14,7 +13,7 @@ actors::session_options replica::parts::options_of_sessions() const {
   made.timeout_ms = static_cast<std::uint64_t>(options.session_timeout.count());
   made.callbacks = queues.callbacks;
   made.notices = queues.notices;
-  made.new_thread = actors::new_handler_thread;
+  made.new_thread = queues.new_thread;
   made.time_of_day = actors::time_of_day;
   if (!options.own_reads) return made;
   made.read_from = servers.front();
@@ -24,6 +23,7 @@ actors::session_options replica::parts::options_of_sessions() const {
 }
 
 std::shared_ptr<actors::session> replica::parts::get_session(sharing which) {
+  if (origin.is_inherited()) return actors::inherited_session();
   std::shared_ptr<actors::runtime> host;
   {
     const std::lock_guard lock{mutex};
@@ -56,6 +56,7 @@ std::shared_ptr<invoker> replica::session() const {
 }
 
 absl::StatusOr<std::shared_ptr<invoker>> replica::open_session() const {
+  if (parts_->origin.is_inherited()) return inherited_by_fork();
   auto own = parts_->get_session(parts::sharing::separate);
   const session_state state = actors::wait_for_session(*own, parts_->options.session_timeout);
   if (state == session_state::connected) return own;
@@ -90,7 +91,7 @@ absl::Status replica::last_refusal() const {
 }
 
 void replica::on_state_change(state_listener listener) const {
-  actors::notify_of_states(*session(), std::move(listener));
+  actors::notify_of_states(session(), std::move(listener));
 }
 
 }  // namespace atomix

@@ -66,7 +66,6 @@ class real_process {
       const actors::world& world,
       const std::shared_ptr<actors::session>& session,
       const program_function& main) {
-    allow_blocking(false);
     actors::program_setup setup{
         .name = options_.name.empty() ? asio::ip::host_name() : options_.name,
         .directory = options_.directory,
@@ -146,10 +145,10 @@ absl::Status run(const run_options& options, const program_function& program) {
   if (!program) return absl::InvalidArgumentError("there is no program to run");
   auto session = actors::session_options_from(options.client);
   if (!session.ok()) return session.status();
-  session->new_thread = nullptr;  // as in the simulator
+  session->has_one_thread = true;
   const auto tls = net::tls_credentials::open(options.client.tls);
   if (!tls.ok()) return tls.status();
-  return real_process{options, *tls}.run(*session, program);
+  return actors::with_runtime([&] { return real_process{options, *tls}.run(*session, program); });
 }
 
 }  // namespace atomix

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/run.hpp"
+#include "actors/runtime/runtime.hpp"
 
-#include <future>
+#include "raft/base/threads.hpp"
+
+#include <absl/cleanup/cleanup.h>
+
+#include <thread>
 
 namespace atomix {
 namespace {
@@ -31,10 +36,15 @@ absl::Status run(
   const promise<void> stop;
   if (options.stop) options.stop->then([stop](const absl::Status& why) { stop.set(why); });
   options.stop = stop.get_future();
-  const auto watch = std::async(std::launch::async, [&] { stop.set(running->wait()); });
-  const absl::Status result = run(options, program);
+  const absl::Status result = actors::with_runtime([&] {
+    std::thread watch = start_thread_or_throw([&] { stop.set(running->wait()); });
+    const absl::Cleanup stop_member = [&] {
+      running->stop();
+      watch.join();
+    };
+    return run(options, program);
+  });
   running->stop();
-  watch.wait();
   absl::Status first_error = running->wait();
   first_error.Update(result);
   return first_error;

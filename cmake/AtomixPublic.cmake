@@ -19,6 +19,7 @@ set(ATOMIX_PUBLIC_HEADERS
     net/tls_options.hpp
     raft/base/callback_site.hpp
     raft/base/check.hpp
+    raft/base/forks.hpp
     raft/base/ids.hpp
     raft/base/member_kind.hpp
     raft/base/prng.hpp
@@ -36,10 +37,14 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/direct_port.hpp
     resources/handle/fenced_grant.hpp
     resources/handle/future.hpp
+    resources/handle/future_state.hpp
     resources/handle/handle.hpp
     resources/handle/invoker.hpp
     resources/handle/listening.hpp
+    resources/handle/off_loop.hpp
+    resources/handle/option_view.hpp
     resources/handle/reply.hpp
+    resources/handle/shared_observers.hpp
     resources/handle/subscription.hpp
     resources/handle/time_to_live.hpp
     resources/host/batch_order.hpp
@@ -51,6 +56,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/host/machine_registry.hpp
     resources/host/session_table.hpp
     resources/host/migration_context.hpp
+    resources/host/time_of_day.hpp
     resources/host/timers.hpp
     resources/host/typed_machine_host.hpp
     resources/host/versioned_machine.hpp

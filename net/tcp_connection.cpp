@@ -32,7 +32,6 @@ void prepare(tcp::socket& socket, std::chrono::seconds keep_alive) {
   std::error_code ignored;
   socket.non_blocking(true, ignored);
   socket.set_option(tcp::no_delay{true}, ignored);
-  keep_from_children(socket.native_handle());
   if (keep_alive.count() > 0) probe_when_idle(socket.native_handle(), keep_alive);
 }
 
@@ -50,8 +49,9 @@ absl::Status with_place(const absl::Status& status, const std::string& place) {
 
 }  // namespace
 
-void keep_from_children(int socket) {
+closed_in_children keep_from_children(int socket) {
   ::fcntl(socket, F_SETFD, FD_CLOEXEC);
+  return closed_in_children{socket};
 }
 
 tcp_connection::tcp_connection(
@@ -88,6 +88,7 @@ void tcp_connection::open(tcp::socket socket) {
   }
   dialling_.reset();
   socket_ = std::move(socket);
+  socket_mark_ = keep_from_children(socket_.native_handle());
   prepare(socket_, all_->options.keep_alive);
   if (!is_accepted_ && all_->options.tls && !falls_back_) {
     begin_handshake();
@@ -362,6 +363,7 @@ void tcp_connection::finish(const absl::Status& why) {
   dialling_.reset();
   timer_.cancel();
   std::error_code ignored;
+  socket_mark_ = closed_in_children{};
   socket_.close(ignored);
   all_->remove(id_);
   all_->unfinished.forget(id_);

@@ -10,6 +10,8 @@
 #include "net/tcp_dial.hpp"
 #include "net/unfinished_frames.hpp"
 
+#include "raft/base/forks.hpp"
+
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
@@ -25,9 +27,9 @@ namespace atomix::net {
 
 class tcp_connection;
 
-/// Programs that this process starts get no copy of the socket: they would keep the connection open
-/// when this process is dead.
-void keep_from_children(int socket);
+/// Children of this process keep no copy of the socket: it would keep the connection open when this
+/// process is dead. The result must end before the socket is closed.
+[[nodiscard]] closed_in_children keep_from_children(int socket);
 
 /// The connections of one transport. Flushes those that were written to once per turn of the loop.
 class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
@@ -119,6 +121,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   connection_handler* handler_;  // null: lingering or gone, nobody listens
   const std::string remote_;
   asio::ip::tcp::socket socket_;
+  closed_in_children socket_mark_;
   asio::steady_timer timer_;
   std::shared_ptr<dial_attempt> dialling_;
   address dialled_;

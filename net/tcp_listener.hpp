@@ -32,6 +32,7 @@ class tcp_listener : public std::enable_shared_from_this<tcp_listener> {
   std::shared_ptr<tcp_connections> all_;
   connection_handler& handler_;
   asio::ip::tcp::acceptor acceptor_;
+  closed_in_children acceptor_mark_;
   asio::steady_timer retry_;
   bool paused_ = false;
   bool busy_ = false;       // waits for the next connection, or for a descriptor

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/tcp_lookup.hpp"
 
+#include "raft/base/forks.hpp"
+#include "raft/base/threads.hpp"
+
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/post.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 
 namespace atomix::net {
@@ -50,13 +53,18 @@ struct tcp_lookup::waiter {
 
   /// Those who wait, by the name that is being looked up.
   struct all {
+    fork_mark made;
     std::mutex mutex;  // guards `by_name` and each `loop`
     std::map<std::string, std::vector<std::shared_ptr<waiter>>> by_name;
   };
-  // Never destroyed: a thread may come back while the process ends.
+  // Never destroyed: a thread may come back while the process ends. A forked child begins anew, as
+  // it has none of the threads.
   static all& everybody() {
-    static auto* const only = new all;
-    return *only;
+    static std::atomic<all*> only = nullptr;
+    all* present = only;
+    if (present != nullptr && !present->made.is_inherited()) return *present;
+    auto made = std::make_unique<all>();
+    return only.compare_exchange_strong(present, made.get()) ? *made.release() : *present;
   }
 
   static void tell(const std::string& host, const found_addresses& found) {
@@ -83,12 +91,11 @@ tcp_lookup::tcp_lookup(const std::string& host, const asio::any_io_executor& loo
     waiting.push_back(waiter_);
     if (waiting.size() > 1) return;
   }
-  try {
-    std::thread{[host] {
-      waiter::tell(host, look_up(host));
-    }}.detach();
-  } catch (const std::system_error& no_thread) {
-    waiter::tell(host, {no_thread.code(), {}});
+  auto thread = start_thread([host] { waiter::tell(host, look_up(host)); });
+  if (thread) {
+    thread->detach();
+  } else {
+    waiter::tell(host, {std::make_error_code(std::errc::resource_unavailable_try_again), {}});
   }
 }
 

@@ -34,6 +34,7 @@ SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/base/crc32c.cpp": (("raft/base/",), ("std", "absl/", "isa-l/", "nmmintrin.h")),
+    **{f"raft/base/{name}.cpp": (("raft/base/",), ("std", "absl/", "posix")) for name in ("forks", "threads")},
     "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),
     "raft/storage/": (("raft/base/", "raft/core/", "raft/storage/"), ("std", "absl/", "posix", "zstd.h")),
     "net/": (

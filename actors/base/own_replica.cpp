@@ -32,6 +32,7 @@ bool actor_lock::try_between_turns(absl::FunctionRef<bool()> act) {
   }
   owner_.store(std::this_thread::get_id(), std::memory_order_relaxed);
   const std::lock_guard held{*this, std::adopt_lock};
+  const without_blocking holds_up_actors;
   return !is_closed_ && act();
 }
 

@@ -10,8 +10,13 @@
 #include <cstdint>
 #include <exception>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
+
+namespace atomix {
+class alarm_clock;
+}  // namespace atomix
 
 namespace atomix::raft {
 class file_system;
@@ -70,6 +75,10 @@ struct world {
   core_observer* observer = nullptr;  ///< null in production
   /// Hears of an exception that has left an actor of a replica. Null for a client.
   std::function<void(const std::exception_ptr&)> on_exception = nullptr;
+  /// For the deadlines of sessions; any thread may use it. Null: only actors notice their ends.
+  std::shared_ptr<alarm_clock> timer = nullptr;
+  /// In milliseconds since 1970 (UTC). It may jump. Null for a client.
+  std::function<std::uint64_t()> time_of_day_ms = nullptr;
 };
 
 }  // namespace atomix::actors

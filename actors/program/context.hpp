@@ -11,7 +11,10 @@
 #include "raft/base/prng.hpp"
 #include "raft/storage/file_system.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <concepts>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -60,6 +63,24 @@ class context {
     });
     call.then([forget](const auto&) { forget(); });
     return call;
+  }
+  /// `after` for a coarser unit, whose longest duration means for ever.
+  template <std::integral Count, class Unit>
+  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
+      [[nodiscard]] future<void> after(std::chrono::duration<Count, Unit> duration) {
+    return after(saturated(duration));
+  }
+  /// `sleep` for a coarser unit.
+  template <std::integral Count, class Unit>
+  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0) task<> sleep(
+      std::chrono::duration<Count, Unit> duration) {
+    return this->sleep(saturated(duration));
+  }
+  /// `within` for a coarser unit.
+  template <class T, std::integral Count, class Unit>
+  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
+      [[nodiscard]] future<T> within(std::chrono::duration<Count, Unit> patience, future<T> call) {
+    return within(saturated(patience), std::move(call));
   }
 
   /// Runs `work` beside the caller, until its end or that of the program. The result is ready at
@@ -110,6 +131,13 @@ class context {
   [[nodiscard]] virtual caf::actor_system& actor_system() = 0;
 
  private:
+  template <class Duration>
+  [[nodiscard]] static std::chrono::nanoseconds saturated(Duration time) {
+    using wide = std::chrono::duration<std::int64_t, typename Duration::period>;
+    constexpr auto longest = std::chrono::duration_cast<wide>(std::chrono::years{100});
+    if (std::cmp_greater(time.count(), longest.count())) return longest;
+    return std::max<wide>(time, wide::zero());
+  }
   /// Calls `act` when `after(duration)` would be ready. The result takes that back.
   virtual std::function<void()> at_timeout(
       std::chrono::nanoseconds duration, std::function<void()> act) = 0;

@@ -8,6 +8,7 @@
 namespace atomix::actors {
 
 void callback_strand::post(std::function<void()> callback) {
+  if (made_.is_inherited()) return resources::run_callback({"A callback", {}, this}, callback);
   std::unique_lock lock{mutex_};
   if (finished_) {
     lock.unlock();
@@ -19,6 +20,10 @@ void callback_strand::post(std::function<void()> callback) {
   if (finishing_ || std::exchange(scheduled_, true)) return;
   lock.unlock();
   schedule();
+}
+
+void callback_strand::dispose(std::shared_ptr<void> last) {
+  if (notices_ != nullptr) notices_->dispose(std::move(last));
 }
 
 // Not under the lock: a thread that has ended runs this at once.
@@ -57,7 +62,7 @@ void callback_strand::finish() {
 }
 
 void callback_strand::log_exception(const std::string& sentence) const {
-  if (log_ != nullptr) return log_->log_exception(sentence);
+  if (notices_ != nullptr) return notices_->log_exception(sentence);
   callback_queue::log_exception(sentence);
 }
 

@@ -4,6 +4,8 @@
 
 #include "resources/handle/callback_queue.hpp"
 
+#include "raft/base/forks.hpp"
+
 #include <condition_variable>
 #include <functional>
 #include <memory>
@@ -17,13 +19,15 @@ namespace atomix::actors {
 class callback_strand final : public callback_queue,
                               public std::enable_shared_from_this<callback_strand> {
  public:
-  /// `log` gets the exceptions of callbacks; null: standard error.
+  /// `notices` logs the exceptions of callbacks, and disposes of objects: a callback may be waiting
+  /// for the end of one. Null: standard error, and at once.
   explicit callback_strand(
-      std::shared_ptr<callback_queue> thread, std::shared_ptr<const callback_log> log = nullptr)
-      : thread_(std::move(thread)), log_(std::move(log)) {}
+      std::shared_ptr<callback_queue> thread, std::shared_ptr<callback_queue> notices = nullptr)
+      : thread_(std::move(thread)), notices_(std::move(notices)) {}
 
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
+  void dispose(std::shared_ptr<void> last) override;
   /// Waits for callbacks that run, and runs those that wait itself: others on the thread do not
   /// hold it up. Requires: not called by a callback.
   void finish();
@@ -37,7 +41,8 @@ class callback_strand final : public callback_queue,
   void call(callbacks taken) const;
 
   const std::shared_ptr<callback_queue> thread_;
-  const std::shared_ptr<const callback_log> log_;
+  const std::shared_ptr<callback_queue> notices_;
+  const fork_mark made_;
   std::mutex mutex_;  // guards all below
   std::condition_variable idle_;
   callbacks queued_;

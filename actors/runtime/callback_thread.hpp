@@ -2,6 +2,7 @@
 /// \file A thread for callbacks of users, so that none of them holds up a session.
 #pragma once
 
+#include "actors/runtime/timer_thread.hpp"
 #include "actors/runtime/wake_signal.hpp"
 
 #include "resources/handle/callback_queue.hpp"
@@ -17,11 +18,15 @@ namespace atomix::actors {
 
 /// The thread starts with the first callback. Its owner calls `finish` in the end: the last of
 /// those who post may let go of this on that very thread.
-class callback_thread final : public callback_queue {
+class callback_thread final : public callback_queue,
+                              public std::enable_shared_from_this<callback_thread> {
  public:
-  /// The thread waits for `news` whenever it has no callbacks.
-  explicit callback_thread(std::shared_ptr<wake_signal> news = std::make_shared<semaphore_signal>())
-      : news_(std::move(news)) {}
+  /// The thread waits for `news` whenever it has no callbacks. If it cannot be started, `timer`
+  /// tries again; without one, the next callback does.
+  explicit callback_thread(
+      std::shared_ptr<wake_signal> news = std::make_shared<semaphore_signal>(),
+      std::shared_ptr<timer_thread> timer = nullptr)
+      : news_(std::move(news)), timer_(std::move(timer)) {}
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
   /// Runs what is queued and ends the thread. Requires: not called by a callback.
@@ -30,17 +35,25 @@ class callback_thread final : public callback_queue {
   [[nodiscard]] bool is_here() const;
 
  private:
+  /// Requires: the mutex is held.
+  void start();
   void run();
 
   const std::shared_ptr<wake_signal> news_;
+  const std::shared_ptr<timer_thread> timer_;
   mutable std::mutex mutex_;  // guards all below
   std::vector<std::function<void()>> queued_;
   bool is_asleep_ = false;  // and nobody is about to wake it
   bool started_ = false;
+  bool retries_ = false;  // the timer is about to call `start`
   bool finishing_ = false;
   bool finished_ = false;
   std::thread::id runs_on_;
   std::thread thread_;
 };
+
+/// A thread for long handlers: see `invoker::new_thread`.
+[[nodiscard]] std::shared_ptr<callback_queue> new_handler_thread(
+    const std::shared_ptr<timer_thread>& timer);
 
 }  // namespace atomix::actors

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/runtime/disk_threads.hpp"
 
+#include "raft/base/threads.hpp"
+
+#include <absl/cleanup/cleanup.h>
 #include <asio/post.hpp>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -23,18 +26,22 @@ void yield_to_others() {
 
 }  // namespace
 
+// All at once: later there would be nobody to tell that no thread is to be had.
 disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
-  for (const disk_lane lane :
-       {disk_lane::log, disk_lane::background, disk_lane::snapshots, disk_lane::filling})
-    start(lanes_[static_cast<std::size_t>(lane)]);
+  absl::Cleanup stop_others = [this] {
+    stop();
+  };
+  for (auto& lane : lanes_)
+    start(lane);
+  std::move(stop_others).Cancel();
 }
 
 void disk_threads::start(lane_thread& lane) {
-  lane.thread = std::thread{[this, &lane] {
+  lane.thread = start_thread_or_throw([this, &lane] {
     // Whoever answers clients comes first where there are few processors.
     if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
     serve(lane);
-  }};
+  });
 }
 
 disk_threads::~disk_threads() {
@@ -62,7 +69,6 @@ void disk_threads::run(disk_lane lane, std::function<void()> work, std::function
   {
     const std::lock_guard lock{at.mutex};
     if (at.stopping) return;
-    if (!at.thread.joinable()) start(at);  // the lane of the machines
     const bool is_urgent = lane == disk_lane::log && is_log_quick_;
     if (is_urgent) ++urgent_jobs_;
     at.jobs.push_back({std::move(work), std::move(done), is_urgent});

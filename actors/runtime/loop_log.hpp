@@ -6,6 +6,7 @@
 #include "actors/base/world.hpp"
 
 #include "raft/base/callback_site.hpp"
+#include "raft/base/forks.hpp"
 
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
@@ -22,6 +23,7 @@ class loop_log final : public callback_log {
   loop_log(asio::io_context& loop, const log_sink& log) : loop_(&loop), log_(&log) {}
 
   void log_exception(const std::string& sentence) const override {
+    if (made_.is_inherited()) return callback_log::log_exception(sentence);
     const std::lock_guard lock{mutex_};
     if (loop_ == nullptr || log_->discards()) return callback_log::log_exception(sentence);
     asio::post(*loop_, [log = log_, sentence] { (*log)(severity::error, sentence); });
@@ -33,6 +35,7 @@ class loop_log final : public callback_log {
   }
 
  private:
+  const fork_mark made_;
   mutable std::mutex mutex_;  // guards `loop_`
   asio::io_context* loop_;
   const log_sink* log_;

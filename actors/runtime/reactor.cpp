@@ -25,10 +25,10 @@ constexpr std::chrono::microseconds longest_poll{100};
 
 }  // namespace
 
-reactor_clock::time_point reactor_clock::now() const noexcept {
+std::chrono::nanoseconds time_since_boot() noexcept {
   timespec t{};
   clock_gettime(CLOCK_BOOTTIME, &t);
-  return time_point{std::chrono::seconds{t.tv_sec} + std::chrono::nanoseconds{t.tv_nsec}};
+  return std::chrono::seconds{t.tv_sec} + std::chrono::nanoseconds{t.tv_nsec};
 }
 
 std::chrono::system_clock::time_point time_of_day() {

@@ -9,9 +9,13 @@
 
 #include "net/tcp.hpp"
 
+#include "raft/base/forks.hpp"
+#include "raft/base/threads.hpp"
+
 #include <caf/all.hpp>
 
 #include <asio/post.hpp>
+#include <asio/steady_timer.hpp>
 
 #include <cstdio>
 #include <random>
@@ -24,7 +28,11 @@ namespace atomix::actors {
 struct runtime::parts {
   explicit parts(std::chrono::nanoseconds patience)
       : sharing(std::make_shared<shared_loop>(patience)) {}
+  parts(const parts&) = delete;
+  parts& operator=(const parts&) = delete;
+  ~parts() { timer->stop(); }
 
+  const fork_watch forks;
   asio::io_context loop{1};
   std::unique_ptr<net::transport> network;
   std::shared_ptr<raft::file_system> files;
@@ -38,8 +46,10 @@ struct runtime::parts {
   std::thread thread;
   // Shared with futures and handles, which may outlive this.
   const std::shared_ptr<shared_loop> sharing;
-  const std::shared_ptr<callback_thread> callbacks = std::make_shared<callback_thread>(sharing);
-  const std::shared_ptr<callback_thread> notices = std::make_shared<callback_thread>();
+  const std::shared_ptr<timer_thread> timer = std::make_shared<timer_thread>();
+  const std::shared_ptr<callback_thread> callbacks =
+      std::make_shared<callback_thread>(sharing, timer);
+  const std::shared_ptr<notice_threads> notices = std::make_shared<notice_threads>(timer);
   const std::shared_ptr<loop_log> log = std::make_shared<loop_log>(loop, world.log);
 
   std::function<void(const std::exception_ptr&)> on_exception;
@@ -55,13 +65,6 @@ namespace {
 constexpr std::chrono::microseconds client_patience{2500};
 constexpr std::chrono::microseconds replica_patience{0};
 
-// The one seed of a process comes from the operating system and is logged, so that a run's draws
-// can be told later.
-std::uint64_t seed_of_process() {
-  std::random_device device;
-  return (std::uint64_t{device()} << 32U) | device();
-}
-
 void report_reload(const log_sink& log, const absl::Status& outcome) {
   if (outcome.ok()) {
     log(severity::info, "the TLS files have changed, and are in use now.");
@@ -74,12 +77,21 @@ void report_reload(const log_sink& log, const absl::Status& outcome) {
 
 }  // namespace
 
+std::uint64_t seed_of_process() {
+  std::random_device device;
+  return (std::uint64_t{device()} << 32U) | device();
+}
+
 runtime::runtime(
     std::shared_ptr<net::tls_credentials> tls,
     std::shared_ptr<raft::file_system> files,
     log_sink log)
     : parts_(std::make_unique<parts>(files ? replica_patience : client_patience)) {
   auto& p = *parts_;
+  // Asio opens the loop's descriptors for its first timer or socket. On the loop, a failure would
+  // end the process.
+  const asio::steady_timer first{p.loop};
+  p.timer->start();
   net::tcp_options tcp;
   tcp.tls = std::move(tls);
   tcp.on_reload = [log](const absl::Status& outcome) {
@@ -96,14 +108,13 @@ runtime::runtime(
   p.world.disk = p.disk.get();
   p.world.seed = seed_of_process();
   p.world.log = std::move(log);
+  p.world.timer = p.notices;
   // CAF's group manager looks at the policy to see that it must not block.
   p.config.set("scheduler.policy", caf::atom("testing"));
   p.config.module_factories.push_back([&p](caf::actor_system& s) -> caf::actor_system::module* {
     return p.scheduler = new reactor(s, p.loop);
   });
-  p.thread = std::thread{[&p] {
-    p.live();
-  }};
+  p.thread = start_thread_or_throw([&p] { p.live(); });
   p.ready.get_future().wait();
 }
 
@@ -122,6 +133,7 @@ void runtime::parts::run_to_end(Loop run) {
 // A thread that made an actor system keeps a reference to its logger, and the system's end waits
 // for that. So one thread, ours, makes and ends it, whichever thread starts and stops the runtime.
 void runtime::parts::live() {
+  allow_blocking(false);
   system = std::make_unique<caf::actor_system>(config);
   system->await_actors_before_shutdown(false);
   if (disk) scheduler->poll_while(disk->urgent_jobs());
@@ -165,7 +177,12 @@ bool runtime::is_here() const {
 }
 
 bool runtime::is_within() const {
-  return is_here() || parts_->callbacks->is_here() || parts_->notices->is_here();
+  return !may_block() || is_here() || parts_->callbacks->is_here() || parts_->notices->is_here();
+}
+
+void runtime::run_detached(std::function<void()> work) const {
+  const auto timer = parts_->timer;  // `work` may end this runtime before the call returns
+  timer->run_detached(std::move(work));
 }
 
 std::shared_ptr<actor_lock> runtime::turn_lock() const {
@@ -177,9 +194,11 @@ asio::io_context& runtime::loop() const {
 }
 
 user_queues runtime::queues() const {
+  const auto notices = std::make_shared<notice_queue>(parts_->notices, parts_->log);
   return {
-      std::make_shared<callback_strand>(parts_->callbacks, parts_->log),
-      std::make_shared<callback_strand>(parts_->notices, parts_->log)};
+      std::make_shared<callback_strand>(parts_->callbacks, notices),
+      notices,
+      std::bind_front(new_handler_thread, parts_->timer)};
 }
 
 void runtime::on_exception(std::function<void(const std::exception_ptr&)> listener) {
@@ -188,6 +207,15 @@ void runtime::on_exception(std::function<void(const std::exception_ptr&)> listen
 
 void runtime::keep(std::shared_ptr<void> thing) {
   parts_->kept.push_back(std::move(thing));
+}
+
+absl::Status status_of_shortage(const std::system_error& error) {
+  const bool lacks_threads = error.code() == std::errc::resource_unavailable_try_again;
+  return absl::ResourceExhaustedError(
+      lacks_threads ? "This process cannot start another thread. Try again, or raise its limit "
+                      "(ulimit -u, or that of the container)."
+                    : "This process cannot open another descriptor (" + std::string{error.what()}
+                          + "). Try again, or raise its limit (ulimit -n).");
 }
 
 }  // namespace atomix::actors

@@ -6,6 +6,7 @@
 #include "actors/base/own_replica.hpp"
 #include "actors/base/world.hpp"
 #include "actors/runtime/callback_strand.hpp"
+#include "actors/runtime/notice_queue.hpp"
 
 #include "net/tls_credentials.hpp"
 
@@ -14,6 +15,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <system_error>
 
 namespace asio {
 class io_context;
@@ -21,12 +23,13 @@ class io_context;
 
 namespace atomix::actors {
 
-/// Where callbacks of one client or replica run: on two threads of the runtime, which start when
+/// Where callbacks of one client or replica run: on threads of the runtime, which start when
 /// they are needed.
 struct user_queues {
   std::shared_ptr<callback_strand> callbacks;
   /// For what must be heard even while a callback works: losses, and states of sessions.
-  std::shared_ptr<callback_strand> notices;
+  std::shared_ptr<notice_queue> notices;
+  std::function<std::shared_ptr<callback_queue>()> new_thread;  ///< see `invoker`
 
   /// See `callback_strand::finish`.
   void finish() const {
@@ -35,9 +38,14 @@ struct user_queues {
   }
 };
 
+/// A seed from the operating system. That of a replica is logged, so that its draws can be told
+/// later.
+[[nodiscard]] std::uint64_t seed_of_process();
+
 class runtime {
  public:
   /// Starts the thread. `log` gets sentences from that thread. A client has no `files`.
+  /// Throws std::system_error for lack of threads or descriptors: see `with_runtime`.
   explicit runtime(
       std::shared_ptr<net::tls_credentials> tls = nullptr,
       std::shared_ptr<raft::file_system> files = nullptr,
@@ -55,8 +63,11 @@ class runtime {
   /// Whether the caller runs on the actors' thread. In a client that may be the callback thread,
   /// but never during a callback: see `shared_loop`.
   [[nodiscard]] bool is_here() const;
-  /// Whether the caller runs on any of its threads: callbacks do.
+  /// Whether the caller runs on any of its threads, as callbacks do, or on another event loop: then
+  /// it cannot wait for the end of this runtime.
   [[nodiscard]] bool is_within() const;
+  /// Runs `work` on a thread of its own, for callers that cannot wait. It may own this runtime.
+  void run_detached(std::function<void()> work) const;
   [[nodiscard]] std::shared_ptr<actor_lock> turn_lock() const;
   /// For further sockets and timers on the actors' thread.
   [[nodiscard]] asio::io_context& loop() const;
@@ -73,5 +84,18 @@ class runtime {
   struct parts;
   std::unique_ptr<parts> parts_;
 };
+
+/// The error for a process that lacks threads or descriptors at the moment.
+[[nodiscard]] absl::Status status_of_shortage(const std::system_error& error);
+
+/// The result of `work`, which makes a runtime; or `status_of_shortage`.
+template <class Work>
+[[nodiscard]] auto with_runtime(const Work& work) -> decltype(work()) {
+  try {
+    return work();
+  } catch (const std::system_error& error) {
+    return status_of_shortage(error);
+  }
+}
 
 }  // namespace atomix::actors

@@ -55,6 +55,7 @@ void shared_loop::post() {
 void shared_loop::wait() {
   listen_to_blocking(this);
   if (reactor* const loop = take_loop()) {
+    const without_blocking inside_loop;
     const bool has_stopped = loop->run() == reactor::outcome::stopped;
     const std::lock_guard lock{mutex_};
     if (has_stopped || !try_release()) give_back();

@@ -122,6 +122,7 @@ void live_session::on_reply(const net::query_reply& reply, std::uint64_t now) {
 void live_session::on_kept(const wire::SessionKept& kept, std::uint64_t now) {
   link_.on_session_confirmed();
   lease_.on_confirmed(planted(bug::lease_from_last_keep_alive) ? now : kept.sent_ms());
+  if (deadline_ != nullptr && !deadline_->extend(lease_.expiry_ms())) return;
   // A late answer from a former leader does not make the session usable.
   if (!link_.is_attached()) return;
   mailbox_.set_state(session_state::connected, id_);

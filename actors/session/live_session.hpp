@@ -19,7 +19,12 @@ class live_session {
       leader_link& link,
       session_mailbox& mailbox,
       index_t own_after = {})
-      : id_(id), lease_(lease), link_(link), mailbox_(mailbox), calls_(id, own_after) {}
+      : id_(id),
+        lease_(lease),
+        deadline_(mailbox.begin_session(lease.expiry_ms())),
+        link_(link),
+        mailbox_(mailbox),
+        calls_(id, own_after) {}
 
   /// Sends the call, now or when the session is attached. Refuses it if it exceeds a limit.
   void add(session_call&& call, std::uint64_t now);
@@ -39,6 +44,10 @@ class live_session {
   /// Reattaches if answers are overdue, else sends a keep-alive if one is due.
   void resend_overdue(std::uint64_t now);
 
+  /// At the end of the session, before anything else: its grants are no longer believed.
+  void end_grants() {
+    if (deadline_ != nullptr) deadline_->end();
+  }
   // The end of the session: `complete_held`, then `fail_unanswered`; or `abort` alone.
   /// Before that, if answers that were held back for their order are too old to be trusted.
   void discard_held(const absl::Status& error);
@@ -53,7 +62,10 @@ class live_session {
   [[nodiscard]] session_id id() const { return id_; }
   [[nodiscard]] std::size_t call_count() const { return calls_.count() + order_.held_answers(); }
   [[nodiscard]] const pending_calls& calls() const { return calls_; }
-  [[nodiscard]] std::uint64_t expiry_ms() const { return lease_.expiry_ms(); }
+  /// 0 once any thread has seen the deadline pass, even if a keep-alive was confirmed since.
+  [[nodiscard]] std::uint64_t expiry_ms() const {
+    return deadline_ != nullptr && deadline_->was_seen_passed() ? 0 : lease_.expiry_ms();
+  }
   [[nodiscard]] std::uint64_t close_deadline_ms() const { return close_deadline_ms_; }
   /// The earliest of these two, and of the times for `resend_overdue`.
   [[nodiscard]] std::uint64_t deadline_ms() const;
@@ -67,6 +79,7 @@ class live_session {
 
   const session_id id_;
   session_lease lease_;
+  const std::shared_ptr<grant_deadline> deadline_;  // follows `lease_`; null without a clock
   leader_link& link_;
   session_mailbox& mailbox_;
   pending_calls calls_;

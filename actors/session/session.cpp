@@ -1,159 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// The actor of a session, which gives messages and the time to `session_lifecycle`, and the proxy
-// through which users reach it.
+// The proxy through which users reach the actor of a session.
 #include "actors/session/session.hpp"
 
-#include "actors/base/alarm.hpp"
-#include "actors/base/connection.hpp"
-#include "actors/session/direct_port.hpp"
-#include "actors/session/session_lifecycle.hpp"
-#include "actors/session/session_mailbox.hpp"
+#include "actors/session/complete_call.hpp"
+#include "actors/session/member_reads.hpp"
+#include "actors/session/session_actor.hpp"
+#include "actors/session/session_clock.hpp"
 
 #include "resources/handle/background_work.hpp"
 
+#include "raft/base/forks.hpp"
 #include "raft/base/prng.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <mutex>
 #include <utility>
 #include <vector>
 
 namespace atomix::actors {
-
-struct calls_due {};
-struct session_tick {
-  std::uint64_t alarm = 0;
-};
-struct session_close {
-  bool expires = false;
-};
-struct events_handled {};
-struct session_timer {
-  std::uint64_t delay_ms = 0;
-  std::function<void()> then;
-};
-
-}  // namespace atomix::actors
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::calls_due)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_close)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::events_handled)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_timer)
-
-namespace atomix::actors {
 namespace {
 
-using session_actor = caf::typed_actor<
-    caf::reacts_to<connection_opened>,
-    caf::reacts_to<inbound>,
-    caf::reacts_to<connection_closed>,
-    caf::reacts_to<calls_due>,
-    caf::reacts_to<session_tick>,
-    caf::reacts_to<session_close>,
-    caf::reacts_to<events_handled>,
-    caf::reacts_to<session_timer>,
-    caf::reacts_to<send_request>,
-    caf::reacts_to<serve_requests>,
-    caf::reacts_to<open_port>>;
-
-/// Points to null unless the actor is alive. Guarded by `session_options::turn_lock`.
-using shared_reads = std::shared_ptr<member_reads*>;
-
-struct session_actor_state {
-  static constexpr const char* name = "session";
-
-  net::transport* network = nullptr;
-  std::shared_ptr<session_mailbox> mailbox;
-  std::optional<forwarding_handler<session_actor>> handler;
-  std::optional<session_lifecycle> lifecycle;
-  direct_actor port;  // null until it is needed
-  alarm next_tick;
-  std::multimap<std::uint64_t, std::function<void()>> timers;  // by their time
-  shared_reads reads;
-
-  ~session_actor_state() {
-    if (reads) *reads = nullptr;
-    if (port) caf::anon_send_exit(port, caf::exit_reason::user_shutdown);
-  }
-};
-
-using session_self = session_actor::stateful_pointer<session_actor_state>;
-
-/// False if the actor is gone.
-template <class Message>
-bool send_to_session(const caf::weak_actor_ptr& session, Message message) {
-  const auto to = caf::actor_cast<session_actor>(session);
-  if (to) caf::anon_send(to, std::move(message));
-  return static_cast<bool>(to);
-}
-
-/// Gives one input to the lifecycle, then sleeps until the next message or deadline.
-template <class Input, class... Arguments>
-void run_turn(session_self self, Input input, const Arguments&... arguments) {
-  auto& s = self->state;
-  const std::uint64_t now = now_ms(self);
-  // First: after a pause, a deadline counts for more than an answer that has waited.
-  while (!s.timers.empty() && s.timers.begin()->first <= now)
-    resources::run_callback({"A timer"}, s.timers.extract(s.timers.begin()).mapped());
-  ((*s.lifecycle).*input)(arguments..., now);
-  s.lifecycle->reads().advance(now);
-  const auto due_ms = s.lifecycle->finish_turn();
-  if (!due_ms) return self->quit();
-  const std::chrono::milliseconds due{
-      s.timers.empty() ? *due_ms : std::min(*due_ms, s.timers.begin()->first)};
-  s.next_tick.set<session_tick>(self, session_actor{self}, alarm::time_point{due});
-}
-
-template <class Order>
-void pass_to_port(session_self self, Order& order) {
-  auto& s = self->state;
-  if (!s.port)
-    s.port = self->home_system().spawn(direct_behavior, s.network, s.mailbox->options().callbacks);
-  self->send(s.port, std::move(order));
-}
-
-session_actor::behavior_type session_behavior(
-    session_self self,
-    const world& world,
-    const std::shared_ptr<session_mailbox>& mailbox,
-    const shared_reads& reads) {
-  auto& s = self->state;
-  s.network = world.network;
-  s.mailbox = mailbox;
-  s.handler.emplace(session_actor{self});
-  // Sessions that share a world must not share a token: it identifies them until they get an id.
-  const auto seed = world.seed ^ 0x73657373696f6eULL ^ (self->id() * 0x9e3779b97f4a7c15ULL);
-  const auto weak = caf::actor_cast<caf::weak_actor_ptr>(session_actor{self});
-  s.lifecycle.emplace(*world.network, *s.handler, *mailbox, seed, [weak] {
-    send_to_session(weak, events_handled{});
-  });
-  s.reads = reads;
-  *reads = &s.lifecycle->reads();
-  s.next_tick.set<session_tick>(self, session_actor{self}, self->clock().now());
-  using life = session_lifecycle;
-  return {
-      [=](const inbound& in) { run_turn(self, &life::on_frames, in.connection, in.frames); },
-      [=](const calls_due&) { run_turn(self, &life::take_calls); },
-      [=](const connection_opened& c) { run_turn(self, &life::on_opened, c.connection); },
-      [=](const connection_closed& c) { run_turn(self, &life::on_closed, c.connection, c.why); },
-      [=](const session_tick& ring) {
-        if (self->state.next_tick.rings(ring)) run_turn(self, &life::on_tick);
-      },
-      [=](const session_close& how) {
-        run_turn(self, how.expires ? &life::give_up : &life::begin_close);
-      },
-      [=](const events_handled&) { run_turn(self, &life::on_events_handled); },
-      [=](session_timer& timer) {
-        self->state.timers.emplace(now_ms(self) + timer.delay_ms, std::move(timer.then));
-        run_turn(self, &life::on_tick);
-      },
-      [=](send_request& order) { pass_to_port(self, order); },
-      [=](serve_requests& order) { pass_to_port(self, order); },
-      [=](open_port& order) { pass_to_port(self, order); },
-  };
+std::uint64_t bounded_ms(std::chrono::milliseconds time) {
+  return static_cast<std::uint64_t>(std::clamp(time, {}, resources::longest_wait).count());
 }
 
 /// The users' end of the direct connections.
@@ -162,10 +31,11 @@ class direct_proxy final : public direct_port {
   direct_proxy(caf::weak_actor_ptr session, std::uint64_t seed)
       : direct_port(seed), session_(std::move(session)) {}
   void open(const std::string& address, answer done) override {
+    if (made_.is_inherited()) return done(inherited_by_fork());
     if (!send_to_session(session_, open_port{address, done})) done(session_has_ended());
   }
   void serve(const std::string& name, service handle) override {
-    send_to_session(session_, serve_requests{name, std::move(handle)});
+    if (!made_.is_inherited()) send_to_session(session_, serve_requests{name, std::move(handle)});
   }
   void request(
       const std::string& address,
@@ -173,16 +43,19 @@ class direct_proxy final : public direct_port {
       std::string content,
       std::chrono::milliseconds timeout,
       answer done) override {
-    const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(timeout.count(), 0));
+    if (made_.is_inherited()) return done(inherited_by_fork());
+    const std::uint64_t ms = bounded_ms(timeout);
     if (!send_to_session(session_, send_request{address, name, std::move(content), ms, done}))
       done(session_has_ended());
   }
 
  private:
+  const fork_mark made_;
   caf::weak_actor_ptr session_;
 };
 
 /// The users' end. Calls only fill the mailbox; one message wakes the actor, however many calls.
+/// In a forked child it touches neither: the mailbox may be locked, and the actor never runs.
 class session_proxy final : public session {
  public:
   session_proxy(
@@ -206,6 +79,7 @@ class session_proxy final : public session {
   }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
+    if (is_inherited()) return complete_call(done, inherited_by_fork());
     add({false, resource, std::move(operation), consistency::atomic, std::move(done)});
   }
   void query(
@@ -213,6 +87,7 @@ class session_proxy final : public session {
       std::string operation,
       consistency level,
       completion done) override {
+    if (is_inherited()) return complete_call(done, inherited_by_fork());
     session_call call{true, resource, std::move(operation), level, std::move(done)};
     const auto& lock = mailbox_->options().turn_lock;
     const auto answer = [&] {
@@ -222,23 +97,30 @@ class session_proxy final : public session {
       add(std::move(call));
   }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
+    if (is_inherited()) return then(inherited_by_fork());
     mailbox_->wait_for_room(std::move(then), [this] { send_to_session(actor_, calls_due{}); });
   }
   void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
-    const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(delay.count(), 0));
-    if (!mailbox_->is_over()) send_to_session(actor_, session_timer{ms, then});
+    if (is_inherited() || mailbox_->is_over()) return;
+    send_to_session(actor_, session_timer{bounded_ms(delay), then});
   }
   void close(std::function<void()> done) override {
+    if (is_inherited()) return done ? done() : void();
     mailbox_->close(std::move(done), [this] { send_to_session(actor_, session_close{}); });
   }
   void expire() override { send_to_session(actor_, session_close{.expires = true}); }
   listener_id listen(const std::string& resource, event_listener listener) override {
+    if (is_inherited()) return {};
     return mailbox_->listen(resource, std::move(listener));
   }
   listener_id watch_state(state_listener listener) override {
-    return mailbox_->watch_state(std::move(listener));
+    if (!is_inherited()) return mailbox_->watch_state(std::move(listener));
+    resources::run_callback({"A session state listener"}, [&] { listener(session_state::closed); });
+    return {};
   }
-  void forget(listener_id listener) override { mailbox_->forget(listener); }
+  void forget(listener_id listener) override {
+    if (!is_inherited()) mailbox_->forget(listener);
+  }
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return port_; }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
     return mailbox_->options().callbacks;
@@ -248,13 +130,14 @@ class session_proxy final : public session {
   }
   [[nodiscard]] std::shared_ptr<callback_queue> new_thread() const override {
     const auto& make = mailbox_->options().new_thread;
-    return make ? make() : nullptr;
+    return make && !is_inherited() ? make() : nullptr;
   }
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
     const auto read = mailbox_->options().time_of_day;
     return read == nullptr ? std::nullopt : std::optional{read()};
   }
   void finish_before_close(const std::weak_ptr<background_work>& work) override {
+    if (is_inherited()) return;
     const std::lock_guard lock{work_mutex_};
     if (work_.size() == work_.capacity())
       std::erase_if(work_, [](const auto& each) { return each.expired(); });
@@ -266,18 +149,42 @@ class session_proxy final : public session {
     lock.unlock();
     finish_within(all, grace);
   }
-  [[nodiscard]] cluster_view cluster() const override { return cluster_view{mailbox_->cluster()}; }
-  [[nodiscard]] session_id id() const override { return mailbox_->id(); }
-  [[nodiscard]] session_state state() const override { return mailbox_->state(); }
-  [[nodiscard]] std::string server_errors() const override { return mailbox_->server_errors(); }
-  [[nodiscard]] absl::Status last_refusal() const override { return mailbox_->last_refusal(); }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return is_inherited() ? nullptr : mailbox_->deadline();
+  }
+  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override {
+    return is_inherited() ? nullptr : mailbox_->clock();
+  }
+  [[nodiscard]] cluster_view cluster() const override {
+    if (!is_inherited()) return cluster_view{mailbox_->cluster()};
+    const auto unknown = std::make_shared<cluster_tracker>(nullptr);
+    unknown->close(inherited_by_fork());
+    return cluster_view{unknown};
+  }
+  [[nodiscard]] session_id id() const override {
+    return is_inherited() ? session_id{} : mailbox_->id();
+  }
+  [[nodiscard]] session_state state() const override {
+    return is_inherited() ? session_state::closed : mailbox_->state();
+  }
+  [[nodiscard]] std::string server_errors() const override {
+    return is_inherited() ? std::string{} : mailbox_->server_errors();
+  }
+  [[nodiscard]] absl::Status last_refusal() const override {
+    return is_inherited() ? absl::OkStatus() : mailbox_->last_refusal();
+  }
+
+  void mark_inherited() { was_inherited_ = true; }
 
  private:
+  [[nodiscard]] bool is_inherited() const { return was_inherited_ || made_.is_inherited(); }
   void add(session_call&& call) {
     call.caller = caller_;
     mailbox_->add(std::move(call), [this] { send_to_session(actor_, calls_due{}); });
   }
 
+  const fork_mark made_;
+  bool was_inherited_ = false;  // it stands for a session of the parent
   caf::weak_actor_ptr actor_;
   std::shared_ptr<session_mailbox> mailbox_;
   std::shared_ptr<direct_port> port_;
@@ -291,9 +198,10 @@ class session_proxy final : public session {
 
 std::shared_ptr<session> start_session(
     caf::actor_system& system, const world& world, const session_options& options) {
-  const auto mailbox = std::make_shared<session_mailbox>(options);
+  const auto mailbox =
+      std::make_shared<session_mailbox>(options, clock_for_session(world.timer, options));
   const auto reads = std::make_shared<member_reads*>(nullptr);
-  const session_actor actor = system.spawn(session_behavior, world, mailbox, reads);
+  const session_actor actor = spawn_session_actor(system, world, mailbox, reads);
   return std::make_shared<session_proxy>(
       actor, mailbox, prng{world.seed ^ actor.id()}.next(), reads);
 }
@@ -302,6 +210,12 @@ std::shared_ptr<session> ended_session() {
   const auto mailbox = std::make_shared<session_mailbox>(session_options{});
   mailbox->set_state(session_state::closed, session_id{});
   return std::make_shared<session_proxy>(session_actor{}, mailbox, 0, nullptr);
+}
+
+std::shared_ptr<session> inherited_session() {
+  auto made = std::static_pointer_cast<session_proxy>(ended_session());
+  made->mark_inherited();
+  return made;
 }
 
 }  // namespace atomix::actors

@@ -47,6 +47,9 @@ class session : public invoker {
 /// A session that is closed already: every call fails.
 [[nodiscard]] std::shared_ptr<session> ended_session();
 
+/// For a forked child: every call fails, and says why.
+[[nodiscard]] std::shared_ptr<session> inherited_session();
+
 /// Starts connecting at once. The result may outlive `system`: then its calls fail.
 [[nodiscard]] std::shared_ptr<session> start_session(
     caf::actor_system& system, const world& world, const session_options& options);

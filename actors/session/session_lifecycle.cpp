@@ -42,8 +42,10 @@ session_lifecycle::session_lifecycle(
       reads_(network, handler, mailbox, link_, live_) {}
 
 session_lifecycle::~session_lifecycle() {
+  if (live_) live_->end_grants();
   mailbox_.set_state(session_state::closed, live_ ? live_->id() : session_id{});
   mailbox_.take_unsent().fail(session_has_ended());
+  mailbox_.take_unsent().fail(session_has_ended());  // those for the next session
   session_mailbox::unsent_calls{reads_.take_all(), {}}.fail(session_has_ended());
   // Held answers fail too: without a clock it is unknown whether the lease has ended.
   const auto why = absl::AbortedError("this client was shut down before the answer came");
@@ -159,9 +161,12 @@ void session_lifecycle::give_up(std::uint64_t now) {
 }
 
 std::optional<std::uint64_t> session_lifecycle::finish_turn() {
-  mailbox_.offer_room(
-      reads_.count() + (live_ ? live_->call_count() : 0),
-      reads_.bytes() + (live_ ? live_->calls().bytes() : 0));
+  // After the deadline, calls that wait for room would go to the next session: they end with this.
+  if (!live_ || live_->expiry_ms() != 0) {
+    mailbox_.offer_room(
+        reads_.count() + (live_ ? live_->call_count() : 0),
+        reads_.bytes() + (live_ ? live_->calls().bytes() : 0));
+  }
   link_.flush();
   const std::uint64_t link_ms = std::min(link_.deadline_ms(calls_since_ms()), reads_.deadline_ms());
   if (live_) return std::min(link_ms, live_->deadline_ms());
@@ -245,6 +250,7 @@ void session_lifecycle::expire(std::uint64_t now) {
 void session_lifecycle::end_calls(session_state how) {
   const session_mailbox::unsent_calls reads{reads_.take_all(), {}};
   const auto last = std::move(live_);
+  if (last) last->end_grants();
   // Before the state: a handle that got an answer after the end would wait for events for ever.
   if (last) last->complete_held();
   const auto unsent = mailbox_.take_unsent();

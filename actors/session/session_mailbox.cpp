@@ -42,10 +42,13 @@ void session_mailbox::unsent_calls::fail(const absl::Status& why) const {
 
 void session_mailbox::add(session_call&& call, waker wake) {
   std::unique_lock lock{mutex_};
-  const auto bytes = calls_bytes_ + call.bytes();
+  const bool is_late = is_session_open_ && deadline_->was_seen_passed();
+  auto& calls = is_late ? late_calls_ : calls_;
+  auto& calls_bytes = is_late ? late_calls_bytes_ : calls_bytes_;
+  const auto bytes = calls_bytes + call.bytes();
   // `live_session` limits the calls that it has taken; this limits those that wait for it.
-  const bool fits = calls_.size() < options_.outstanding_max
-                    && (calls_.empty() || bytes <= options_.outstanding_bytes_max);
+  const bool fits = calls.size() < options_.outstanding_max
+                    && (calls.empty() || bytes <= options_.outstanding_bytes_max);
   const bool ends = is_over_locked() || is_closing_;
   if (ends || !fits) {
     // Not with the code of the refusal: handles repeat calls that have failed with that.
@@ -54,9 +57,9 @@ void session_mailbox::add(session_call&& call, waker wake) {
     lock.unlock();
     return complete_call(call.done, ends ? ended : too_many_calls(options_));
   }
-  if (!call.is_query) ++commands_;
-  calls_.push_back(std::move(call));
-  calls_bytes_ = bytes;
+  if (!call.is_query && !is_late) ++commands_;
+  calls.push_back(std::move(call));
+  calls_bytes = bytes;
   if (!std::exchange(is_woken_, true)) wake();
 }
 
@@ -71,6 +74,8 @@ void session_mailbox::wait_for_room(room_listener then, waker wake) {
 }
 
 void session_mailbox::close(std::function<void()> done, waker wake) {
+  // The cluster frees what the session holds before this client hears of it.
+  if (const auto present = deadline()) present->end();
   std::unique_lock lock{mutex_};
   is_closing_ = true;
   if (!is_over_locked()) {
@@ -121,7 +126,23 @@ session_id session_mailbox::id() const {
 
 session_state session_mailbox::state() const {
   const std::lock_guard lock{mutex_};
-  return state_;
+  const bool is_alive = state_ == session_state::connected || state_ == session_state::suspended;
+  const bool is_overdue = is_alive && deadline_ != nullptr && deadline_->has_passed();
+  return is_overdue ? session_state::expired : state_;
+}
+
+std::shared_ptr<grant_deadline> session_mailbox::deadline() const {
+  const std::lock_guard lock{mutex_};
+  return deadline_;
+}
+
+std::shared_ptr<grant_deadline> session_mailbox::begin_session(std::uint64_t until_ms) {
+  if (clock_ == nullptr) return nullptr;
+  const std::lock_guard lock{mutex_};
+  is_session_open_ = true;
+  deadline_ = std::make_shared<grant_deadline>(clock_, until_ms);
+  if (is_closing_) deadline_->end();
+  return deadline_;
 }
 
 std::string session_mailbox::server_errors() const {
@@ -155,9 +176,13 @@ std::vector<session_call> session_mailbox::take_calls() {
 
 session_mailbox::unsent_calls session_mailbox::take_unsent() {
   const std::lock_guard lock{mutex_};
-  calls_bytes_ = commands_ = 0;
+  is_session_open_ = false;
+  calls_bytes_ = std::exchange(late_calls_bytes_, 0);
+  commands_ =
+      static_cast<std::size_t>(std::ranges::count(late_calls_, false, &session_call::is_query));
   held_deadlines_ms_.clear();
-  return {std::exchange(calls_, {}), std::exchange(waiting_for_room_, {})};
+  return {
+      std::exchange(calls_, std::exchange(late_calls_, {})), std::exchange(waiting_for_room_, {})};
 }
 
 bool session_mailbox::has_commands() const {

@@ -6,6 +6,7 @@
 #include "actors/session/session_options.hpp"
 
 #include "net/address.hpp"
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/invoker.hpp"
 
 #include <absl/functional/function_ref.h>
@@ -45,7 +46,10 @@ class session_mailbox {
     void fail(const absl::Status& why) const;
   };
 
-  explicit session_mailbox(session_options options) : options_(std::move(options)) {}
+  /// `clock`: see `invoker::clock`.
+  explicit session_mailbox(session_options options, std::shared_ptr<alarm_clock> clock = nullptr)
+      : options_(std::move(options)), clock_(std::move(clock)) {}
+  [[nodiscard]] const std::shared_ptr<alarm_clock>& clock() const { return clock_; }
   [[nodiscard]] const session_options& options() const { return options_; }
   [[nodiscard]] const std::shared_ptr<cluster_tracker>& cluster() const { return cluster_; }
 
@@ -59,11 +63,15 @@ class session_mailbox {
   void forget(listener_id listener);
   [[nodiscard]] session_id id() const;
   [[nodiscard]] session_state state() const;
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const;
   [[nodiscard]] std::string server_errors() const;
   [[nodiscard]] absl::Status last_refusal() const;
 
   // For the actor.
+  /// A session has opened. Returns its deadline; null without a clock.
+  [[nodiscard]] std::shared_ptr<grant_deadline> begin_session(std::uint64_t until_ms);
   [[nodiscard]] std::vector<session_call> take_calls();
+  /// Calls that came after the deadline was seen to pass stay, for the next session.
   [[nodiscard]] unsent_calls take_unsent();
   [[nodiscard]] bool has_commands() const;
   /// Leaves the calls here while no session is open, and notes when the new ones arrived.
@@ -92,6 +100,7 @@ class session_mailbox {
   [[nodiscard]] bool is_over_locked() const;
 
   const session_options options_;
+  const std::shared_ptr<alarm_clock> clock_;
   const std::shared_ptr<cluster_tracker> cluster_ =
       std::make_shared<cluster_tracker>(options_.callbacks);
   mutable std::mutex mutex_;  // guards what is below
@@ -99,6 +108,11 @@ class session_mailbox {
   std::size_t calls_bytes_ = 0;
   std::size_t commands_ = 0;                      // among them
   std::vector<std::uint64_t> held_deadlines_ms_;  // of the first calls; ascending
+  std::shared_ptr<grant_deadline> deadline_;      // of the last session that was opened
+  bool is_session_open_ = false;                  // as far as the actor knows
+  // Made after the loss was reported, and before the actor has ended the session.
+  std::vector<session_call> late_calls_;
+  std::size_t late_calls_bytes_ = 0;
   bool is_woken_ = false;
   std::vector<room_listener> waiting_for_room_;
   bool is_closing_ = false;

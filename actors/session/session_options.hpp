@@ -45,6 +45,8 @@ struct session_options {
   direct_reader own_replica = {};
   std::shared_ptr<actor_lock> turn_lock = {};  ///< for `own_replica`
   bool calls_for_others = false;               ///< see `session::on_behalf_of`
+  /// Its listeners never run beside the session's thread, even if that stalls.
+  bool has_one_thread = false;
 };
 
 /// With `read_from`, a new client waits so long for a session before it reads without one.

@@ -3,11 +3,13 @@
 #pragma once
 
 #include "resources/handle/callback_queue.hpp"
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/invoker.hpp"
 
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 namespace atomix::actors {
@@ -20,15 +22,23 @@ class state_notifier : public std::enable_shared_from_this<state_notifier> {
 
   /// Does not wait for the listener.
   void add(session_state now);
+  /// Adds `expired` when `deadline` passes, unless another state comes first. Null: never.
+  void expect_expiry(const std::shared_ptr<grant_deadline>& deadline);
   /// Calls the listener for the states so far, on the caller's thread; for later ones it is called
   /// on `notices`. Must be called once.
   void notify_here();
 
  private:
+  /// Releases the lock.
+  void add(session_state now, std::unique_lock<std::mutex> lock);
+
   const std::shared_ptr<callback_queue> notices_;
   const state_listener listener_;
   std::mutex mutex_;  // guards what is below
   std::deque<session_state> pending_;
+  std::optional<session_state> last_;
+  std::uint64_t changes_ = 0;
+  listening expiry_;
   bool is_notifying_ = true;  // or about to, until `notify_here` is done
 };
 

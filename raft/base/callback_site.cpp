@@ -38,6 +38,10 @@ bool allow_blocking(bool is_allowed) {
   return std::exchange(is_blocking_allowed, is_allowed);
 }
 
+bool may_block() {
+  return is_blocking_allowed;
+}
+
 void listen_to_blocking(blocking_listener* listener) {
   present_blocking_listener = listener;
 }

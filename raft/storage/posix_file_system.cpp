@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/posix_file_system.hpp"
 
+#include "raft/base/forks.hpp"
 #include "raft/base/permanent_error.hpp"
 #include "raft/storage/mapped_bytes.hpp"
 
@@ -66,12 +67,14 @@ absl::Status failure(
 /// A descriptor that closes itself.
 class descriptor {
  public:
-  explicit descriptor(int fd) : fd_(fd) {}
-  descriptor(descriptor&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
+  explicit descriptor(int fd) : fd_(fd), mark_(fd) {}
+  descriptor(descriptor&& other) noexcept
+      : fd_(std::exchange(other.fd_, -1)), mark_(std::move(other.mark_)) {}
   descriptor& operator=(descriptor&&) = delete;
   descriptor(const descriptor&) = delete;
   descriptor& operator=(const descriptor&) = delete;
   ~descriptor() {
+    mark_ = closed_in_children{};
     if (fd_ >= 0) ::close(fd_);
   }
   [[nodiscard]] int get() const { return fd_; }
@@ -79,6 +82,7 @@ class descriptor {
 
  private:
   int fd_;
+  closed_in_children mark_;
 };
 
 descriptor open_descriptor(const std::string& path, int flags) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "resources/handle/handle.hpp"
+#include "resources/handle/option_view.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -29,6 +30,13 @@ struct access_rule {
   std::string prefix;                       ///< of names of resources
 };
 
+/// What braces in the place of an `access_rule` make: it is safe inside `co_await` with GCC 12.
+struct access_rule_view {
+  resources::option_view<std::string> principal = {};  ///< as in `access_rule`
+  access_level level = access_level::none;             ///< as in `access_rule`
+  resources::option_view<std::string> prefix = {};     ///< as in `access_rule`
+};
+
 /// Reads and changes the access rules: `atomix::access_control rules{client.session()}`.
 class access_control : private handle {
  public:
@@ -38,7 +46,14 @@ class access_control : private handle {
   /// Replaces the rule with this principal and prefix. False if nothing changed.
   /// Errors: permission_denied – the caller is no administrator; failed_precondition – the first
   /// rule does not make the caller one, or the last one would go.
-  [[nodiscard]] future<bool> allow(const access_rule& rule) const;
+  template <int = 0>  // so that braces prefer the next one
+  [[nodiscard]] future<bool> allow(const access_rule& rule) const {
+    return set(rule);
+  }
+  /// The same for braces: `allow({"app", access_level::write, "app/"})`.
+  [[nodiscard]] future<bool> allow(const access_rule_view& rule) const {
+    return set({rule.principal.get(), rule.level, rule.prefix.get()});
+  }
   /// False if there is no such rule. Errors: as `allow`.
   [[nodiscard]] future<bool> revoke(const std::string& principal, const std::string& prefix) const;
   /// Removes all rules: every valid certificate may do everything again. False if there were none.
@@ -46,6 +61,9 @@ class access_control : private handle {
   [[nodiscard]] future<bool> clear() const;
   /// All rules, sorted by principal, then by prefix.
   [[nodiscard]] future<std::vector<access_rule>> list() const;
+
+ private:
+  [[nodiscard]] future<bool> set(const access_rule& rule) const;
 };
 
 }  // namespace atomix

@@ -175,8 +175,9 @@ bus_consumer bus::consume(const std::string& topic, consumer answer) const {
 bus_consumer bus::consume_async(const std::string& topic, async_consumer answer) const {
   bus_proto::Consume op;
   op.set_topic(topic);
-  auto serve = [answer = std::move(answer), of = name(), log = callbacks()](
-                   const std::string& message, const auto& reply) {
+  auto serve = [answer = resources::kept_off_loop(callbacks(), std::move(answer)),
+                of = name(),
+                log = callbacks()](const std::string& message, const auto& reply) {
     resources::await_answer(
         {"A consumer", of, log.get()},
         [&] { return answer(message); },
@@ -220,8 +221,7 @@ future<std::string> bus::send(
     deliver();
     return sent->answered.get_future();
   }
-  // Not `then`: this must not wait behind the callbacks of the user.
-  static_cast<void>(transform<void>(
+  resources::when_ready(
       routes(consistency::sequential),
       [sent, here = exchange_, as_of, deliver](const absl::StatusOr<route_list>& all) {
         if (all.ok()) {
@@ -230,8 +230,7 @@ future<std::string> bus::send(
         } else {
           sent->answered.set(all.status());
         }
-        return all.status();
-      }));
+      });
   return sent->answered.get_future();
 }
 

@@ -50,12 +50,12 @@ struct election::candidacy final : resources::resource_observer {
   }
   void on_elected(index_t epoch) {
     epoch_ = epoch;
-    lost->hold(epoch);
+    lost->hold(epoch, deadline());
     const auto by = session();
     const auto queue = by == nullptr ? nullptr : by->callbacks();
     // The leadership may be lost before the callback begins.
     run_on(queue, [this, alive = shared_from_this(), queue, epoch, elected = entry_.elected] {
-      if (!elected || !lost->is_held(epoch)) return;
+      if (!elected || !lost->state_of(epoch)->is_in_force()) return;
       resources::run_callback(
           {"An elected callback", name(), queue.get()}, [&] { elected(epoch); });
     });
@@ -68,6 +68,18 @@ struct election::candidacy final : resources::resource_observer {
     election_proto::Resign op;
     op.set_handle(number());
     return op;
+  }
+
+  /// Waits while too many calls are under way. Any thread may call it.
+  future<bool> resign_once() {
+    const auto by = session();
+    const promise<bool> resigned{by == nullptr ? nullptr : by->callbacks()};
+    const auto done = [this, resigned](const absl::StatusOr<outcome>& reply) {
+      if (reply.ok()) give_up();
+      resigned.set(resources::yes_or_no<election_proto::Answer>(reply));
+    };
+    send_with_retry(encode_op<election_machine::commands>(resignation()), done, {});
+    return resigned.get_future();
   }
 
   /// Reports an epoch that ended with the session or the resource. Thread-safe.
@@ -170,7 +182,10 @@ future<void> election::run(
   const std::string operation = encode_op<election_machine::commands>(op);
   send_command(
       operation,
-      [one = candidacy_, entered, with = candidacy::entry{operation, std::move(elected)}](
+      [one = candidacy_,
+       entered,
+       with =
+           candidacy::entry{operation, resources::kept_off_loop(callbacks(), std::move(elected))}](
           const absl::StatusOr<outcome>& reply) {
         const auto answer = parse_reply<election_proto::Entered>(reply);
         if (answer.ok()) one->on_entered(*answer, with);
@@ -182,11 +197,23 @@ future<void> election::run(
 
 future<bool> election::resign() const {
   return command<election_machine>(
-      candidacy_->resignation(), [one = candidacy_](const auto& reply) {
+      candidacy_->resignation(),
+      [one = candidacy_, doubt = candidacy_->lost->doubt()](const auto& reply) {
         absl::StatusOr<bool> answer = resources::yes_or_no<election_proto::Answer>(reply);
         one->on_resigned(answer.status());
+        doubt->cancel();
         return answer;
       });
+}
+
+fenced_grant election::leadership(index_t epoch) const {
+  const auto release = [one = candidacy_] {
+    return one->resign_once();
+  };
+  // A candidate that waits holds an epoch that is none.
+  auto state = candidacy_->lost->state_of(epoch.is_none() ? index_t{~std::uint64_t{0}} : epoch);
+  return fenced_grant{std::make_shared<const resources::grant_parts>(
+      resources::grant_parts{epoch, std::move(state), session(), name(), release})};
 }
 
 future<bool> election::prune() const {
@@ -233,7 +260,7 @@ subscription election::on_change(std::function<void(const election_change&)> lis
 }
 
 listening election::on_lost(const std::function<void(index_t epoch)>& listener) const {
-  return candidacy_->lost->listen(listener);
+  return candidacy_->lost->listen(listener).keeping(std::make_shared<const election>(*this));
 }
 
 }  // namespace atomix

@@ -2,6 +2,7 @@
 /// \file `atomix::election`: one leader in the whole cluster, with epochs.
 #pragma once
 
+#include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/listening.hpp"
 
@@ -37,8 +38,8 @@ struct election_change {
 /// Candidates lead in the order in which they came; leadership ends by `resign` or with the
 /// session. A session is one candidate, whatever the number of its handles.
 ///
-/// A leader that is cut off may believe in its leadership for a while: ask `is_leader` before what
-/// must not be done twice, or pass the epoch on as a fencing token.
+/// A leader may be paused right after it has checked its `leadership`: pass the epoch on as a
+/// fencing token to what must not be done twice.
 ///
 /// Copies are the same handle. Thread-safe. A candidacy goes on when the handle is gone.
 class election : public handle {
@@ -61,6 +62,9 @@ class election : public handle {
       std::string candidate, std::function<void(index_t epoch)> elected) const;
   /// Ends the candidacy, and the leadership; false if there was none.
   [[nodiscard]] future<bool> resign() const;
+  /// The leadership that `elected` has reported to this handle or a copy. Its `is_held` costs no
+  /// request, and its `release` resigns. It is lost if that epoch is over.
+  [[nodiscard]] fenced_grant leadership(index_t epoch) const;
 
   /// A copy whose queries ask for `level` unless the call says otherwise. It shares its candidacy
   /// with this one. (`is_leader` is always atomic.)

@@ -4,8 +4,11 @@
 #include "resources/group/presence.hpp"
 #include "resources/handle/collection.hpp"
 #include "resources/handle/listen_operations.hpp"
+#include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+
+#include "raft/base/planted.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -71,23 +74,45 @@ std::string message_to(
 
 }  // namespace
 
+/// The messages of a session that wait for the answers of the members.
+struct group::sent_messages final : resources::pending_requests<std::vector<group_reply>> {
+  sent_messages() : pending_requests("before all members had answered") {}
+  void depend_on_handles() {
+    unpin();
+    listen_to_events();
+  }
+
+ private:
+  void on_event(index_t /*at*/, std::string_view event) override {
+    if (const auto done = decode_as<group_machine::events, group_proto::Handled>(event))
+      settle(index_t{done->message()}, replies_of(*done));
+  }
+  void on_denied(const resources::denial_notice& notice) override {
+    if (!notice.may_read) fail_all(unknown_outcome(notice.error()));
+  }
+};
+
 group::group(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      presence_(std::make_shared<presence>(session->notices(), name)) {
+      presence_(std::make_shared<presence>(session->notices(), name)),
+      sent_(resources::shared_observer<sent_messages>(this->session(), {name, type()})) {
   presence_->start(this->session(), {name, type()});
+  if (!planted(bug::send_ends_with_handle)) return;
+  sent_ = std::make_shared<sent_messages>();
+  sent_->start(this->session(), {name, type()});
 }
 
-future<group_member> group::join(group_membership as) const {
+future<group_member> group::join_as(group_membership as) const {
   async_handler handler;
   if (as.on_message) {
     handler = [answer = std::exchange(as.on_message, nullptr)](const group_message& message) {
       return ready_future<std::string>(answer(message));
     };
   }
-  return join_with_handler(std::move(as), std::move(handler));
+  return send_join(std::move(as), std::move(handler));
 }
 
-future<group_member> group::join_with_handler(group_membership as, async_handler handler) const {
+future<group_member> group::send_join(group_membership as, async_handler handler) const {
   if (as.stays.count() < 0) {
     return ready_future<group_member>(absl::InvalidArgumentError(
         "How long a member stays must not be negative; zero means as long as its session."));
@@ -101,7 +126,10 @@ future<group_member> group::join_with_handler(group_membership as, async_handler
   const promise<group_member> joined{callbacks()};
   send_command(
       resources::encode_op<group_machine::commands>(op),
-      [here = presence_, op, joined, handler = std::move(handler)](const auto& reply) {
+      [here = presence_,
+       op,
+       joined,
+       handler = resources::kept_off_loop(callbacks(), std::move(handler))](const auto& reply) {
         const absl::StatusOr<group_proto::Joined> answer = parse_reply<group_proto::Joined>(reply);
         if (!answer.ok()) return joined.set(answer.status());
         here->joined(op, *answer, handler);
@@ -114,12 +142,14 @@ future<group_member> group::join_with_handler(group_membership as, async_handler
 future<bool> group::leave() const {
   group_proto::Leave op;
   op.set_handle(presence_->number());
-  return command<group_machine>(op, [here = presence_](const auto& reply) {
-    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
-    // If the session ended before the answer, it may have left: it does not join again.
-    if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
-    return answer;
-  });
+  return command<group_machine>(
+      op, [here = presence_, doubt = presence_->lost->doubt()](const auto& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+        // If the session ended before the answer, it may have left: it does not join again.
+        if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
+        doubt->cancel();
+        return answer;
+      });
 }
 
 future<bool> group::update(std::string data) const {
@@ -136,11 +166,21 @@ future<bool> group::update(std::string data) const {
 future<bool> group::resign() const {
   group_proto::Resign op;
   op.set_handle(presence_->number());
-  return command<group_machine>(op, [here = presence_](const auto& reply) {
-    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
-    if (answer.ok() && *answer) here->resigned(reply->index);
-    return answer;
-  });
+  return command<group_machine>(
+      op, [here = presence_, doubt = presence_->lost->doubt()](const auto& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+        if (answer.ok() && *answer) here->resigned(reply->index);
+        doubt->cancel();
+        return answer;
+      });
+}
+
+fenced_grant group::leadership(index_t term) const {
+  const auto release = [here = presence_] {
+    return here->leave_once();
+  };
+  return fenced_grant{std::make_shared<const resources::grant_parts>(
+      resources::grant_parts{term, presence_->lost->state_of(term), session(), name(), release})};
 }
 
 future<bool> group::remove_member(const std::string& id) const {
@@ -184,24 +224,21 @@ subscription group::on_change(std::function<void(const group_change&)> listener)
 }
 
 listening group::on_removed(const std::function<void(std::string id)>& listener) const {
-  return presence_->removed->listen(listener);
+  return presence_->removed->listen(listener).keeping(std::make_shared<const group>(*this));
 }
 
 listening group::on_lost(const std::function<void(index_t term)>& listener) const {
-  return presence_->lost->listen(listener);
+  return presence_->lost->listen(listener).keeping(std::make_shared<const group>(*this));
 }
 
 future<std::vector<group_reply>> group::send_and_wait(std::string operation) const {
   const promise<std::vector<group_reply>> answered{callbacks()};
-  const auto end = [answered](const absl::StatusOr<group_proto::Handled>& done) {
-    if (!done.ok()) return answered.set(done.status());
-    answered.set(replies_of(*done));
-  };
-  send_command(std::move(operation), [here = presence_, end](const absl::StatusOr<outcome>& reply) {
+  send_command(std::move(operation), [all = sent_, answered](const absl::StatusOr<outcome>& reply) {
     const absl::StatusOr<group_proto::Sent> sent = parse_reply<group_proto::Sent>(reply);
-    if (!sent.ok()) return end(sent.status());
-    if (sent->receivers() == 0) return end(group_proto::Handled{});
-    here->wait_for(index_t{sent->message()}, end);
+    if (!sent.ok()) return answered.set(sent.status());
+    if (sent->receivers() == 0) return answered.set(std::vector<group_reply>{});
+    all->wait(index_t{sent->message()}, answered);
+    if (planted(bug::send_ends_with_handle)) all->depend_on_handles();
   });
   return answered.get_future();
 }

@@ -3,8 +3,10 @@
 #pragma once
 
 #include "resources/group/group_partitions.hpp"
+#include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/listening.hpp"
+#include "resources/handle/option_view.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -13,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace atomix {
@@ -69,6 +72,20 @@ struct group_membership {
   std::function<absl::StatusOr<std::string>(const group_message&)> on_message = nullptr;
 };
 
+/// What braces in the place of a `group_membership` make: it is safe inside `co_await` with GCC 12.
+struct group_membership_view {
+  resources::option_view<std::string> id = {};    ///< as in `group_membership`
+  resources::option_view<std::string> data = {};  ///< as in `group_membership`
+  std::chrono::milliseconds stays{0};             ///< as in `group_membership`
+  /// As in `group_membership`.
+  resources::option_view<decltype(group_membership::on_message)> on_message = {};
+
+  /// A copy of all fields.
+  [[nodiscard]] group_membership get() const {
+    return {id.get(), data.get(), stays, on_message.get()};
+  }
+};
+
 /// One member's answer to a message.
 struct group_reply {
   std::string member;  ///< its id
@@ -98,17 +115,36 @@ class group : public handle {
   /// Errors: failed_precondition – a member of that id is there, or this handle has joined already;
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
-  [[nodiscard]] future<group_member> join(group_membership as = anonymous()) const;
+  template <int = 0>  // so that braces prefer the next one
+  [[nodiscard]] future<group_member> join(group_membership as = anonymous()) const {
+    return join_as(std::move(as));
+  }
+  /// The same for braces: `join({.data = "10.0.0.1:80"})`.
+  [[nodiscard]] future<group_member> join(const group_membership_view& as) const {
+    return join_as(as.get());
+  }
   /// The same, with a handler that answers later in place of `as.on_message`. It gets the messages
   /// in order, also while earlier ones are unanswered.
+  template <int = 0>
   [[nodiscard]] future<group_member> join_with_handler(
-      group_membership as, async_handler handler) const;
+      group_membership as, async_handler handler) const {
+    return send_join(std::move(as), std::move(handler));
+  }
+  /// The same for braces.
+  [[nodiscard]] future<group_member> join_with_handler(
+      const group_membership_view& as, async_handler handler) const {
+    return send_join(as.get(), std::move(handler));
+  }
   /// Leaves the group. False if this handle is no member.
   [[nodiscard]] future<bool> leave() const;
   /// Replaces the data of this member. False if this handle is none.
   [[nodiscard]] future<bool> update(std::string data) const;
   /// Passes the leadership on to the next member. False if this one does not lead, or is alone.
   [[nodiscard]] future<bool> resign() const;
+  /// The leadership of this member in `term`. Its `is_held` costs no request, and its `release`
+  /// leaves the group. It is lost if this member does not lead in that term.
+  /// Requires `version 1 of group`, as `on_lost` does.
+  [[nodiscard]] fenced_grant leadership(index_t term) const;
   /// Removes any member; false if there is none of that id.
   [[nodiscard]] future<bool> remove_member(const std::string& id) const;
 
@@ -150,12 +186,16 @@ class group : public handle {
 
  private:
   struct presence;
+  struct sent_messages;
   // GCC 12 miscompiles `{}` as a default argument within `co_await`.
   [[nodiscard]] static group_membership anonymous() { return {}; }
+  [[nodiscard]] future<group_member> join_as(group_membership as) const;
+  [[nodiscard]] future<group_member> send_join(group_membership as, async_handler handler) const;
   [[nodiscard]] future<std::vector<group_reply>> send_and_wait(std::string operation) const;
   [[nodiscard]] future<group_reply> send_to_one(std::string operation) const;
 
   std::shared_ptr<presence> presence_;
+  std::shared_ptr<sent_messages> sent_;
 };
 
 }  // namespace atomix

@@ -28,7 +28,7 @@ void group::presence::joined(proto_join as, const proto_joined& answer, async_ha
   on_message_ = std::move(handler);
   stands_since_ = index_t{answer.joined()};
   lost->lose();  // the term of an earlier membership, if this answer has overtaken its removal
-  if (answer.term() != 0) lost->hold(index_t{answer.term()});
+  if (answer.term() != 0) lost->hold(index_t{answer.term()}, deadline());
   removed->hold(answer.member());
   update_pin();
 }
@@ -46,27 +46,23 @@ void group::presence::resigned(index_t at) {
   lost->give_up();
 }
 
-void group::presence::wait_for(index_t message, handled_listener end) {
-  sent_.emplace(message, std::move(end));
-  if (!planted(bug::send_ends_with_handle)) update_pin();
-}
-
-void group::presence::update_pin() {
-  const bool is_needed = is_member_ || joins_again_ || !sent_.empty();
-  if (std::exchange(is_pinned_, is_needed) == is_needed) return;
-  return is_needed ? pin() : unpin();
+future<bool> group::presence::leave_once() {
+  const auto by = session();
+  const promise<bool> has_left{by == nullptr ? nullptr : by->callbacks()};
+  presence_proto::Leave op;
+  op.set_handle(number());
+  const auto done = [this, has_left](const absl::StatusOr<outcome>& reply) {
+    if (certainty_of(reply.status()) != certainty::not_done) left();
+    has_left.set(resources::yes_or_no<presence_proto::Answer>(reply));
+  };
+  send_with_retry(resources::encode_op<presence_machine::commands>(op), done, {});
+  return has_left.get_future();
 }
 
 void group::presence::on_event(index_t at, std::string_view event) {
-  if (const auto done = decode_as<presence_machine::events, presence_proto::Handled>(event)) {
-    const auto waits = sent_.extract(index_t{done->message()});
-    update_pin();
-    if (!waits.empty()) waits.mapped()(*done);
-    return;
-  }
   if (const auto e = decode_as<presence_machine::events, presence_proto::Elected>(event)) {
     if (is_member_ && e->member() == membership_.member() && at > stands_since_)
-      lost->hold(index_t{e->term()});
+      lost->hold(index_t{e->term()}, deadline());
     return;
   }
   const bool is_mine = is_member_ || joins_again_;
@@ -86,16 +82,8 @@ void group::presence::end_membership() {
   left();
 }
 
-void group::presence::on_denied(const resources::denial_notice& notice) {
+void group::presence::on_denied(const resources::denial_notice& /*notice*/) {
   if (is_member_) end_membership();
-  if (!notice.may_read) fail_messages(notice.error());
-  update_pin();
-}
-
-void group::presence::fail_messages(const absl::Status& why) {
-  // A continuation may send another message.
-  for (const auto& [message, end] : std::exchange(sent_, {}))
-    end(unknown_outcome(why));
 }
 
 void group::presence::handle(const proto_message& m) {
@@ -149,11 +137,6 @@ void group::presence::answer(const proto_reply& reply) {
 }
 
 void group::presence::on_state(session_state state) {
-  if (state == session_state::expired || state == session_state::closed) {
-    fail_messages(absl::AbortedError(
-        "The session ended (" + std::string(to_string(state))
-        + ") before all members had answered."));
-  }
   if (state == session_state::closed) return left();
   if (state == session_state::expired) {
     joins_again_ = joins_again_ || std::exchange(is_member_, false);

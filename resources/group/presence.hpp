@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a handle of a group and its copies know: which member they are, and which messages
-/// they wait for.
+/// \file What a handle of a group and its copies know: which member they are.
 #pragma once
 
 #include "resources/group/group.hpp"
@@ -18,15 +17,12 @@
 
 namespace atomix {
 
-/// It is pinned while it is a member, to answer messages and to join again, and while it waits for
-/// the answers to a message.
+/// It is pinned while it is a member, to answer messages and to join again.
 struct group::presence final : resources::resource_observer {
   using proto_join = resources::group::proto::Join;
   using proto_joined = resources::group::proto::Joined;
   using proto_message = resources::group::proto::Message;
   using proto_reply = resources::group::proto::Reply;
-  using proto_handled = resources::group::proto::Handled;
-  using handled_listener = std::function<void(const absl::StatusOr<proto_handled>&)>;
 
   presence(const std::shared_ptr<callback_queue>& notices, const std::string& resource)
       : removed(std::make_shared<resources::loss_notifier<std::string>>(
@@ -37,7 +33,8 @@ struct group::presence final : resources::resource_observer {
   void left();
   void resigned(index_t at);
   void updated(std::string data) { membership_.set_data(std::move(data)); }
-  void wait_for(index_t message, handled_listener end);
+  /// Waits while too many calls are under way. Any thread may call it.
+  future<bool> leave_once();
 
   /// Reports the id of a member that was removed. Thread-safe.
   const std::shared_ptr<resources::loss_notifier<std::string>> removed;
@@ -49,22 +46,19 @@ struct group::presence final : resources::resource_observer {
   void on_state(session_state state) override;
   void on_denied(const resources::denial_notice& notice) override;
   void end_membership();
-  void fail_messages(const absl::Status& why);
   void join_again();
   void joined_again(const absl::StatusOr<proto_joined>& answer);
   void withdraw();
-  void update_pin();
+  void update_pin() { pin_while(is_member_ || joins_again_); }
   void handle(const proto_message& m);
   void answer(const proto_reply& reply);
 
-  bool is_pinned_ = false;
   bool is_member_ = false;
   proto_join membership_;  // how to join again
   index_t stands_since_;   // its last join or resignation: earlier terms are over
   async_handler on_message_;
   bool joins_again_ = false;  // the session expired: in the next one
   bool is_joining_ = false;   // the command for that is in flight
-  std::map<index_t, handled_listener> sent_;
   // Messages that came, until the cluster has the answer: absent while they are handled.
   std::map<index_t, std::optional<proto_reply>> received_;
 };

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/background_work.hpp"
 
-#include <algorithm>
-
 namespace atomix {
 
 bool finish_within(
@@ -15,9 +13,7 @@ bool finish_within(
     alive.push_back(work);
     ends.push_back(work->finish());
   }
-  // A longer wait would overflow the clock.
-  constexpr std::chrono::milliseconds longest = std::chrono::years{100};
-  if (when_all(ends, nullptr).get_for(std::min(grace, longest))) return true;
+  if (when_all(ends, nullptr).get_for(grace)) return true;
   for (const auto& work : alive)
     work->abandon();
   return false;
@@ -31,10 +27,9 @@ future<void> when_all(
                                         joined.set(absl::OkStatus());
                                       }};
   for (const future<void>& each : all) {
-    static_cast<void>(transform<void>(each, [joined, pending](const absl::Status& how) {
+    resources::when_ready(each, [joined, pending](const absl::Status& how) {
       if (!how.ok()) joined.set(how);
-      return how;
-    }));
+    });
   }
   return joined.get_future();
 }

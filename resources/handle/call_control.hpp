@@ -2,8 +2,12 @@
 /// \file What the futures of a waiting call can do to the call. Their copies share it.
 #pragma once
 
+#include "raft/base/forks.hpp"
+
 #include <atomic>
+#include <cstdint>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <utility>
 
@@ -12,23 +16,53 @@ namespace atomix::resources {
 /// Thread-safe. Its functions run on the user's thread, and must neither wait nor throw.
 class call_control {
  public:
+  /// When a call whose last future goes unread is abandoned.
+  enum class abandons : std::uint8_t {
+    always,
+    after_timeout,  ///< only if a `get_for` has run out
+  };
+
   /// `abandon` runs if the last future goes and nobody has asked for the result. It may be null.
-  explicit call_control(std::function<void()> cancel, std::function<void()> abandon = nullptr)
-      : cancel_(std::move(cancel)), abandon_(std::move(abandon)) {}
+  explicit call_control(
+      std::function<void()> cancel,
+      std::function<void()> abandon = nullptr,
+      abandons when = abandons::always)
+      : cancel_(std::move(cancel)), abandon_(std::move(abandon)), when_(when) {}
   call_control(const call_control&) = delete;
   call_control& operator=(const call_control&) = delete;
   ~call_control() {
-    if (abandon_ && !is_claimed_) abandon_();
+    const bool is_abandoned = !is_claimed_ && (when_ == abandons::always || has_timed_out_);
+    if (abandon_ && is_abandoned && !made_.is_inherited()) abandon_();
+  }
+  /// For a result that is due at a time: `poll` runs whenever the user looks at the future.
+  [[nodiscard]] static std::shared_ptr<call_control> polled(
+      std::function<void()> cancel, std::function<void()> poll) {
+    auto made = std::make_shared<call_control>(std::move(cancel));
+    made->poll_ = std::move(poll);
+    return made;
   }
 
-  void cancel() const { cancel_(); }
+  void cancel() const {
+    if (!made_.is_inherited()) cancel_();
+  }
+  void poll() const {
+    if (poll_ && !made_.is_inherited()) poll_();
+  }
   /// The user has the result, or gets it when it comes.
   void claim() { is_claimed_ = true; }
+  /// A wait of the user has run out, or the user has seen since that the result is there.
+  void note_timeout(bool has_timed_out) { has_timed_out_ = has_timed_out; }
+  /// For a result that turns out to be of no use. Null if nothing can be given back.
+  [[nodiscard]] const std::function<void()>& abandonment() const { return abandon_; }
 
  private:
   const std::function<void()> cancel_;
   const std::function<void()> abandon_;
+  std::function<void()> poll_;
+  const abandons when_;
+  const fork_mark made_;
   std::atomic<bool> is_claimed_ = false;
+  std::atomic<bool> has_timed_out_ = false;
 };
 
 /// Cancels calls that follow each other: the present one, and each that begins later. Thread-safe.

@@ -10,7 +10,8 @@
 
 namespace atomix {
 
-/// Runs callbacks one at a time, in the order of `post`. A callback may take as long as it likes.
+/// Runs callbacks one at a time, in the order of `post`. A callback may take as long as it likes; a
+/// queue of notices then goes on beside it.
 /// What it throws is written to the log of its queue.
 class callback_queue : public callback_log {
  public:
@@ -21,6 +22,9 @@ class callback_queue : public callback_log {
 
   /// Thread-safe; does not wait.
   virtual void post(std::function<void()> callback) = 0;
+  /// Destroys an object of the user where its destructor may wait. By default here and now.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): the caller must keep no share.
+  virtual void dispose(std::shared_ptr<void> /*last*/) {}
 };
 
 /// On `queue`, or at once if there is none.

@@ -20,7 +20,8 @@ namespace atomix {
 /// Requires: `static std::string encode(const T&)` and
 /// `static absl::StatusOr<T> decode(std::string_view)`, each undoing the other.
 /// What `encode` throws reaches the caller, and nothing is sent. What `decode` throws is logged,
-/// and counts as an error that it returned: internal.
+/// and counts as an error that it returned: internal. `decode` runs on the thread that reads the
+/// result, or before the continuation or listener, and may wait where they may.
 template <class T>
 struct codec;
 

@@ -85,17 +85,37 @@ template <class T>
   return after_command(decode_optional<T>(stored));
 }
 
-/// As `transform`, but `decode` only sees a value: errors are passed on. It is no continuation:
-/// the result takes the place of `stored`.
+/// What `decode` makes of the value of `stored`; errors are passed on. The result takes the place
+/// of `stored`. `decode` runs where it is read: on the thread that waits, or before a continuation.
 template <class T, class Stored, class Decode>
 [[nodiscard]] future<T> decoded(const future<Stored>& stored, Decode decode) {
-  const future<T> result = transform<T>(
-      stored.controlled_by(nullptr),
-      [decode = std::move(decode)](const absl::StatusOr<Stored>& r) -> absl::StatusOr<T> {
-        if (!r.ok()) return r.status();
-        return decode(*r);
-      });
-  return result.controlled_by(stored.control());
+  using source = future_state<absl::StatusOr<Stored>>;
+  const promise<T> result{future_access::state(stored).callbacks()};
+  const auto make = [decode = std::move(decode)](source& from) -> absl::StatusOr<T> {
+    std::optional<absl::StatusOr<T>> made;
+    absl::Status thrown = try_callback({"A codec", {}, from.callbacks().get()}, [&] {
+      const absl::StatusOr<Stored> read = from.value();
+      made.emplace(read.ok() ? absl::StatusOr<T>{decode(*read)} : read.status());
+    });
+    if (!made) return thrown;
+    return *std::move(made);
+  };
+  future_access::state(stored).attach_at_once([result, make](source& ready) {
+    future_access::state(result.get_future()).set_later([make, from = ready.shared_from_this()] {
+      return make(*from);
+    });
+  });
+  return result.get_future().controlled_by(stored.control());
+}
+
+/// For a part of an event: absent if it cannot be decoded. The first error goes to `status`.
+template <class T>
+[[nodiscard]] std::optional<T> decode_part(
+    const std::optional<std::string>& stored, absl::Status& status) {
+  absl::StatusOr<std::optional<T>> part = decode_optional<T>(stored);
+  status.Update(part.status());
+  if (!part.ok()) return std::nullopt;
+  return *std::move(part);
 }
 
 /// Applies `decode_all` to the result of `stored`.
@@ -128,9 +148,8 @@ template <template <class> class Event, class T>
     typed.kind = raw.kind;
     typed.index = raw.index;
     if constexpr (requires { Event<T>{}.expired; }) typed.expired = raw.expired;
-    absl::StatusOr<std::optional<T>> element = decode_optional<T>(raw.element);
-    typed.status = raw.status.ok() ? element.status() : raw.status;
-    if (element.ok()) typed.element = *std::move(element);
+    typed.status = raw.status;
+    typed.element = decode_part<T>(raw.element, typed.status);
     listener(typed);
   };
 }

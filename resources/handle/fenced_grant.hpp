@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a semaphore or a shared lock has granted.
+/// \file One shape for all that is held with a fencing token, and a guard for it.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -8,54 +8,70 @@
 
 #include <functional>
 #include <memory>
+#include <utility>
 
 namespace atomix {
 namespace resources {
 class waiting_calls;
+struct grant_parts;
 }  // namespace resources
 
-/// Permits of a `semaphore`, or a hold on a `shared_lock`.
+/// Permits of a `semaphore`, a hold on a `lock` or `shared_lock`, or a leadership.
 /// It is held until `release`, or the end of its session: destroying it does not release it, see
 /// `grant_guard`. Copies are the same grant. Thread-safe.
 class fenced_grant {
  public:
+  /// For the library. Programs get grants from handles.
+  explicit fenced_grant(std::shared_ptr<const resources::grant_parts> parts)
+      : parts_(std::move(parts)) {}
+
   /// The fencing token.
   /// Larger than that of every earlier grant of this name, also after a deletion.
-  [[nodiscard]] index_t token() const { return token_; }
-  /// False once it is lost, or `release` was called: stop what it protects.
-  [[nodiscard]] bool is_held() const { return !ended_.get_future().is_ready(); }
+  [[nodiscard]] index_t token() const;
+  /// False once it is lost, or `release` was called: stop what it protects. It compares the
+  /// session's deadline with the clock, so it is right even while the client is stalled.
+  [[nodiscard]] bool is_held() const;
   /// Calls `listener` if the session expires, which the client notices before the cluster, or the
-  /// resource is deleted; at once if that has happened. It never waits for a running callback.
+  /// resource is deleted; at once if that has happened. It never waits for a running callback, and
+  /// keeps the session until the grant ends.
   void on_lost(std::function<void()> listener) const;
   /// Gives the grant back. False if it was lost or released before.
   future<bool> release() const;  // NOLINT(modernize-use-nodiscard): few callers need to wait
 
  private:
-  friend class resources::waiting_calls;
-  fenced_grant(std::shared_ptr<resources::waiting_calls> calls, index_t token, promise<void> ended)
-      : calls_(std::move(calls)), token_(token), ended_(std::move(ended)) {}
+  friend class grant_guard;
 
-  std::shared_ptr<resources::waiting_calls> calls_;
-  index_t token_;
-  promise<void> ended_;  // with an error if it is lost
+  std::shared_ptr<const resources::grant_parts> parts_;
 };
 
-/// Releases a grant at the end of a scope, and does not wait for the answer.
+/// Releases a grant of any type at the end of a scope, and does not wait for the answer. It keeps
+/// the grant's session. Moves, does not copy; the source then holds nothing.
 class grant_guard {
  public:
   /// Guards `held`. It is safe to release the grant earlier.
-  explicit grant_guard(fenced_grant held) : held_(std::move(held)) {}
+  explicit grant_guard(fenced_grant held);
+  /// Takes over the grant.
+  grant_guard(grant_guard&& other) noexcept;
+  /// Releases the current grant without waiting, then takes over that of `other`.
+  grant_guard& operator=(grant_guard&& other) noexcept;
   grant_guard(const grant_guard&) = delete;
   grant_guard& operator=(const grant_guard&) = delete;
-  ~grant_guard() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-    if (held_.is_held()) held_.release();
-  }
+  ~grant_guard();
 
-  /// Gives access to the grant, as in `guard->token()`.
+  /// As `fenced_grant::token`.
+  [[nodiscard]] index_t token() const { return held_.token(); }
+  /// As `fenced_grant::is_held`.
+  [[nodiscard]] bool is_held() const { return held_.is_held(); }
+  /// As `fenced_grant::on_lost`.
+  void on_lost(std::function<void()> listener) const { held_.on_lost(std::move(listener)); }
+  /// Releases now; false if the grant was lost or released before.
+  future<bool> release() const { return held_.release(); }  // NOLINT(modernize-use-nodiscard)
+  /// Gives access to the grant.
   const fenced_grant* operator->() const { return &held_; }
 
  private:
   fenced_grant held_;
+  std::shared_ptr<void> session_;
 };
 
 }  // namespace atomix

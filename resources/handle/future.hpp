@@ -6,6 +6,8 @@
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
+#include "resources/handle/future_state.hpp"
+#include "resources/handle/off_loop.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -19,6 +21,7 @@
 #include <mutex>
 #include <optional>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace atomix {
@@ -49,6 +52,9 @@ struct value_of_result<absl::Status> {
 
 template <class T>
 class promise;
+namespace resources {
+struct future_access;
+}  // namespace resources
 
 /// The result of an asynchronous call: a value or an error. Shared by copies. Thread-safe.
 template <class T>
@@ -56,26 +62,28 @@ class future {
  public:
   using result = result_t<T>;  ///< the value or an error
 
-  /// Waits for the result; in callbacks, too. In a program of `atomix::run` and in the simulator,
-  /// waiting would never end: it throws std::logic_error instead.
+  /// Waits for the result; in callbacks, too. On the event loop waiting would never end, so it
+  /// throws std::logic_error there: in a function of `transform` or `chain`, in a callback without
+  /// `callback_threads`, in a program of `atomix::run`, and in the simulator.
   [[nodiscard]] result get() const {
+    wait(std::chrono::milliseconds::max());
     claim();
-    std::unique_lock lock{shared_->mutex};
-    if (!shared_->value) check_blocking_is_allowed();
-    shared_->ready.wait(lock, [&] { return shared_->value.has_value(); });
-    return *shared_->value;
+    return shared_->value();
   }
-  /// As `get`, but gives up after `patience`: the call itself goes on, its outcome is unknown.
+  /// As `get`, but gives up after `patience`: the call itself goes on, its outcome is unknown. A
+  /// wait for a lock, permits or an element is withdrawn if its future is then dropped.
   [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
-    std::unique_lock lock{shared_->mutex};
-    if (!shared_->value && patience.count() > 0) check_blocking_is_allowed();
-    if (!shared_->ready.wait_for(lock, patience, [&] { return shared_->value.has_value(); }))
-      return std::nullopt;
-    claim();
-    return shared_->value;
+    if (!wait(patience)) return std::nullopt;
+    return get();
   }
   /// Whether the result is there, so that `get` does not wait. It may be an error.
-  [[nodiscard]] bool is_ready() const { return shared_->is_set; }
+  [[nodiscard]] bool is_ready() const {
+    if (control_ == nullptr) return shared_->is_ready();
+    control_->poll();
+    if (!shared_->is_ready()) return false;
+    control_->note_timeout(false);
+    return true;
+  }
   /// Calls `next` with the result, where callbacks run (`callback_queue`), or at once if the result
   /// is there. Several are called in the order given. What `next` throws is logged and goes no
   /// further, also if it is called at once: the caller cannot know which will happen.
@@ -120,84 +128,20 @@ class future {
 
  private:
   friend class promise<T>;
-  template <class U, class V, class F>
-  friend future<U> transform(const future<V>& source, F change);
-  template <class U, class V, class F>
-  friend future<U> chain(const future<V>& source, F next);
+  friend struct resources::future_access;
+  using shared = resources::future_state<result>;
 
-  struct shared : std::enable_shared_from_this<shared> {
-    explicit shared(std::shared_ptr<callback_queue> queue) : callbacks(std::move(queue)) {}
-
-    const std::shared_ptr<callback_queue> callbacks;  // null: on the thread that sets the value
-    std::mutex mutex;
-    std::condition_variable ready;
-    std::optional<result> value;       // never changes once set
-    std::atomic<bool> is_set = false;  // may be read without the lock
-    std::function<void(result)> at_once;
-    std::function<void(result)> next;
-    bool handing_out = false;  // `next` is being called: what comes now is called after it
-
-    // Requires: the value is there.
-    void call(const std::function<void(result)>& continuation) const {
-      resources::run_callback(
-          {"A continuation", {}, callbacks.get()}, [&] { continuation(*value); });
-    }
-    // False if the value is there already; then `added` is untouched.
-    bool attach(std::function<void(result)>& added) {
-      const std::lock_guard lock{mutex};
-      if (value && !handing_out) return false;
-      append(next, added);
-      return true;
-    }
-    // For what must not wait behind callbacks, and does not wait itself: on the thread that sets.
-    void attach_at_once(std::function<void(result)> added) {
-      {
-        const std::lock_guard lock{mutex};
-        if (!value) return append(at_once, added);
-      }
-      call(added);
-    }
-    void set(result&& r) {
-      std::function<void(result)> now;
-      bool is_awaited = false;
-      {
-        const std::lock_guard lock{mutex};
-        if (value) return;
-        value = std::move(r);
-        is_set.store(true, std::memory_order_release);
-        now = std::move(at_once);
-        is_awaited = handing_out = next != nullptr;
-      }
-      ready.notify_all();
-      if (now) call(now);
-      if (is_awaited) run_on(callbacks, [self = this->shared_from_this()] { self->hand_out(); });
-    }
-    void hand_out() {
-      while (true) {
-        std::function<void(result)> attached;
-        {
-          const std::lock_guard lock{mutex};
-          attached = std::exchange(next, nullptr);
-          handing_out = attached != nullptr;
-        }
-        if (!attached) return;
-        call(attached);
-      }
-    }
-    void append(std::function<void(result)>& to, std::function<void(result)>& added) const {
-      if (!to) {
-        to = std::move(added);
-        return;
-      }
-      to = [this, first = std::move(to), second = std::move(added)](const result& r) {
-        call(first);
-        second(r);
-      };
-    }
-  };
   explicit future(std::shared_ptr<shared> s) : shared_(std::move(s)) {}
+  // A wait that throws counts as one that has run out.
+  bool wait(std::chrono::milliseconds patience) const {  // NOLINT(modernize-use-nodiscard)
+    if (is_ready()) return true;
+    if (control_ != nullptr) control_->note_timeout(true);
+    return shared_->wait(patience);
+  }
   void claim() const {
-    if (control_ != nullptr) control_->claim();
+    if (control_ == nullptr) return;
+    control_->claim();
+    control_->poll();
   }
 
   std::shared_ptr<shared> shared_;
@@ -210,10 +154,10 @@ template <class T>
 class promise {
  public:
   using result = result_t<T>;  ///< the value or an error
-  promise() : promise(nullptr) {}
-  /// Continuations run on `callbacks`.
+  promise() : held_(std::make_shared<holder>(nullptr, std::nullopt)) {}
+  /// For a call of a session. Continuations run on `callbacks`. In a forked child it fails.
   explicit promise(std::shared_ptr<callback_queue> callbacks)
-      : held_(std::make_shared<holder>(std::move(callbacks))) {}
+      : held_(std::make_shared<holder>(std::move(callbacks), fork_mark{})) {}
 
   /// A future for the result. May be called any number of times.
   [[nodiscard]] future<T> get_future() const { return future<T>{held_->shared}; }
@@ -227,7 +171,7 @@ class promise {
   /// fails: see `resources::try_callback`. `kind` begins the sentence.
   void fail_if_throws(std::string_view kind, absl::FunctionRef<void()> work) const {
     const auto shared = held_->shared;
-    absl::Status thrown = resources::try_callback({kind, {}, shared->callbacks.get()}, work);
+    absl::Status thrown = resources::try_callback({kind, {}, shared->callbacks().get()}, work);
     if (!thrown.ok()) shared->set(std::move(thrown));
   }
 
@@ -235,12 +179,12 @@ class promise {
   using shared_state = typename future<T>::shared;
   struct holder {
     std::shared_ptr<shared_state> shared;
-    explicit holder(std::shared_ptr<callback_queue> callbacks)
-        : shared(std::make_shared<shared_state>(std::move(callbacks))) {}
+    holder(std::shared_ptr<callback_queue> callbacks, std::optional<fork_mark> owner)
+        : shared(std::make_shared<shared_state>(std::move(callbacks), owner)) {}
     holder(const holder&) = delete;
     holder& operator=(const holder&) = delete;
     ~holder() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-      if (shared->is_set) return;
+      if (shared->is_ready()) return;
       shared->set(
           unknown_outcome(absl::CancelledError("The session ended before the answer came.")));
     }
@@ -256,36 +200,71 @@ template <class T>
   return p.get_future();
 }
 
+namespace resources {
+
+/// For the library's own combinations of futures.
+struct future_access {
+  template <class T>
+  [[nodiscard]] static future_state<result_t<T>>& state(const future<T>& of) {
+    return *of.shared_;
+  }
+};
+
+/// Calls `next` with the result on the thread that sets it, so it must not wait. Unlike a
+/// continuation, it does not wait behind the user's callbacks.
+template <class T, class F>
+void when_ready(const future<T>& source, F next) {
+  if (source.control() != nullptr) source.control()->claim();
+  future_access::state(source).attach_at_once(
+      [next = std::move(next)](future_state<result_t<T>>& ready) { next(ready.value()); });
+}
+
+/// `change` with its captures kept off the event loop.
+template <class F>
+[[nodiscard]] auto callable_off_loop(const std::shared_ptr<callback_queue>& queue, F change) {
+  if constexpr (std::is_trivially_destructible_v<F>) {
+    return change;
+  } else {
+    return [kept = owned_off_loop(queue, std::move(change))](auto&& argument) {
+      return std::as_const(*kept)(std::forward<decltype(argument)>(argument));
+    };
+  }
+}
+
+}  // namespace resources
+
 /// What `change` makes of the result of `source`: from `result_t<T>` to `result_t<U>`. `change`
-/// must not wait: it may run on the session's thread. If it throws, the result is internal, with
+/// may run on the event loop, where waiting throws. If it throws, the result is internal, with
 /// unknown certainty.
 template <class U, class T, class F>
 [[nodiscard]] future<U> transform(const future<T>& source, F change) {
-  const promise<U> p{source.shared_->callbacks};
-  source.claim();
-  source.shared_->attach_at_once(
-      // `change` may take it by value. NOLINTNEXTLINE(performance-unnecessary-value-param)
-      [p, change = std::move(change)](result_t<T> r) {
+  const auto& callbacks = resources::future_access::state(source).callbacks();
+  const promise<U> p{callbacks};
+  resources::when_ready(
+      source,
+      [p, change = resources::callable_off_loop(callbacks, std::move(change))](result_t<T>&& r) {
         p.fail_if_throws("A function of transform", [&] { p.set(change(std::move(r))); });
       });
-  return p.get_future().controlled_by(source.control_);
+  return p.get_future().controlled_by(source.control());
 }
 
 /// The result of the call that `next` makes with the result of `source`; its error if it has one.
 /// `next` takes a `T` and returns a `future<U>`. It must not wait. If it throws: as `transform`.
 template <class U, class T, class F>
 [[nodiscard]] future<U> chain(const future<T>& source, F next) {
-  const promise<U> p{source.shared_->callbacks};
+  const auto& callbacks = resources::future_access::state(source).callbacks();
+  const promise<U> p{callbacks};
   const auto steps = std::make_shared<resources::call_steps>([source] { source.cancel(); });
-  source.claim();
-  source.shared_->attach_at_once(
-      [p, weak = std::weak_ptr{steps}, next = std::move(next)](const result_t<T>& first) {
+  resources::when_ready(
+      source,
+      [p,
+       weak = std::weak_ptr{steps},
+       next = resources::callable_off_loop(callbacks, std::move(next))](const result_t<T>& first) {
         if (!first.ok()) return p.set(first.status());
         std::optional<future<U>> second;
         p.fail_if_throws("A function of chain", [&] { second.emplace(next(*first)); });
         if (!second) return;
-        second->claim();
-        second->shared_->attach_at_once([p](result_t<U> r) { p.set(std::move(r)); });
+        resources::when_ready(*second, [p](result_t<U>&& r) { p.set(std::move(r)); });
         if (const auto alive = weak.lock()) alive->go_on([call = *second] { call.cancel(); });
       });
   const auto control = std::make_shared<resources::call_control>([steps] { steps->cancel(); });

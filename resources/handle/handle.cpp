@@ -24,13 +24,13 @@ future<void> handle::destroy() const {
 }
 
 listening handle::on_denied(std::function<void(const absl::Status&)> listener) const {
-  const auto shared = std::make_shared<decltype(listener)>(std::move(listener));
+  const auto shared = resources::owned_off_loop(callbacks(), std::move(listener));
   const auto tell = [shared, queue = callbacks(), of = name()](index_t, const auto& notice) {
     run_on(queue, [weak = std::weak_ptr{shared}, queue, of, why = notice.error()] {
       if (const auto wanted = weak.lock()) tell_denial(*wanted, why, of, queue.get());
     });
   };
-  return resources::listen_for_denials(session_, name(), tell);
+  return resources::listen_for_denials(session_, name(), tell).keeping(session_);
 }
 
 future<void> handle::events_handled() const {

@@ -5,6 +5,7 @@
 
 #include "resources/handle/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
+#include "resources/handle/shared_observers.hpp"
 
 #include "raft/base/ids.hpp"
 
@@ -20,8 +21,10 @@
 
 namespace atomix {
 
+class alarm_clock;
 class background_work;
 class direct_port;
+class grant_deadline;
 
 /// A client's view of its session.
 enum class session_state : std::uint8_t {
@@ -99,7 +102,8 @@ class invoker {
 
   /// Where continuations and listeners of users run. Null: on the session's thread.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> callbacks() const { return nullptr; }
-  /// Where listeners for losses and states run: they never wait for a running callback.
+  /// Where listeners for losses and states run: they never wait for a running callback, nor for
+  /// one of their own that blocks.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> notices() const { return nullptr; }
   /// A further thread for users' code. The last owner waits for what runs there, and ends the
   /// thread. Null: this session may be used by one thread only.
@@ -110,6 +114,17 @@ class invoker {
   }
   /// An orderly close lets `work` finish first, if it still exists.
   virtual void finish_before_close(const std::weak_ptr<background_work>& /*work*/) {}
+
+  /// Until when the present session's grants may be believed. A completion or listener gets that of
+  /// the session in which it runs. Null: there is none, and only the states tell of an end.
+  [[nodiscard]] virtual std::shared_ptr<grant_deadline> deadline() const { return nullptr; }
+  /// For deadlines that do not follow the session. Null: it has none.
+  [[nodiscard]] virtual std::shared_ptr<alarm_clock> clock() const { return nullptr; }
+  /// For the handles of the library.
+  [[nodiscard]] resources::shared_observers& observers() { return observers_; }
+
+ private:
+  resources::shared_observers observers_;
 };
 
 }  // namespace atomix

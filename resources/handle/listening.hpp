@@ -5,13 +5,16 @@
 
 #include "resources/handle/invoker.hpp"
 
+#include "raft/base/forks.hpp"
+
 #include <functional>
 #include <memory>
 #include <utility>
 
 namespace atomix {
 
-/// Keeps a listener registered until it is destroyed. Does not keep its session alive.
+/// Keeps a listener registered until it is destroyed. One that a handle has returned keeps the
+/// handle's session too.
 class listening {
  public:
   listening() = default;
@@ -23,12 +26,14 @@ class listening {
           if (const auto by = weak.lock()) by->forget(id);
         }) {}
   /// Takes over the listener, and leaves `other` empty.
-  listening(listening&& other) noexcept : forget_(std::exchange(other.forget_, nullptr)) {}
+  listening(listening&& other) noexcept
+      : forget_(std::exchange(other.forget_, nullptr)), made_(other.made_) {}
   /// Cancels the current listener, then takes over that of `other`.
   listening& operator=(listening&& other) noexcept {
     if (this == &other) return *this;
     cancel();
     forget_ = std::exchange(other.forget_, nullptr);
+    made_ = other.made_;
     return *this;
   }
   listening(const listening&) = delete;
@@ -37,11 +42,19 @@ class listening {
 
   /// Removes the listener now. Further calls do nothing.
   void cancel() {
-    if (const auto forget = std::exchange(forget_, nullptr)) forget();
+    const auto forget = std::exchange(forget_, nullptr);
+    if (forget && !made_.is_inherited()) forget();
+  }
+  /// For handles: the same listener, which also keeps `needed` until it is removed.
+  [[nodiscard]] listening keeping(std::shared_ptr<const void> needed) && {
+    return listening{[forget = std::exchange(forget_, nullptr), needed = std::move(needed)] {
+      if (forget) forget();
+    }};
   }
 
  private:
   std::function<void()> forget_;
+  fork_mark made_;
 };
 
 }  // namespace atomix

@@ -4,10 +4,13 @@
 
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
+#include "resources/handle/holding.hpp"
 #include "resources/handle/listening.hpp"
+#include "resources/handle/off_loop.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -33,33 +36,60 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
       const char* kind = "An on_lost listener")
       : notices_(std::move(notices)), resource_(std::move(resource)), kind_(kind) {}
 
-  /// From now on `what` is held. An earlier loss that was not reported is dropped.
-  void hold(T what) {
-    const std::lock_guard lock{mutex_};
-    held_ = std::move(what);
-    ++holdings_;
+  /// From now on `what` is held, at most until `deadline`; null: without one. An earlier loss that
+  /// was not reported is dropped.
+  void hold(T what, std::shared_ptr<grant_deadline> deadline = nullptr) {
+    const auto next = holding::until(std::move(deadline));
+    std::unique_lock lock{mutex_};
+    const auto before = std::exchange(state_, next);
+    if (doubts_ != 0) in_doubt_ = next->doubt();
+    held_ = what;
     missed_.reset();
+    const round fresh{std::move(what), ++holdings_};
+    lock.unlock();
+    if (before != nullptr) before->give_up();
+    const auto report = [weak = this->weak_from_this(), fresh] {
+      if (const auto self = weak.lock()) self->schedule(std::make_shared<round>(fresh));
+    };
+    if (!next->on_lost(report)) report();
   }
   /// Nothing if nothing is held.
   void lose() {
-    const auto [what, holding] = end();
-    if (!what) return;
-    run_on(notices_, [self = this->shared_from_this(), what = *what, holding = holding] {
-      self->notify(what, holding);
-    });
+    if (const auto state = current()) state->lose();
   }
   /// Ends the holding without a notification.
-  void give_up() { end(); }
+  void give_up() {
+    if (const auto state = current()) state->give_up();
+  }
   /// False as soon as it is lost, before listeners are called.
-  [[nodiscard]] bool is_held(const T& what) const {
+  [[nodiscard]] bool is_held(const T& what) const { return state_of(what)->is_held(); }
+  /// If `what` is not the last thing that was held, one that is lost.
+  [[nodiscard]] std::shared_ptr<holding> state_of(const T& what) const {
+    if (!made_.is_inherited()) {
+      const std::lock_guard lock{mutex_};
+      if (held_ == what) return state_;
+    }
+    auto none = holding::until(nullptr);
+    none->lose();
+    return none;
+  }
+  /// As `holding::doubt`, also for a grant that arrives meanwhile: the call may release that too.
+  /// Shared, so that a completion can cancel it.
+  [[nodiscard]] std::shared_ptr<listening> doubt() {
+    if (made_.is_inherited()) return std::make_shared<listening>();
     const std::lock_guard lock{mutex_};
-    return held_ == what;
+    if (doubts_++ == 0 && state_ != nullptr) in_doubt_ = state_->doubt();
+    return std::make_shared<listening>([self = this->shared_from_this()] {
+      const std::lock_guard later{self->mutex_};
+      if (--self->doubts_ == 0) self->in_doubt_.cancel();
+    });
   }
 
   /// Calls `callback` for each loss, while the result lives; at once, on the caller's thread, for a
   /// loss that was not reported yet.
   [[nodiscard]] listening listen(const listener& callback) {
-    const auto [id, missed] = add(callback);
+    if (made_.is_inherited()) return {};
+    const auto [id, missed] = add(kept_off_loop(notices_, callback));
     if (missed) call(callback, *missed);
     return listening{[weak = this->weak_from_this(), number = id] {
       if (const auto self = weak.lock()) self->forget(number);
@@ -68,30 +98,47 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
 
  private:
   using all = std::map<std::uint64_t, listener>;
+  /// The report of one loss. The mutex guards the numbers of listeners.
+  struct round {
+    T what;
+    std::uint64_t holding = 0;
+    std::uint64_t last_called = 0;
+    std::uint64_t last_due = 0;  // the newest listener when the first one was called
+  };
 
+  [[nodiscard]] std::shared_ptr<holding> current() const {
+    if (made_.is_inherited()) return nullptr;
+    const std::lock_guard lock{mutex_};
+    return state_;
+  }
   void call(const listener& callback, const T& what) const {
     run_callback({kind_, resource_, notices_.get()}, [&] { callback(what); });
   }
-  std::pair<std::optional<T>, std::uint64_t> end() {
-    const std::lock_guard lock{mutex_};
-    return {std::exchange(held_, std::nullopt), holdings_};
+  void schedule(const std::shared_ptr<round>& loss) {
+    run_on(notices_, [self = this->shared_from_this(), loss] { self->notify(loss); });
   }
-  void notify(const T& what, std::uint64_t holding) {
-    bool notified = false;
-    // All listeners may cancel before they are called: then the next one gets the loss.
-    while (!notified) {
-      const all listeners = listeners_or_keep(what, holding);
-      if (listeners.empty()) return;
-      for (const auto& [id, callback] : listeners) {
-        if (!is_listening(id)) continue;
-        call(callback, what);
-        notified = true;
-      }
+  // Each listener is a callback of its own, so that one that blocks hides no other.
+  void notify(const std::shared_ptr<round>& loss) {
+    const auto [next, has_more] = take_next(*loss);
+    if (has_more && notices_ != nullptr) schedule(loss);
+    if (next) call(next, loss->what);
+    if (has_more && notices_ == nullptr) schedule(loss);
+  }
+  std::pair<listener, bool> take_next(round& loss) {
+    const std::lock_guard lock{mutex_};
+    if (loss.last_called == 0) loss.last_due = last_;
+    const auto next = listeners_.upper_bound(loss.last_called);
+    const auto end = listeners_.upper_bound(loss.last_due);
+    if (next == end) {
+      if (loss.last_called == 0 && loss.holding == holdings_) missed_ = loss.what;
+      return {nullptr, false};
     }
+    loss.last_called = next->first;
+    return {next->second, std::next(next) != end};
   }
-  std::pair<std::uint64_t, std::optional<T>> add(const listener& callback) {
+  std::pair<std::uint64_t, std::optional<T>> add(listener callback) {
     const std::lock_guard lock{mutex_};
-    listeners_.emplace(++last_, callback);
+    listeners_.emplace(++last_, std::move(callback));
     return {last_, std::exchange(missed_, std::nullopt)};
   }
   void forget(std::uint64_t id) {
@@ -100,21 +147,16 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
     const std::lock_guard lock{mutex_};
     ended = listeners_.extract(id);
   }
-  all listeners_or_keep(const T& what, std::uint64_t holding) {
-    const std::lock_guard lock{mutex_};
-    if (listeners_.empty() && holding == holdings_) missed_ = what;
-    return listeners_;
-  }
-  bool is_listening(std::uint64_t id) {
-    const std::lock_guard lock{mutex_};
-    return listeners_.contains(id);
-  }
 
   const std::shared_ptr<callback_queue> notices_;
   const std::string resource_;
   const char* const kind_;
+  const fork_mark made_;
   mutable std::mutex mutex_;  // guards all below
-  std::optional<T> held_;
+  std::optional<T> held_;     // last, and perhaps no longer
+  std::shared_ptr<holding> state_;
+  std::uint64_t doubts_ = 0;
+  listening in_doubt_;  // of `state_`, while there are doubts
   std::uint64_t holdings_ = 0;  // until now, for the order of holdings and notices
   std::optional<T> missed_;     // lost while there was no listener
   std::uint64_t last_ = 0;

@@ -14,7 +14,7 @@
 
 namespace atomix::resources {
 
-/// The waiting calls of one handle and its copies. A subclass calls `settle` from `on_event`. The
+/// The waiting calls of one or more handles. A subclass calls `settle` from `on_event`. The
 /// calls go on when all handles are destroyed, and fail when the session ends.
 template <class T>
 class pending_requests : public resource_observer {
@@ -24,17 +24,20 @@ class pending_requests : public resource_observer {
 
   /// `request`: the log index of the command, which the event names.
   void wait(index_t request, promise<T> answer) {
-    if (waiting_.empty()) pin();
     waiting_.emplace(request, std::move(answer));
+    pin();
   }
 
  protected:
+  /// Whether it needs events although no call waits. After a change, call `update_pin`.
+  [[nodiscard]] virtual bool holds_grants() const { return false; }
+  void update_pin() { pin_while(!waiting_.empty() || holds_grants()); }
   [[nodiscard]] bool is_waiting(index_t request) const { return waiting_.contains(request); }
   /// Ignores the requests of other handles.
   void settle(index_t request, result_t<T> answer) {
     const auto found = waiting_.extract(request);
     if (found.empty()) return;
-    if (waiting_.empty()) unpin();
+    update_pin();
     found.mapped().set(std::move(answer));
   }
   void on_state(session_state state) override {
@@ -44,9 +47,9 @@ class pending_requests : public resource_observer {
   }
   void on_denied(const denial_notice& notice) override { fail_all(notice.error()); }
   void fail_all(const absl::Status& why) {
-    unpin();
-    // A continuation may call `wait` again.
-    for (const auto& [request, answer] : std::exchange(waiting_, {}))
+    const auto failed = std::exchange(waiting_, {});  // a continuation may call `wait` again
+    update_pin();
+    for (const auto& [request, answer] : failed)
       answer.set(why);
   }
 

@@ -13,15 +13,11 @@ void resource_observer::start(const std::shared_ptr<invoker>& session, resource_
   ATOMIX_CHECK(!weak.expired(), "a shared pointer owns an observer");
   session_ = session;
   resource_ = std::move(resource);
-  const listener_id id = session->listen(resource_.name, [weak](index_t at, std::string_view e) {
-    if (const auto self = weak.lock()) self->on_event(at, e);
-  });
-  events_ = {session, id};
-  number_ = id.value();
-  const auto on_change = [weak](session_state state) {
+  const listener_id id = session->watch_state([weak](session_state state) {
     if (const auto self = weak.lock()) self->on_state(state);
-  };
-  states_ = {session, session->watch_state(on_change)};
+  });
+  states_ = {session, id};
+  number_ = id.value();
   denials_ = listen_for_denials(session, name(), [weak](index_t, const denial_notice& notice) {
     if (const auto self = weak.lock()) self->deny(notice);
   });
@@ -46,9 +42,24 @@ void resource_observer::send_with_retry(
   command_with_retry(by, resource_, operation, end, is_wanted);
 }
 
+void resource_observer::listen_to_events() {
+  const auto pass_on = [weak = weak_from_this()](index_t at, std::string_view event) {
+    if (const auto self = weak.lock()) self->on_event(at, event);
+  };
+  if (const auto by = session()) events_ = {by, by->listen(name(), pass_on)};
+}
+
 void resource_observer::pin() {
-  if (const auto by = session())
-    pinned_ = {by, by->watch_state([self = shared_from_this()](session_state) {})};
+  const auto by = session();
+  if (by == nullptr || std::exchange(is_pinned_, true)) return;
+  listen_to_events();
+  pinned_ = {by, by->watch_state([self = shared_from_this()](session_state) {})};
+}
+
+void resource_observer::unpin() {
+  if (!std::exchange(is_pinned_, false)) return;
+  events_.cancel();
+  pinned_.cancel();
 }
 
 }  // namespace atomix::resources

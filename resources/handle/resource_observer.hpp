@@ -15,9 +15,9 @@
 
 namespace atomix::resources {
 
-/// Receives the events of one resource and the states of one session. Used on the session's thread
-/// only, where completions, events and states arrive in order. It does not own the session: that
-/// would be a cycle.
+/// Receives the states of one session and, while it is pinned, the events of one resource. Used on
+/// the session's thread only, where completions, events and states arrive in order. It does not own
+/// the session: that would be a cycle.
 class resource_observer : public std::enable_shared_from_this<resource_observer> {
  public:
   virtual ~resource_observer() = default;
@@ -36,10 +36,18 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   /// The resource was deleted, and the machine's event about that may have been withheld.
   virtual void on_unseen_deletion() {}
 
-  /// The session owns this object until `unpin`, even if all handles are destroyed.
+  /// Until `unpin` it gets events, and the session owns it, even if all handles are destroyed.
   void pin();
   /// Requires: the caller owns this object too.
-  void unpin() { pinned_.cancel(); }
+  void unpin();
+  void pin_while(bool is_needed) { is_needed ? pin() : unpin(); }
+  /// For an observer that is never pinned: it gets events from now on.
+  void listen_to_events();
+  /// For a grant that is being reported: see `invoker::deadline`.
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const {
+    const auto by = session();
+    return by == nullptr ? nullptr : by->deadline();
+  }
   /// Does nothing if the session is destroyed.
   void send_command(std::string operation, completion done) const {
     if (const auto by = session()) by->command(resource_, std::move(operation), std::move(done));
@@ -58,11 +66,25 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   std::weak_ptr<invoker> session_;
   resource_name resource_;
   std::uint64_t number_ = 0;
+  bool is_pinned_ = false;
   listening events_;
   listening states_;
   listening pinned_;
   listening denials_;
   listening deletions_;  // since the right to read was lost
 };
+
+/// The one `Observer` of all handles of this session and resource. A type of resource may have only
+/// one such class.
+template <class Observer>
+[[nodiscard]] std::shared_ptr<Observer> shared_observer(
+    const std::shared_ptr<invoker>& session, const resource_name& resource) {
+  return std::static_pointer_cast<Observer>(
+      session->observers().find_or_add(resource.type + '\0' + resource.name, [&] {
+        auto made = std::make_shared<Observer>();
+        made->start(session, resource);
+        return made;
+      }));
+}
 
 }  // namespace atomix::resources

@@ -151,7 +151,7 @@ subscription::subscription(
   body_->session = std::move(session);
   body_->resource = std::move(resource);
   body_->operations = std::move(operations);
-  body_->listener = std::move(listener);
+  body_->listener = resources::kept_off_loop(body_->callbacks, std::move(listener));
   const std::weak_ptr<body> weak = body_;
   if (!body_->operations.is_dismissal) {
     body_->notices = body_->session->listen(

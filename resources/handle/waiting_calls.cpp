@@ -3,23 +3,7 @@
 
 #include "resources/handle/reply.hpp"
 
-namespace atomix {
-
-void fenced_grant::on_lost(std::function<void()> listener) const {
-  // The continuation keeps the calls, which must go on hearing events.
-  ended_.get_future().then(
-      [calls = calls_, listener = std::move(listener)](const absl::Status& how) {
-        if (!how.ok()) listener();
-      });
-}
-
-future<bool> fenced_grant::release() const {
-  if (!is_held()) return ready_future<bool>(false);
-  ended_.set(absl::OkStatus());
-  return calls_->release(token_);
-}
-
-namespace resources {
+namespace atomix::resources {
 namespace {
 
 absl::StatusOr<index_t> result_of_wait(const waiting::proto::Ended& e) {
@@ -35,10 +19,8 @@ absl::StatusOr<index_t> result_of_wait(const waiting::proto::Ended& e) {
 }  // namespace
 
 std::shared_ptr<waiting_calls> waiting_calls::of(
-    const std::shared_ptr<invoker>& session, resource_name resource) {
-  auto made = std::make_shared<waiting_calls>();
-  made->start(session, std::move(resource));
-  return made;
+    const std::shared_ptr<invoker>& session, const resource_name& resource) {
+  return shared_observer<waiting_calls>(session, resource);
 }
 
 std::shared_ptr<call_control> waiting_calls::send(
@@ -76,7 +58,10 @@ future<bool> waiting_calls::release(index_t token) {
   op.set_token(token.value());
   const auto done = [this, token, released](const absl::StatusOr<outcome>& reply) {
     // A refusal may come on the caller's thread.
-    if (reply.ok()) held_.erase(token);
+    if (reply.ok()) {
+      if (const auto ended = held_.extract(token)) ended.mapped()->give_up();
+      update_pin();
+    }
     released.set(yes_or_no<waiting::proto::Answer>(reply));
   };
   send_with_retry(encode_op<waiting_commands>(op), done, [] { return true; });
@@ -84,31 +69,40 @@ future<bool> waiting_calls::release(index_t token) {
 }
 
 fenced_grant waiting_calls::hold(index_t token) {
-  const auto by = session();
-  const promise<void> ended{by == nullptr ? nullptr : by->notices()};
-  held_.emplace(token, ended);
-  return {shared(), token, ended};
+  const auto state = holding::until(deadline());
+  held_.emplace(token, state);
+  pin();
+  return fenced_grant{std::make_shared<const grant_parts>(
+      grant_parts{token, state, session(), name(), [calls = shared(), token] {
+                    return calls->release(token);
+                  }})};
 }
 
-void waiting_calls::end_grants(const absl::Status& how) {
-  for (const auto& [token, ended] : std::exchange(held_, {}))
-    ended.set(how);
+void waiting_calls::lose_grants() {
+  const auto lost = std::exchange(held_, {});
+  update_pin();
+  for (const auto& [token, each] : lost)
+    each->lose();
 }
 
 void waiting_calls::on_event(index_t /*at*/, std::string_view event) {
   const auto e = decode_as<waiting_events, waiting::proto::Ended>(event);
   if (!e) return;
   const index_t request{e->request()};
-  if (const auto lost = held_.extract(request))
-    return lost.mapped().set(absl::AbortedError("deleted"));
+  if (const auto lost = held_.extract(request)) {
+    update_pin();
+    return lost.mapped()->lose();
+  }
   settle(request, result_of_wait(*e));
 }
 
 void waiting_calls::on_state(session_state state) {
-  if (state == session_state::expired) end_grants(absl::AbortedError("expired"));
-  if (state == session_state::closed) end_grants(absl::OkStatus());
+  if (state == session_state::expired) lose_grants();
+  if (state == session_state::closed) {
+    for (const auto& [token, each] : std::exchange(held_, {}))
+      each->give_up();
+  }
   pending_requests::on_state(state);
 }
 
-}  // namespace resources
-}  // namespace atomix
+}  // namespace atomix::resources

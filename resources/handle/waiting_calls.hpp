@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The client's side of `request_line`: what a handle and its copies wait for or hold.
+/// \file The client's side of `request_line`: what a session waits for or holds in a resource.
 #pragma once
 
 #include "resources/handle/fenced_grant.hpp"
+#include "resources/handle/holding.hpp"
 #include "resources/handle/pending_requests.hpp"
 #include "resources/machine/request_line.hpp"
 
@@ -16,7 +17,7 @@ class waiting_calls final : public pending_requests<index_t> {
   using patience = std::optional<std::chrono::milliseconds>;
 
   [[nodiscard]] static std::shared_ptr<waiting_calls> of(
-      const std::shared_ptr<invoker>& session, resource_name resource);
+      const std::shared_ptr<invoker>& session, const resource_name& resource);
 
   /// Sends a command that may wait. `T` is made of its token: a `fenced_grant`, the `index_t`
   /// itself, or a `bool`; an optional one if the call may give up. Dropping the future unread
@@ -34,9 +35,6 @@ class waiting_calls final : public pending_requests<index_t> {
     return result.get_future().controlled_by(
         send(encode_op<typename Machine::commands>(op), token, is_grant<T>));
   }
-
-  /// Any thread may call it.
-  future<bool> release(index_t token);
 
  private:
   template <class T>
@@ -65,13 +63,16 @@ class waiting_calls final : public pending_requests<index_t> {
       std::string operation, const promise<index_t>& token, bool grants);
   void withdraw(index_t request, const future<index_t>& token);
   [[nodiscard]] fenced_grant hold(index_t token);
-  void end_grants(const absl::Status& how);
+  /// Any thread may call it.
+  future<bool> release(index_t token);
+  void lose_grants();
 
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
-  void on_unseen_deletion() override { end_grants(absl::AbortedError("deleted")); }
+  void on_unseen_deletion() override { lose_grants(); }
+  [[nodiscard]] bool holds_grants() const override { return !held_.empty(); }
 
-  std::map<index_t, promise<void>> held_;
+  std::map<index_t, std::shared_ptr<holding>> held_;
 };
 
 }  // namespace atomix::resources

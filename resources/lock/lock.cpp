@@ -74,6 +74,18 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     return answer;
   }
 
+  /// Releases only once, so it waits while too many calls are under way. Any thread may call it.
+  future<bool> release(lock_grant grant) {
+    const auto by = session();
+    const promise<bool> released{by == nullptr ? nullptr : by->callbacks()};
+    const auto done = [this, released, grant](const absl::StatusOr<outcome>& reply) {
+      released.set(on_release_answered(grant.token, reply));
+    };
+    send_with_retry(
+        resources::encode_op<lock_machine::commands>(release_of(grant.token)), done, {});
+    return released.get_future();
+  }
+
   /// Reports a grant that ended with the session or the resource. Thread-safe.
   const std::shared_ptr<resources::loss_notifier<lock_grant>> lost;
 
@@ -97,20 +109,20 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     if (planted(bug::old_release_forgets_grant)) token = {};
     if (!held_ || (!token.is_none() && held_->token != token)) return;
     held_.reset();
+    update_pin();
     lost->give_up();
   }
+  [[nodiscard]] bool holds_grants() const override { return held_.has_value(); }
 
   void on_deleted(const lock_proto::Deleted& e) {
-    if (held_ && held_->token == index_t{e.token()}) {
-      held_.reset();
-      lost->lose();
-    }
+    if (held_ && held_->token == index_t{e.token()}) on_unseen_deletion();
     settle(
         index_t{e.request()},
         absl::AbortedError("The lock was deleted while this request waited for it."));
   }
   void on_unseen_deletion() override {
     held_.reset();
+    update_pin();
     lost->lose();
   }
   void on_state(session_state state) override {
@@ -123,7 +135,8 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
   }
   optional_grant hold(index_t token) {
     held_ = lock_grant{token};
-    lost->hold(*held_);
+    pin();
+    lost->hold(*held_, deadline());
     return held_;
   }
 
@@ -171,8 +184,16 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
         };
         requests->on_asked(result, on_waiting, reply);
       });
-  return result.get_future().controlled_by(
-      std::make_shared<resources::call_control>([withdrawal] { withdrawal->cancel(); }));
+  const auto abandon = [withdrawal, requests = requests_, asked = result.get_future()] {
+    withdrawal->cancel();
+    resources::when_ready(asked, [requests](const absl::StatusOr<optional_grant>& got) {
+      if (const optional_grant grant = got.value_or(std::nullopt)) requests->release(*grant);
+    });
+  };
+  return result.get_future().controlled_by(std::make_shared<resources::call_control>(
+      [withdrawal] { withdrawal->cancel(); },
+      abandon,
+      resources::call_control::abandons::after_timeout));
 }
 
 future<bool> lock::prune() const {
@@ -192,23 +213,28 @@ future<bool> lock::release(lock_grant grant) const {
 }
 
 future<bool> lock::release_token(std::optional<index_t> token) const {
+  const auto doubt = token
+                         ? std::make_shared<listening>(requests_->lost->state_of({*token})->doubt())
+                         : requests_->lost->doubt();
   return command<lock_machine>(
-      requests_->release_of(token), [requests = requests_, token](const auto& reply) {
-        return requests->on_release_answered(token.value_or(index_t{}), reply);
+      requests_->release_of(token), [requests = requests_, token, doubt](const auto& reply) {
+        auto answer = requests->on_release_answered(token.value_or(index_t{}), reply);
+        doubt->cancel();
+        return answer;
       });
 }
 
 future<bool> lock::release_with_retry(lock_grant grant) const {
   if (planted(bug::busy_hold_keeps_lock)) return release(grant);
-  const promise<bool> released{callbacks()};
-  resources::command_with_retry(
-      session(),
-      {name(), type()},
-      resources::encode_op<lock_machine::commands>(requests_->release_of(grant.token)),
-      [requests = requests_, released, grant](const absl::StatusOr<outcome>& reply) {
-        released.set(requests->on_release_answered(grant.token, reply));
-      });
-  return released.get_future();
+  return requests_->release(grant);
+}
+
+fenced_grant lock::grant_of(lock_grant granted) const {
+  const auto release = [requests = requests_, granted] {
+    return requests->release(granted);
+  };
+  return fenced_grant{std::make_shared<const resources::grant_parts>(resources::grant_parts{
+      granted.token, requests_->lost->state_of(granted), session(), name(), release})};
 }
 
 future<lock_state> lock::state(freshness level) const {
@@ -229,7 +255,7 @@ bool lock::is_held(lock_grant grant) const {
 }
 
 listening lock::on_lost(const std::function<void(lock_grant)>& listener) const {
-  return requests_->lost->listen(listener);
+  return requests_->lost->listen(listener).keeping(std::make_shared<const lock>(*this));
 }
 
 }  // namespace atomix

@@ -2,6 +2,7 @@
 /// \file `atomix::lock`: one holder in the whole cluster, fair, with fencing tokens.
 #pragma once
 
+#include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/listening.hpp"
 
@@ -49,7 +50,8 @@ class lock : public handle {
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   lock(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Asks for the lock. The future is ready when it is granted.
+  /// Asks for the lock. The future is ready when it is granted. The wait goes on if the future is
+  /// dropped, unless its `get_for` has run out: then it is withdrawn.
   /// Errors: failed_precondition – the session holds the lock or waits already;
   ///         cancelled – `cancel`, of the lock or of the future, ended the wait;
   ///         aborted – the lock was deleted meanwhile.
@@ -67,6 +69,10 @@ class lock : public handle {
   /// The same, but waits for at most `patience` of log time, never less.
   /// Errors: as `try_acquire`; deadline_exceeded - another session holds the lock.
   [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds patience) const;
+
+  /// What `acquire` has granted to this handle or a copy, in the shape that all types share:
+  /// `grant_guard guard{lock.grant_of(granted)}`. It is lost if that is not held any more.
+  [[nodiscard]] fenced_grant grant_of(lock_grant granted) const;
 
   /// Ends the wait of this session. False if it does not wait (any more: then it may hold).
   [[nodiscard]] future<bool> cancel() const;
@@ -94,7 +100,8 @@ class lock : public handle {
   /// Calls `listener` if the session expires while it holds the lock by this handle or a copy: the
   /// client notices this before the cluster, so there is no other holder yet. Or if the lock is
   /// deleted: then another may hold one of the same name already. If the last grant was lost while
-  /// there was no listener, `listener` is called at once, on this thread.
+  /// there was no listener, `listener` is called at once, on this thread. The handle may be
+  /// dropped.
   ///
   /// It never waits for a running callback, such as a continuation of `acquire`: so it may report a
   /// lost grant before that continuation has begun. `lock_hold` takes care of this.
@@ -131,13 +138,15 @@ class lock_hold {
 
   /// The fencing token, see `lock_grant`.
   [[nodiscard]] index_t token() const;
-  /// False once the lock is lost or released: stop what it protects.
+  /// False once the lock is lost or released: stop what it protects. See `fenced_grant::is_held`.
   [[nodiscard]] bool is_held() const;
   /// Calls `listener` if the lock is lost (see `lock::on_lost`), at once if it is lost already. The
   /// last one given counts.
   void on_lost(std::function<void()> listener);
   /// Releases now; false if the lock was lost or released before.
   future<bool> release();
+  /// Hands the lock over to the guard that all types share. The `on_lost` listener ends.
+  operator grant_guard() &&;  // NOLINT(*-explicit-constructor): a hold is a kind of guard
 
  private:
   struct body;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/blocking_hold.hpp"
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/lock/lock.hpp"
@@ -13,6 +14,7 @@ struct lock_hold::body {
   lock_grant grant;
   std::shared_ptr<resources::loss_notifier<lock_grant>> losses =
       std::make_shared<resources::loss_notifier<lock_grant>>();
+  fork_mark made;
   listening source;
   listening listener;
 
@@ -55,6 +57,7 @@ bool lock_hold::is_held() const {
 
 void lock_hold::on_lost(std::function<void()> listener) {
   if (!body_) return;
+  if (body_->made.is_inherited()) return resources::run_callback({"An on_lost listener"}, listener);
   // `losses` calls it at once, without a queue, and so has no log.
   body_->listener = body_->losses->listen([listener = std::move(listener),
                                            name = body_->held.name(),
@@ -69,6 +72,11 @@ future<bool> lock_hold::release() {
   return ended->held.release_with_retry(ended->grant);
 }
 
+lock_hold::operator grant_guard() && {
+  const auto ended = std::move(body_);
+  return grant_guard{ended ? ended->held.grant_of(ended->grant) : fenced_grant{nullptr}};
+}
+
 absl::StatusOr<lock_hold> lock::hold() const {
   const absl::StatusOr<lock_grant> grant = acquire().get();
   if (!grant.ok()) return grant.status();
@@ -79,8 +87,7 @@ absl::StatusOr<lock_hold> lock::hold(std::chrono::milliseconds patience) const {
   const absl::StatusOr<std::optional<lock_grant>> grant = try_acquire(patience).get();
   if (!grant.ok()) return grant.status();
   if (*grant) return lock_hold{*this, **grant};
-  return absl::DeadlineExceededError(
-      "The lock '" + name() + "' was not free within " + std::to_string(patience.count()) + " ms.");
+  return resources::not_free_within("lock '" + name() + "'", patience);
 }
 
 }  // namespace atomix

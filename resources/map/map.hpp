@@ -56,12 +56,9 @@ class map : public map_base {
   }
   /// As `get`, but gives `otherwise` for an absent key. Writes nothing, and hides no error.
   [[nodiscard]] future<V> get_or_default(const K& key, V otherwise, freshness level = {}) const {
-    return transform<V>(
-        get(key, level),
-        [otherwise =
-             std::move(otherwise)](absl::StatusOr<std::optional<V>>&& r) -> absl::StatusOr<V> {
-          if (!r.ok()) return r.status();
-          return r->has_value() ? **std::move(r) : otherwise;
+    return resources::decoded<V>(
+        get(key, level), [otherwise = std::move(otherwise)](const std::optional<V>& found) {
+          return found.value_or(otherwise);
         });
   }
 
@@ -190,18 +187,10 @@ class map : public map_base {
     return listen(
         std::move(encoded_key), [only, callback = std::move(callback)](const raw_event& raw) {
           if (!resources::is_wanted(only, raw.kind)) return;
-          absl::StatusOr<std::optional<K>> of = resources::decode_optional<K>(raw.key);
-          absl::StatusOr<std::optional<V>> before = resources::decode_optional<V>(raw.old_value);
-          absl::StatusOr<std::optional<V>> after = resources::decode_optional<V>(raw.new_value);
           event typed_event{raw.kind, raw.index, {}, {}, {}, raw.expired, raw.status};
-          typed_event.status.Update(of.status());
-          typed_event.status.Update(before.status());
-          typed_event.status.Update(after.status());
-          if (typed_event.status.ok()) {
-            typed_event.key = *std::move(of);
-            typed_event.old_value = *std::move(before);
-            typed_event.new_value = *std::move(after);
-          }
+          typed_event.key = resources::decode_part<K>(raw.key, typed_event.status);
+          typed_event.old_value = resources::decode_part<V>(raw.old_value, typed_event.status);
+          typed_event.new_value = resources::decode_part<V>(raw.new_value, typed_event.status);
           callback(typed_event);
         });
   }

@@ -39,7 +39,7 @@ struct map_event {
   std::optional<V> old_value;  ///< for `updated` and `removed`
   std::optional<V> new_value;  ///< for `added` and `updated`
   bool expired = false;        ///< removed because its time to live ended
-  absl::Status status;         ///< not ok: the stored bytes are no `K` or `V`; then all are absent
+  absl::Status status;         ///< not ok: some bytes are no `K` or `V`; that field is absent
 };
 
 /// The calls of `map` that do not depend on its types. Programs use `map<K, V>`.

@@ -123,17 +123,20 @@ void map_copy::clear() {
 }
 
 future<void> map_copy::filled() const {
+  if (made_.is_inherited()) return ready_future<void>(inherited_by_fork());
   const std::lock_guard lock{mutex_};
   return filled_.get_future();
 }
 
 absl::StatusOr<std::optional<std::string>> map_copy::get(const std::string& key) const {
+  if (made_.is_inherited()) return inherited_by_fork();
   const std::lock_guard lock{mutex_};
   if (!is_filled_) return why_not_filled();
   return entries_.get(key);
 }
 
 absl::StatusOr<map_copy::page> map_copy::entries() const {
+  if (made_.is_inherited()) return inherited_by_fork();
   std::unique_lock lock{mutex_};
   if (!is_filled_) return why_not_filled();
   const layered_map frozen = entries_.begin_reading();

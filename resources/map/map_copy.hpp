@@ -65,6 +65,7 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
 
   const page_reader read_;
   const std::shared_ptr<callback_queue> callbacks_;
+  const fork_mark made_;
   listening states_;
   mutable std::mutex mutex_;       // guards all below
   mutable layered_map entries_;    // counts its readers

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -19,7 +20,8 @@ namespace atomix {
 /// `T` needs a `codec`. Thread-safe.
 ///
 /// An element is given to one client once. If that client ends before it has worked on it, the
-/// element is lost: `atomix::tasks` gives it to another one.
+/// element is lost: `atomix::tasks` gives it to another one. If `poll` or `take` cannot decode an
+/// element, they put it back and return the codec's error: a `queue<std::string>` can remove it.
 ///
 /// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
 template <class T = std::string>
@@ -48,20 +50,29 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes the first element; absent if there is none.
-  [[nodiscard]] future<maybe> poll() const { return removed(poll_bytes()); }
+  [[nodiscard]] future<maybe> poll() const {
+    if constexpr (std::is_same_v<T, std::string>) {
+      return poll_bytes();
+    } else {
+      return removed(poll_bytes(), undo_of_poll());
+    }
+  }
   /// Removes the first element, or waits for one. Those that wait are served in order. The wait
   /// ends with `cancel` of the future, or when its last copy goes without a continuation; an
   /// element that nobody has read goes back to its place then.
   [[nodiscard]] future<T> take() const {
-    return resources::decoded<T>(take_bytes({}), [](const bytes& taken) -> absl::StatusOr<T> {
-      if (!taken) return absl::InternalError("The wait ended without an element.");
-      return resources::after_command(resources::decode_one<T>(*taken));
-    });
+    const future<bytes> taken = take_bytes({});
+    return resources::decoded<T>(
+        removed(taken, undo_of_take(taken)), [](const maybe& element) -> absl::StatusOr<T> {
+          if (!element) return absl::InternalError("The wait ended without an element.");
+          return *element;
+        });
   }
   /// The same, but gives up after `patience`, in log time: absent then.
   /// Errors: invalid_argument – it is negative.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
-    return removed(take_bytes(patience));
+    const future<bytes> taken = take_bytes(patience);
+    return removed(taken, undo_of_take(taken));
   }
   /// The first element, which stays.
   [[nodiscard]] future<maybe> peek(freshness level = {}) const {
@@ -103,8 +114,12 @@ class queue : public queue_base {
   }
 
  private:
-  static future<maybe> removed(const future<bytes>& stored) {
-    return resources::decoded<maybe>(stored, resources::decode_previous<T>);
+  static future<maybe> removed(const future<bytes>& stored, undo put_back) {
+    return resources::decoded<maybe>(stored, [put_back = std::move(put_back)](const bytes& raw) {
+      absl::StatusOr<maybe> element = resources::decode_previous<T>(raw);
+      if (raw && !element.ok()) put_back(*raw);
+      return element;
+    });
   }
 };
 

@@ -4,9 +4,11 @@
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+#include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/queue/takes.hpp"
 
+#include <atomic>
 #include <utility>
 
 namespace atomix {
@@ -38,9 +40,7 @@ std::optional<queue_event<std::string>> queue_event_of(index_t index, std::strin
 
 queue_base::queue_base(const std::shared_ptr<invoker>& session, const std::string& name)
     : handle(resources::session_for_name(session, name), name, type_name),
-      waiting_(std::make_shared<resources::queue::takes>()) {
-  waiting_->start(session, {name, type()});
-}
+      waiting_(resources::shared_observer<resources::queue::takes>(session, {name, type()})) {}
 
 future<std::uint64_t> queue_base::size(freshness level) const {
   return query<queue_machine>(queue_proto::GetSize{}, level, reading(&queue_proto::Size::elements));
@@ -72,6 +72,30 @@ future<void> queue_base::offer_bytes(std::string element) const {
 
 future<optional_bytes> queue_base::poll_bytes() const {
   return command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in));
+}
+
+// The reply to `Poll` names no place. That of the first entry of a log is before all elements.
+queue_base::undo queue_base::undo_of_poll() const {
+  return [weak = std::weak_ptr{session()},
+          queue = resource_name{name(), type()},
+          is_undone = std::make_shared<std::atomic<bool>>(false)](const std::string& element) {
+    const auto by = weak.lock();
+    if (by == nullptr || is_undone->exchange(true)) return;
+    queue_proto::GiveBack op;
+    op.set_place(1);
+    op.set_value(element);
+    resources::command_with_retry(
+        by, queue, encode_op<queue_machine::commands>(op), resources::ignore_reply);
+  };
+}
+
+queue_base::undo queue_base::undo_of_take(const future<bytes>& taken) {
+  if (taken.control() == nullptr)
+    return [](const std::string&) {
+    };
+  return [give_back = taken.control()->abandonment()](const std::string&) {
+    give_back();
+  };
 }
 
 future<optional_bytes> queue_base::take_bytes(

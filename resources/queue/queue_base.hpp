@@ -70,11 +70,15 @@ class queue_base : public handle {
  protected:
   using bytes = std::optional<std::string>;
   using raw_event = queue_event<std::string>;
+  /// Puts a removed element back, at most once.
+  using undo = std::function<void(const std::string& element)>;
 
   queue_base(const std::shared_ptr<invoker>& session, const std::string& name);
 
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
   [[nodiscard]] future<bytes> poll_bytes() const;
+  [[nodiscard]] undo undo_of_poll() const;
+  [[nodiscard]] static undo undo_of_take(const future<bytes>& taken);
   /// Absent: for ever.
   [[nodiscard]] future<bytes> take_bytes(std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bytes> peek_bytes(freshness level) const;

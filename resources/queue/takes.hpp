@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The `take` calls of one handle and its copies. Each asks, is told that an element is
+/// \file The `take` calls of one session on one queue. Each asks, is told that an element is
 /// ready, and accepts it:
 ///
 ///   asking --> waiting <--> accepting --> has the element

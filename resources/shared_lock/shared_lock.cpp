@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/shared_lock/shared_lock.hpp"
 
+#include "resources/handle/blocking_hold.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/waiting_calls.hpp"
 #include "resources/shared_lock/machine.hpp"
@@ -47,6 +48,14 @@ future<std::optional<fenced_grant>> shared_lock::try_acquire_shared(
     std::chrono::milliseconds patience) const {
   return calls_->ask<std::optional<fenced_grant>, shared_lock_machine>(
       as_reader(is_temporary()), patience);
+}
+
+absl::StatusOr<grant_guard> shared_lock::hold(std::chrono::milliseconds patience) const {
+  return resources::wait_and_guard(try_acquire(patience), "lock '" + name() + "'", patience);
+}
+
+absl::StatusOr<grant_guard> shared_lock::hold_shared(std::chrono::milliseconds patience) const {
+  return resources::wait_and_guard(try_acquire_shared(patience), "lock '" + name() + "'", patience);
 }
 
 future<bool> shared_lock::prune() const {

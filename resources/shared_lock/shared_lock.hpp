@@ -45,6 +45,13 @@ class shared_lock : public handle {
   /// As `acquire_shared`, but waits for at most `patience` of log time; then absent.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire_shared(
       std::chrono::milliseconds patience = {}) const;
+  /// Waits for the lock as the writer, here, and holds it for as long as the result lives.
+  /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
+  [[nodiscard]] absl::StatusOr<grant_guard> hold(
+      std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
+  /// The same as a reader.
+  [[nodiscard]] absl::StatusOr<grant_guard> hold_shared(
+      std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
 
   /// A copy that asks the cluster to remove the lock whenever it is free.
   [[nodiscard]] shared_lock temporary() const { return made_temporary(*this); }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/store/remote.hpp"
 #include "resources/store/requests.hpp"
 #include "resources/store/store_base.hpp"
@@ -9,14 +10,26 @@ namespace {
 
 using std::chrono::milliseconds;
 
+// Stands for `milliseconds::max()`, which stores refuse. It is not a whole number of seconds, so
+// no lease of etcd's clients is taken for it.
+constexpr std::uint64_t for_ever_ms = lease_ms_max - 1;
+
 proto::Grant grant_for(milliseconds ttl) {
   proto::Grant op;
-  op.set_ttl_ms(static_cast<std::uint64_t>(ttl.count()));
+  op.set_ttl_ms(ttl == milliseconds::max() ? for_ever_ms : static_cast<std::uint64_t>(ttl.count()));
   return op;
 }
 
 absl::Status ttl_not_positive() {
   return absl::InvalidArgumentError("The time to live of a lease must be positive.");
+}
+
+absl::Status not_renewed() {
+  return absl::DeadlineExceededError("The lease was not renewed in time.");
+}
+
+absl::Status session_ended() {
+  return absl::AbortedError("The session has ended.");
 }
 
 // Renews a lease three times in its time to live. The lease of a session needs none, but a renewal
@@ -27,17 +40,23 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
       : session_(session),
         store_(remote{session, name}.patient()),
         ttl_(ttl),
+        clock_(session->clock()),
         lost_(session->notices()) {}
 
   [[nodiscard]] future<void> lost() const { return lost_.get_future(); }
+  /// The same for users, who need no event loop to learn of it. Requires: after `begin`.
+  [[nodiscard]] future<void> lost_by_clock() const {
+    return failing_at(deadline_, lost_, ttl_.count() == 0 ? session_ended() : not_renewed());
+  }
 
   /// Call it before the grant or renewal `number` is sent: that is when its time begins at the
   /// earliest. This client's clock may be slow by a tenth.
   void start_clock(std::uint64_t number) {
     if (ttl_.count() == 0) return;
-    after(ttl_ - ttl_ / 10, [number](lease_keeper& self) {
-      if (self.confirmed_ <= number)
-        self.lost_.set(absl::DeadlineExceededError("The lease was not renewed in time."));
+    const milliseconds trusted = ttl_ - ttl_ / 10;
+    if (clock_) promised_ms_ = clock_->now_ms() + static_cast<std::uint64_t>(trusted.count());
+    after(trusted, [number](lease_keeper& self) {
+      if (self.confirmed_ <= number) self.lost_.set(not_renewed());
     });
   }
 
@@ -46,6 +65,11 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
     renew_later();
     const auto session = session_.lock();
     if (session == nullptr) return;
+    if (ttl_.count() == 0) {
+      deadline_ = session->deadline();
+    } else if (clock_) {
+      deadline_ = std::make_shared<grant_deadline>(clock_, promised_ms_);
+    }
     const auto follow = [weak = weak_from_this()](session_state now) {
       if (const auto self = weak.lock()) self->on_state(now);
     };
@@ -69,8 +93,7 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
   void on_state(session_state now) {
     is_suspended_ = now == session_state::suspended;
     if (is_suspended_ || now == session_state::connected) return;
-    if (now == session_state::closed || ttl_.count() == 0)
-      return lost_.set(absl::AbortedError("The session has ended."));
+    if (now == session_state::closed || ttl_.count() == 0) return lost_.set(session_ended());
     // If no session follows, no timer runs any more, and this fails.
     if (now == session_state::expired) check_session();
   }
@@ -102,14 +125,19 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
     if (absl::IsPermissionDenied(reply.status())) return renew_later();
     if (!reply.ok()) return lost_.set(reply.status());
     if (reply->leases().empty()) return lost_.set(error_for(refusal::unknown_lease));
+    const bool has_own_deadline = deadline_ != nullptr && ttl_.count() != 0;
+    if (has_own_deadline && !deadline_->extend(promised_ms_)) return lost_.set(not_renewed());
     confirmed_ = sent_;
     renew_later();
   }
 
   const std::weak_ptr<invoker> session_;
   const remote store_;
-  const milliseconds ttl_;  // 0: it follows the session
+  const milliseconds ttl_;                    // 0: it follows the session
+  const std::shared_ptr<alarm_clock> clock_;  // null: only the session's timers count
   const promise<void> lost_;
+  std::shared_ptr<grant_deadline> deadline_;
+  std::uint64_t promised_ms_ = 0;  // the deadline, if the last request is confirmed
   lease_id id_ = 0;
   std::uint64_t sent_ = 0;  // renewals; the grant has the number 0
   std::uint64_t confirmed_ = 0;
@@ -120,10 +148,13 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
 std::vector<lease_info> leases_in(const proto::Leases& reply) {
   std::vector<lease_info> all;
   for (const proto::Leases::Lease& each : reply.leases()) {
+    const auto duration_of = [&each](std::uint64_t ms) {
+      return each.ttl_ms() == for_ever_ms && ms != 0 ? milliseconds::max() : milliseconds{ms};
+    };
     all.push_back(
         {each.id(),
-         milliseconds{each.ttl_ms()},
-         milliseconds{each.remaining_ms()},
+         duration_of(each.ttl_ms()),
+         duration_of(each.remaining_ms()),
          {each.keys().begin(), each.keys().end()}});
   }
   return all;
@@ -159,7 +190,7 @@ future<store_lease> store_base::keep(std::chrono::milliseconds ttl) const {
     keeper->begin(*id);
     store_lease made;
     made.id_ = *id;
-    made.lost_ = keeper->lost();
+    made.lost_ = keeper->lost_by_clock();
     made.keeping_ = std::make_shared<listening>([keeper] { keeper->give_up(); });
     return made;
   };

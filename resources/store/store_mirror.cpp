@@ -37,6 +37,7 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
   }
 
   absl::StatusOr<store_range<>> read(const std::optional<key_range>& part) const {
+    if (made_.is_inherited()) return inherited_by_fork();
     const key_range& keys = part ? *part : keys_;
     if (!keys_.covers(keys)) return absl::OutOfRangeError("The mirror does not follow these keys.");
     const std::lock_guard lock{mutex_};
@@ -52,6 +53,7 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
   }
 
   void await(store_revision revision, const promise<void>& reached) {
+    if (made_.is_inherited()) return reached.set(inherited_by_fork());
     std::unique_lock lock{mutex_};
     waiting_.emplace(revision, reached);
     release(std::move(lock));
@@ -122,6 +124,7 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
 
   const stores::remote from_;
   const key_range keys_;
+  const fork_mark made_;
   std::optional<stores::change_cursor> cursor_;  // none while it loads
   mutable std::mutex mutex_;                     // guards all below
   std::map<std::string, store_entry<>> entries_;

@@ -71,10 +71,17 @@ class key_update : public std::enable_shared_from_this<key_update> {
   using bytes = std::optional<std::string>;
   using function = std::function<absl::StatusOr<bytes>(const bytes&)>;
 
-  key_update(remote in, std::string key, function change, promise<bytes> result)
-      : store_(std::move(in)),
+  /// `change` runs on `queue`: a callback may be waiting for the result.
+  key_update(
+      remote in,
+      std::string key,
+      function change,
+      promise<bytes> result,
+      std::shared_ptr<callback_queue> queue)
+      : queue_(std::move(queue)),
+        store_(std::move(in)),
         key_(std::move(key)),
-        change_(std::move(change)),
+        change_(kept_off_loop(queue_, std::move(change))),
         result_(std::move(result)) {}
 
   void start() {
@@ -89,9 +96,10 @@ class key_update : public std::enable_shared_from_this<key_update> {
     const txn_result<> done = take_result(*reply);
     if (done.reads.empty()) return result_.set(written_);
     if (result_.get_future().is_ready()) return;  // cancelled
-    const std::vector<store_entry<>>& found = done.reads.front();
-    result_.fail_if_throws(
-        "A function of update", [&] { attempt(found.empty() ? nullptr : found.data()); });
+    run_on(queue_, [this, alive = shared_from_this(), found = done.reads.front()] {
+      result_.fail_if_throws(
+          "A function of update", [&] { attempt(found.empty() ? nullptr : found.data()); });
+    });
   }
 
   void attempt(const store_entry<>* before) {
@@ -114,6 +122,7 @@ class key_update : public std::enable_shared_from_this<key_update> {
         txn, std::bind_front(&key_update::on_reply, shared_from_this()));
   }
 
+  const std::shared_ptr<callback_queue> queue_;
   const remote store_;
   const std::string key_;
   const function change_;
@@ -137,7 +146,7 @@ future<store_base::bytes> store_base::update_bytes(
     const std::string& key, raw_update change) const {
   const promise<bytes> result{callbacks()};
   std::make_shared<stores::key_update>(
-      stores::remote{session(), name()}, key, std::move(change), result)
+      stores::remote{session(), name()}, key, std::move(change), result, session()->notices())
       ->start();
   return result.get_future();
 }

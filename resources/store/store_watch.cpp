@@ -124,7 +124,10 @@ store_watch store_base::watch_bytes(
   const auto running = std::make_shared<running_watch>(
       resources::store::remote{session(), name()},
       start,
-      running_watch::listeners{callbacks(), std::move(listener), options.on_progress});
+      running_watch::listeners{
+          callbacks(),
+          resources::kept_off_loop(callbacks(), std::move(listener)),
+          resources::kept_off_loop(callbacks(), options.on_progress)});
   store_watch made;
   made.session_ = session();
   made.ready_ = running->ready();

@@ -21,6 +21,7 @@ struct task_worker::state {
   std::vector<std::shared_ptr<callback_queue>> threads;
   std::shared_ptr<resources::loss_notifier<absl::Status>> denied;
   listening denied_listener;
+  fork_mark made;
 };
 
 task_worker::task_worker(
@@ -30,7 +31,7 @@ task_worker::task_worker(
     const worker_options& options,
     runs_on where)
     : state_(std::make_shared<state>()) {
-  const auto shared_work = std::make_shared<const body>(std::move(work));
+  const auto shared_work = resources::owned_off_loop(session->callbacks(), std::move(work));
   state_->denied = std::make_shared<resources::loss_notifier<absl::Status>>(
       session->notices(), tasks.name, "An on_denied listener");
   const promise<void> first_denial;
@@ -72,7 +73,7 @@ void task_worker::on_denied(std::function<void(const absl::Status&)> listener) c
 }
 
 void task_worker::stop() {
-  if (state_ == nullptr) return;
+  if (state_ == nullptr || state_->made.is_inherited()) return;
   state_->ready.reset();
   for (const auto& slot : std::exchange(state_->active, {}))
     static_cast<void>(slot->finish());
@@ -80,7 +81,7 @@ void task_worker::stop() {
 
 bool task_worker::stop_within(std::chrono::milliseconds grace) {
   stop();
-  return state_ == nullptr || finish_within(state_->slots, grace);
+  return state_ == nullptr || state_->made.is_inherited() || finish_within(state_->slots, grace);
 }
 
 }  // namespace atomix

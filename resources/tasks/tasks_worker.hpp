@@ -34,8 +34,8 @@ struct assigned_task {
   /// handler polls `is_ready`, or uses `then`. Otherwise it becomes ready, with ok, after the
   /// handler has returned: a continuation must not refer to the handler's local variables. Errors:
   /// deadline_exceeded – the time limit; cancelled – the task was cancelled or given back;
-  ///         aborted – the session has ended; permission_denied – the worker may no longer write.
-  ///         After these two, another worker may get the task at once.
+  ///         aborted – the session has ended, or the list was deleted; permission_denied – the
+  ///         worker may no longer write. After these, another worker may get the task at once.
   future<void> revoked = resources::never_revoked();
 
   /// For `auto [number, tries, content] = task`.

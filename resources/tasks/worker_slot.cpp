@@ -13,6 +13,13 @@
 #include <utility>
 
 namespace atomix::resources::tasks {
+namespace {
+
+absl::Status session_ended() {
+  return absl::AbortedError("The worker's session ended.");
+}
+
+}  // namespace
 
 worker_slot::worker_slot(
     std::shared_ptr<invoker> by,
@@ -24,6 +31,7 @@ worker_slot::worker_slot(
 future<void> worker_slot::begin(promise<void> denied) {
   denied_ = std::move(denied);
   start(by_, tasks_);
+  listen_to_events();
   return enlist();
 }
 
@@ -78,7 +86,12 @@ void worker_slot::abandon() {
 }
 
 void worker_slot::on_event(index_t /*at*/, std::string_view event) {
-  if (decode_as<machine::events, proto::Dismissed>(event)) return withdraw_if_busy();
+  if (decode_as<machine::events, proto::Dismissed>(event)) {
+    withdraw_if_busy();
+    if (const auto now = current())
+      now->revoked.set(absl::AbortedError("The list of tasks was deleted."));
+    return;
+  }
   const auto e = decode_as<machine::events, proto::Revoked>(event);
   const shared_attempt now = e ? current() : nullptr;
   if (!e || !now || e->listener() != now->task.listener() || e->task() != now->task.task()) return;
@@ -94,8 +107,7 @@ void worker_slot::on_state(session_state state) {
     next_.reset();
   }
   if (state == session_state::expired) withdraw_if_busy();
-  if (const auto now = current())
-    now->revoked.set(absl::AbortedError("The worker's session ended."));
+  if (const auto now = current()) now->revoked.set(session_ended());
 }
 
 // Before the registration ends, which gives the task back.
@@ -127,8 +139,8 @@ void worker_slot::advance() {
     return finished_.set(absl::OkStatus());
   }
   if (!next_) return;
-  const auto now =
-      std::make_shared<const attempt>(attempt{*std::move(next_), promise<void>{by_->notices()}});
+  const auto now = std::make_shared<const attempt>(
+      attempt{*std::move(next_), promise<void>{by_->notices()}, by_->deadline()});
   next_.reset();
   current_ = now;
   lock.unlock();
@@ -157,7 +169,7 @@ void worker_slot::dispatch(const shared_attempt& now) {
 
 void worker_slot::run(const shared_attempt& now) {
   if (stops()) return end_attempt();
-  const future<void> revoked = now->revoked.get_future();
+  const future<void> revoked = failing_at(now->deadline, now->revoked, session_ended());
   if (revoked.is_ready()) return report(now, revoked.get());
   const proto::Assigned& task = now->task;
   const auto log = by_->callbacks();
@@ -168,11 +180,7 @@ void worker_slot::run(const shared_attempt& now) {
         ended = (*work_)({index_t{task.task()}, task.tries(), task.content(), revoked});
       });
   if (!ended) return report(now, thrown);
-  // Not `then`: the report must not wait behind callbacks.
-  static_cast<void>(transform<void>(*ended, [slot = self(), now](const absl::Status& how) {
-    slot->report(now, how);
-    return how;
-  }));
+  when_ready(*ended, [slot = self(), now](const absl::Status& how) { slot->report(now, how); });
 }
 
 void worker_slot::report(const shared_attempt& now, const absl::Status& how) {
@@ -201,8 +209,7 @@ void worker_slot::end_attempt() {
   const shared_attempt ended = std::exchange(current_, nullptr);
   auto unused = stops_ ? std::move(work_) : nullptr;
   lock.unlock();
-  // The destructors of the handler's captures may wait, so they must not run on this thread.
-  if (unused) run_on(by_->callbacks(), [last = std::move(unused)] {});
+  unused.reset();
   advance();
 }
 

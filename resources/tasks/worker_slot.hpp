@@ -8,6 +8,7 @@
 #pragma once
 
 #include "resources/handle/background_work.hpp"
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/resource_observer.hpp"
 #include "resources/handle/subscription.hpp"
 #include "resources/tasks/tasks.pb.h"
@@ -41,6 +42,7 @@ class worker_slot final : public resource_observer, public background_work {
   struct attempt {
     proto::Assigned task;
     promise<void> revoked;
+    std::shared_ptr<grant_deadline> deadline;  // of the session in which it was assigned
   };
   using shared_attempt = std::shared_ptr<const attempt>;
 

@@ -21,7 +21,7 @@ struct value_change {
   index_t index;               ///< log index of what caused it
   std::optional<T> old_value;  ///< before the change
   std::optional<T> new_value;  ///< after the change
-  absl::Status status;         ///< not ok: the stored bytes are no `T`; then both are absent
+  absl::Status status;         ///< not ok: stored bytes are no `T`; that value is absent
 };
 
 /// What was read, and when it was written.
@@ -70,8 +70,8 @@ class value : public value_base {
 
   /// Absent if unset or expired.
   [[nodiscard]] future<std::optional<T>> get(freshness level = {}) const {
-    return transform<std::optional<T>>(get_versioned(level), [](const auto& r) {
-      return r.ok() ? absl::StatusOr<std::optional<T>>{r->value} : r.status();
+    return resources::decoded<std::optional<T>>(read(level), [](const versioned<std::string>& raw) {
+      return resources::decode_optional<T>(raw.value);
     });
   }
   /// As `get`, and says when it was written: later writes have larger versions, also
@@ -106,16 +106,9 @@ class value : public value_base {
   /// Calls `listener` after each write, and when the time to live ends.
   [[nodiscard]] subscription on_change(std::function<void(const change&)> listener) const {
     return on_change_bytes([listener = std::move(listener)](const value_change<std::string>& raw) {
-      change typed{raw.index, {}, {}, {}};
-      absl::StatusOr<std::optional<T>> before = resources::decode_optional<T>(raw.old_value);
-      absl::StatusOr<std::optional<T>> after = resources::decode_optional<T>(raw.new_value);
-      typed.status = raw.status;
-      typed.status.Update(before.status());
-      typed.status.Update(after.status());
-      if (typed.status.ok()) {
-        typed.old_value = *std::move(before);
-        typed.new_value = *std::move(after);
-      }
+      change typed{raw.index, {}, {}, raw.status};
+      typed.old_value = resources::decode_part<T>(raw.old_value, typed.status);
+      typed.new_value = resources::decode_part<T>(raw.new_value, typed.status);
       listener(typed);
     });
   }

@@ -5,6 +5,7 @@
 #include "actors/applier/snapshot_capture.hpp"
 #include "actors/applier/waiting_queries.hpp"
 
+#include "resources/barrier/machine.hpp"
 #include "resources/election/machine.hpp"
 #include "resources/group/machine.hpp"
 #include "resources/lock/machine.hpp"
@@ -95,6 +96,19 @@ TEST_F(applied_log, replies_of_several_resources_are_joined_in_log_order) {
   EXPECT_EQ(sequences, (numbers{2, 3, 4}));
 }
 
+TEST_F(applied_log, a_command_does_not_find_a_temporary_resource_that_a_timer_has_emptied) {
+  namespace barrier = resources::barrier;
+  barrier::proto::Wait wait;
+  wait.set_wait_ms(1);
+  wait.set_temporary(true);
+  apply({command<barrier::machine>(wait, "b")});
+  ASSERT_TRUE(state.directory().find("b"));
+  // The wait ends at the first entry. After that the name is free for a counter.
+  ASSERT_TRUE(apply({acknowledgement(0), addition("b")}).replies.empty());
+  state.plan_run();
+  EXPECT_EQ(finish().replies.at(0).reply.code, absl::StatusCode::kOk);
+}
+
 TEST_F(applied_log, the_view_lists_holders_and_members_by_age) {
   resources::group::proto::Join join;
   for (const char* member : {"old", "new"}) {
@@ -112,6 +126,16 @@ TEST_F(applied_log, the_view_lists_holders_and_members_by_age) {
     absl::StrAppend(&shown, h.type, " ", h.name, ": ", h.holder, " ", h.token, " ", h.count, "; ");
   ASSERT_EQ(shown, "group g: old 3 2; lock l: session 1 5 0; election e: session 1 6 1; ");
   EXPECT_EQ(holders.front().members, (std::vector<std::string>{"old", "new"}));
+}
+
+TEST_F(applied_log, the_view_has_a_summary_of_each_resource_without_a_holder) {
+  apply({command<resources::lock::machine>(resources::lock::proto::Acquire{}, "l"), addition("a")});
+  EXPECT_TRUE(view_of(state, {}).summaries.empty());
+  const auto summaries = view_of(state, {.with_holders = true}).summaries;
+  ASSERT_EQ(summaries.size(), 1U);
+  EXPECT_EQ(summaries[0].type + " " + summaries[0].name, "counter a");
+  ASSERT_EQ(summaries[0].figures.size(), 1U);
+  EXPECT_EQ(summaries[0].figures[0].name, "listeners");
 }
 
 TEST_F(applied_log, queries_wait_for_the_read_index_and_for_the_commands_of_their_session) {

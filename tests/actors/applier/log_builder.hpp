@@ -47,8 +47,9 @@ class log_builder {
     raft::configuration all_can;
     all_can.cluster = "c";
     all_can.features = {feature_snapshots};
-    for (const char* type : {"counter", "election", "group", "lock"})
+    for (const char* type : {"atomix.barrier", "counter", "election", "group", "lock"})
       all_can.features.insert(feature_of_type(type));
+    all_can.features.insert(feature_of_version("atomix.barrier", 1));
     all_can.limits = limits.by_name();
     raft::entry change = entry_of({});
     change.kind = raft::entry_kind::configuration;

@@ -43,6 +43,15 @@ TEST_F(loss_notifier_test, wait_for_a_listener_until_something_else_is_held) {
   EXPECT_EQ(heard, numbers{});
 }
 
+// A candidate resigns, and then hears that it was elected just before.
+TEST_F(loss_notifier_test, a_grant_is_not_believed_while_an_earlier_release_is_under_way) {
+  const auto releasing = all->doubt();
+  all->hold(1);
+  EXPECT_FALSE(all->is_held(1));
+  releasing->cancel();
+  EXPECT_TRUE(all->is_held(1));
+}
+
 TEST_F(loss_notifier_test, are_not_told_to_one_that_another_cancelled) {
   listening other;
   const listening one = all->listen([&](int) { other.cancel(); });

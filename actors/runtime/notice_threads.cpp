@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/runtime/notice_threads.hpp"
+
+#include "resources/handle/callback_guard.hpp"
+
+#include "raft/base/threads.hpp"
+
+#include <absl/cleanup/cleanup.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+// Work that takes longer counts as blocked. A session gives up at least 50 ms before the cluster.
+constexpr std::uint64_t stall_ms = 20;
+
+thread_local const notice_threads* owner_of_this_thread = nullptr;
+
+}  // namespace
+
+void notice_threads::call_aside(std::function<void()> work) {
+  std::unique_lock lock{mutex_};
+  if (is_finished_) {
+    lock.unlock();
+    return work();
+  }
+  queued_.push_back(std::move(work));
+  provide_threads();
+  watch();
+}
+
+// A thread that cannot be started now is started at a later check.
+void notice_threads::provide_threads() {
+  const std::size_t startable = std::min(queued_.size(), width_ - std::min(width_, active_));
+  while (living_ < running_ + startable) {
+    auto made = start_thread([this] { serve(); });
+    if (!made) break;
+    threads_.push_back(*std::move(made));
+    ++living_;
+  }
+  for (std::size_t i = 0; i < startable; ++i)
+    changed_.notify_one();
+}
+
+void notice_threads::watch() {
+  if (std::exchange(is_watched_, true)) return;
+  has_progress_ = false;
+  timer_->call_at(now_ms() + stall_ms, [self = shared_from_this()] { self->check_progress(); });
+}
+
+void notice_threads::check_progress() {
+  const std::lock_guard lock{mutex_};
+  is_watched_ = false;
+  if (queued_.empty() || has_progress_) {
+    width_ = 1;
+  } else if (active_ != 0) {
+    ++stalls_;
+    width_ = running_ > active_ ? std::min(2 * width_, queued_.size()) : 1;
+    active_ = 0;
+  }
+  if (queued_.empty()) return;
+  provide_threads();
+  watch();
+}
+
+void notice_threads::serve() {
+  owner_of_this_thread = this;
+  std::unique_lock lock{mutex_};
+  const absl::Cleanup note_end = [this] {
+    --living_;
+  };
+  while (true) {
+    changed_.wait(lock, [this] { return is_finished_ || (!queued_.empty() && active_ < width_); });
+    if (is_finished_) return;
+    run_next(lock);
+  }
+}
+
+void notice_threads::run_next(std::unique_lock<std::mutex>& lock) {
+  auto work = std::move(queued_.front());
+  queued_.pop_front();
+  ++running_;
+  ++active_;
+  const absl::Cleanup note_end = [this, &lock, stalls_before = stalls_] {
+    lock.lock();
+    --running_;
+    if (stalls_ == stalls_before) --active_;
+    has_progress_ = has_progress_ || stalls_ == stalls_before;
+    if (!queued_.empty()) return;
+    width_ = 1;
+    if (running_ == 0) idle_.notify_all();
+  };
+  lock.unlock();
+  resources::run_callback({"A callback"}, std::exchange(work, nullptr));
+}
+
+void notice_threads::help() {
+  std::unique_lock lock{mutex_};
+  while (living_ == 0 && !queued_.empty())
+    run_next(lock);
+}
+
+void notice_threads::finish() {
+  help();
+  std::unique_lock lock{mutex_};
+  idle_.wait(lock, [this] { return queued_.empty() && running_ == 0; });
+  is_finished_ = true;
+  auto ending = std::exchange(threads_, {});
+  lock.unlock();
+  changed_.notify_all();
+  for (std::thread& each : ending)
+    each.join();
+}
+
+bool notice_threads::is_here() const {
+  return owner_of_this_thread == this;
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The timer that reports a session's losses when its event loop does not.
+#pragma once
+
+#include "actors/session/session_options.hpp"
+
+#include "resources/handle/alarm_clock.hpp"
+
+#include <memory>
+
+namespace atomix::actors {
+
+/// `timer`, adapted to the threads on which the session's callbacks may run. Null if it is.
+[[nodiscard]] std::shared_ptr<alarm_clock> clock_for_session(
+    std::shared_ptr<alarm_clock> timer, const session_options& options);
+
+}  // namespace atomix::actors

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/handle/future_state.hpp"
+
+namespace atomix::resources {
+
+future_signal::future_signal(
+    std::shared_ptr<callback_queue> callbacks, std::optional<fork_mark> owner)
+    : callbacks_(std::move(callbacks)), owner_(owner), ready_() {}
+
+future_signal::~future_signal() {
+  if (!is_inherited()) ready_.~condition_variable();
+}
+
+bool future_signal::wait(std::chrono::milliseconds patience) {
+  if (is_ready() || patience.count() <= 0) return is_ready();
+  check_blocking_is_allowed();
+  const auto has_result = [this] {
+    return is_set_.load();
+  };
+  std::unique_lock held{mutex_};
+  if (patience < longest_wait) return ready_.wait_for(held, patience, has_result);
+  ready_.wait(held, has_result);
+  return true;
+}
+
+void future_signal::announce(std::unique_lock<std::mutex> held) {
+  is_set_ = true;
+  held.unlock();
+  ready_.notify_all();
+}
+
+}  // namespace atomix::resources

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Keeps the destructors of users' captures off the event loop, where they could not wait.
+#pragma once
+
+#include "resources/handle/callback_queue.hpp"
+
+#include <functional>
+#include <memory>
+#include <utility>
+
+namespace atomix::resources {
+
+/// Whichever owner is the last, `queue` disposes of `value`. Null: that owner does.
+template <class T>
+[[nodiscard]] std::shared_ptr<T> owned_off_loop(
+    const std::shared_ptr<callback_queue>& queue, T value) {
+  auto made = std::make_shared<T>(std::move(value));
+  if (queue == nullptr) return made;
+  T* const address = made.get();
+  return {address, [queue, only = std::move(made)](T* /*same*/) mutable {
+            queue->dispose(std::move(only));
+          }};
+}
+
+/// The same for a function that the library keeps. Its copies share the captures.
+template <class Result, class... Arguments>
+[[nodiscard]] std::function<Result(Arguments...)> kept_off_loop(
+    const std::shared_ptr<callback_queue>& queue, std::function<Result(Arguments...)> callback) {
+  if (queue == nullptr || !callback) return callback;
+  return [kept = owned_off_loop(queue, std::move(callback))](Arguments... arguments) {
+    return (*kept)(std::forward<Arguments>(arguments)...);
+  };
+}
+
+}  // namespace atomix::resources

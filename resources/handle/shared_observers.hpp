@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Lets all handles of one session and resource share the state of their waiting calls. With
+/// a state for each handle, each event would be given to all of them.
+#pragma once
+
+#include "raft/base/forks.hpp"
+
+#include <absl/functional/function_ref.h>
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+namespace atomix::resources {
+
+class resource_observer;
+
+/// Owns none of them. Thread-safe.
+class shared_observers {
+ public:
+  using observer = std::shared_ptr<resource_observer>;
+
+  /// The observer that lives under `key`, or else that of `make`.
+  [[nodiscard]] observer find_or_add(const std::string& key, absl::FunctionRef<observer()> make);
+
+ private:
+  const fork_mark made_;
+  std::mutex mutex_;  // guards all below
+  std::map<std::string, std::weak_ptr<resource_observer>> by_key_;
+  std::size_t living_at_last_sweep_ = 0;
+};
+
+}  // namespace atomix::resources

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// A value that cannot be decoded harms nothing else.
+#include "resources/map/map.hpp"
+#include "resources/queue/queue.hpp"
+#include "resources/value/value.hpp"
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "tests/resources/handle_fixture.hpp"
+
+namespace atomix::undecodable_test {
+namespace {
+
+struct undecodable : handle_fixture {
+  void expect_element_stays(const std::function<absl::Status(const queue<int>&)>& remove) {
+    const queue<> texts{yours, "q"};
+    ok(texts.clear());
+    ok(texts.offer("no number"));
+    ok(texts.offer("2"));
+    EXPECT_TRUE(absl::IsInvalidArgument(remove(queue<int>{mine, "q"})));
+    EXPECT_EQ(ok(texts.size()), 2U);
+    EXPECT_EQ(ok(texts.poll()), "no number");
+  }
+};
+
+TEST_F(undecodable, element_goes_back_to_the_head_of_its_queue) {
+  expect_element_stays([](const queue<int>& from) { return from.take().get().status(); });
+  expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
+  expect_element_stays(
+      [](const queue<int>& from) { return from.take(std::chrono::seconds{1}).get().status(); });
+}
+
+TEST_F(undecodable, element_goes_to_the_next_call_that_waits) {
+  absl::Status first;
+  queue<int>{mine, "q"}.take().then([&](const auto& taken) { first = taken.status(); });
+  const future<std::string> second = queue<>{yours, "q"}.take();
+  ok(queue<>{yours, "q"}.offer("no number"));
+  EXPECT_TRUE(absl::IsInvalidArgument(first));
+  EXPECT_EQ(ok(second), "no number");
+  EXPECT_EQ(ok(queue<>{yours, "q"}.size()), 0U);
+}
+
+TEST_F(undecodable, old_value_hides_neither_key_nor_new_value_of_a_map) {
+  ok(map<>{yours, "m"}.set("key", "no number"));
+  std::vector<map_event<std::string, int>> seen;
+  const auto listener =
+      map<std::string, int>{mine, "m"}.on_change([&](const auto& e) { seen.push_back(e); });
+  ok(map<>{yours, "m"}.set("key", "2"));
+  ASSERT_EQ(seen.size(), 1U);
+  EXPECT_EQ(seen[0].key, "key");
+  EXPECT_EQ(seen[0].old_value, std::nullopt);
+  EXPECT_EQ(seen[0].new_value, 2);
+  EXPECT_TRUE(absl::IsInvalidArgument(seen[0].status));
+}
+
+TEST_F(undecodable, old_value_does_not_hide_the_new_one) {
+  ok(value<>{yours, "v"}.set("no number"));
+  std::vector<value_change<int>> seen;
+  const auto listener = value<int>{mine, "v"}.on_change([&](const auto& e) { seen.push_back(e); });
+  ok(value<>{yours, "v"}.set("2"));
+  ASSERT_EQ(seen.size(), 1U);
+  EXPECT_EQ(seen[0].new_value, 2);
+  EXPECT_TRUE(absl::IsInvalidArgument(seen[0].status));
+}
+
+}  // namespace
+}  // namespace atomix::undecodable_test
