@@ -13,8 +13,8 @@
 namespace atomix::actors {
 namespace {
 
-// Work that takes longer counts as blocked. A session gives up at least 50 ms before the cluster.
-constexpr std::uint64_t stall_ms = 20;
+// Two of these stay well below the 50 ms by which a session gives up before the cluster.
+constexpr std::uint64_t check_interval_ms = 10;
 
 thread_local const notice_threads* owner_of_this_thread = nullptr;
 
@@ -31,9 +31,16 @@ void notice_threads::call_aside(std::function<void()> work) {
   watch();
 }
 
+// As much as is blocked, so the threads double while all work blocks.
+std::size_t notice_threads::room() const {
+  const std::size_t active = fresh_ + aged_;
+  const std::size_t width = std::max<std::size_t>(running_ - active, 1);
+  return width - std::min(width, active);
+}
+
 // A thread that cannot be started now is started at a later check.
 void notice_threads::provide_threads() {
-  const std::size_t startable = std::min(queued_.size(), width_ - std::min(width_, active_));
+  const std::size_t startable = std::min(queued_.size(), room());
   while (living_ < running_ + startable) {
     auto made = start_thread([this] { serve(); });
     if (!made) break;
@@ -46,20 +53,15 @@ void notice_threads::provide_threads() {
 
 void notice_threads::watch() {
   if (std::exchange(is_watched_, true)) return;
-  has_progress_ = false;
-  timer_->call_at(now_ms() + stall_ms, [self = shared_from_this()] { self->check_progress(); });
+  timer_->call_at(
+      now_ms() + check_interval_ms, [self = shared_from_this()] { self->check_progress(); });
 }
 
 void notice_threads::check_progress() {
   const std::lock_guard lock{mutex_};
   is_watched_ = false;
-  if (queued_.empty() || has_progress_) {
-    width_ = 1;
-  } else if (active_ != 0) {
-    ++stalls_;
-    width_ = running_ > active_ ? std::min(2 * width_, queued_.size()) : 1;
-    active_ = 0;
-  }
+  ++checks_;
+  aged_ = std::exchange(fresh_, 0);
   if (queued_.empty()) return;
   provide_threads();
   watch();
@@ -72,7 +74,7 @@ void notice_threads::serve() {
     --living_;
   };
   while (true) {
-    changed_.wait(lock, [this] { return is_finished_ || (!queued_.empty() && active_ < width_); });
+    changed_.wait(lock, [this] { return is_finished_ || (!queued_.empty() && room() != 0); });
     if (is_finished_) return;
     run_next(lock);
   }
@@ -82,15 +84,13 @@ void notice_threads::run_next(std::unique_lock<std::mutex>& lock) {
   auto work = std::move(queued_.front());
   queued_.pop_front();
   ++running_;
-  ++active_;
-  const absl::Cleanup note_end = [this, &lock, stalls_before = stalls_] {
+  ++fresh_;
+  const absl::Cleanup note_end = [this, &lock, began = checks_] {
     lock.lock();
     --running_;
-    if (stalls_ == stalls_before) --active_;
-    has_progress_ = has_progress_ || stalls_ == stalls_before;
-    if (!queued_.empty()) return;
-    width_ = 1;
-    if (running_ == 0) idle_.notify_all();
+    if (checks_ == began) --fresh_;
+    if (checks_ == began + 1) --aged_;
+    if (queued_.empty() && running_ == 0) idle_.notify_all();
   };
   lock.unlock();
   resources::run_callback({"A callback"}, std::exchange(work, nullptr));

@@ -45,6 +45,8 @@ class notice_threads final : public alarm_clock,
   void serve();
   void check_progress();
   // These require the lock.
+  /// How much more work may begin now.
+  [[nodiscard]] std::size_t room() const;
   void run_next(std::unique_lock<std::mutex>& lock);
   void provide_threads();
   void watch();
@@ -55,10 +57,10 @@ class notice_threads final : public alarm_clock,
   std::condition_variable idle_;
   std::deque<std::function<void()>> queued_;
   std::size_t running_ = 0;
-  std::size_t active_ = 0;     // of these, the ones that began after the last stall
-  std::size_t width_ = 1;      // how many may be active; doubles while all of them block
-  std::uint64_t stalls_ = 0;   // checks that have found no progress
-  bool has_progress_ = false;  // since the last check
+  // Work that has run through two checks counts as blocked.
+  std::size_t fresh_ = 0;  // running work that began after the last check
+  std::size_t aged_ = 0;   // and between the last two
+  std::uint64_t checks_ = 0;
   bool is_watched_ = false;
   bool is_finished_ = false;
   std::vector<std::thread> threads_;

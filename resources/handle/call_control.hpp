@@ -23,6 +23,7 @@ class call_control {
   };
 
   /// `abandon` runs if the last future goes and nobody has asked for the result. It may be null.
+  /// If it is not, `cancel` must withdraw the call: see `withdrawn_by`.
   explicit call_control(
       std::function<void()> cancel,
       std::function<void()> abandon = nullptr,
@@ -31,8 +32,12 @@ class call_control {
   call_control(const call_control&) = delete;
   call_control& operator=(const call_control&) = delete;
   ~call_control() {
-    const bool is_abandoned = !is_claimed_ && (when_ == abandons::always || has_timed_out_);
-    if (abandon_ && is_abandoned && !made_.is_inherited()) abandon_();
+    if (is_claimed_ || made_.is_inherited()) return;
+    if (is_forwarded_) {
+      if (has_timed_out_) withdraw();
+    } else if (abandon_ && (when_ == abandons::always || has_timed_out_)) {
+      abandon_();
+    }
   }
   /// For a result that is due at a time: `poll` runs whenever the user looks at the future.
   [[nodiscard]] static std::shared_ptr<call_control> polled(
@@ -52,16 +57,26 @@ class call_control {
   void claim() { is_claimed_ = true; }
   /// A wait of the user has run out, or the user has seen since that the result is there.
   void note_timeout(bool has_timed_out) { has_timed_out_ = has_timed_out; }
-  /// For a result that turns out to be of no use. Null if nothing can be given back.
-  [[nodiscard]] const std::function<void()>& abandonment() const { return abandon_; }
+  /// A function of `transform` or `chain` gets the result, so that cannot be given back. A wait
+  /// that is given up is still withdrawn.
+  void forward() { is_forwarded_ = true; }
+  /// Ends the call if it waits, and lets any other call go on.
+  void withdraw() const {
+    if (withdraw_) return withdraw_();
+    if (abandon_) cancel_();
+  }
+  /// For a call whose `cancel` does more than `withdraw` may. Requires: no other thread has this.
+  void withdrawn_by(std::function<void()> withdrawal) { withdraw_ = std::move(withdrawal); }
 
  private:
   const std::function<void()> cancel_;
   const std::function<void()> abandon_;
   std::function<void()> poll_;
+  std::function<void()> withdraw_;
   const abandons when_;
   const fork_mark made_;
   std::atomic<bool> is_claimed_ = false;
+  std::atomic<bool> is_forwarded_ = false;
   std::atomic<bool> has_timed_out_ = false;
 };
 

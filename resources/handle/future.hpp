@@ -214,9 +214,17 @@ struct future_access {
 /// continuation, it does not wait behind the user's callbacks.
 template <class T, class F>
 void when_ready(const future<T>& source, F next) {
-  if (source.control() != nullptr) source.control()->claim();
+  if (source.control() != nullptr) source.control()->forward();
   future_access::state(source).attach_at_once(
       [next = std::move(next)](future_state<result_t<T>>& ready) { next(ready.value()); });
+}
+
+/// Withdraws the call of `source` if that waits. It does not keep the call.
+template <class T>
+[[nodiscard]] std::function<void()> withdrawal_of(const future<T>& source) {
+  return [weak = std::weak_ptr{source.control()}] {
+    if (const auto control = weak.lock()) control->withdraw();
+  };
 }
 
 /// `change` with its captures kept off the event loop.
@@ -255,9 +263,11 @@ template <class U, class T, class F>
   const auto& callbacks = resources::future_access::state(source).callbacks();
   const promise<U> p{callbacks};
   const auto steps = std::make_shared<resources::call_steps>([source] { source.cancel(); });
+  const auto waits = std::make_shared<resources::call_steps>(resources::withdrawal_of(source));
   resources::when_ready(
       source,
       [p,
+       waits,
        weak = std::weak_ptr{steps},
        next = resources::callable_off_loop(callbacks, std::move(next))](const result_t<T>& first) {
         if (!first.ok()) return p.set(first.status());
@@ -265,9 +275,12 @@ template <class U, class T, class F>
         p.fail_if_throws("A function of chain", [&] { second.emplace(next(*first)); });
         if (!second) return;
         resources::when_ready(*second, [p](result_t<U>&& r) { p.set(std::move(r)); });
+        waits->go_on(resources::withdrawal_of(*second));
         if (const auto alive = weak.lock()) alive->go_on([call = *second] { call.cancel(); });
       });
   const auto control = std::make_shared<resources::call_control>([steps] { steps->cancel(); });
+  control->withdrawn_by([waits] { waits->cancel(); });
+  control->forward();
   return p.get_future().controlled_by(control);
 }
 

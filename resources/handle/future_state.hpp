@@ -4,6 +4,7 @@
 
 #include "resources/handle/callback_guard.hpp"
 #include "resources/handle/callback_queue.hpp"
+#include "resources/handle/consistency.hpp"
 
 #include "raft/base/forks.hpp"
 
@@ -74,7 +75,7 @@ class future_state : public future_signal,
   [[nodiscard]] Result value() {
     // NOLINTNEXTLINE(bugprone-unchecked-optional-access): `has_value_` says so
     if (has_value_) return *value_;
-    if (is_inherited()) return inherited_by_fork();
+    if (is_inherited()) return unknown_outcome(inherited_by_fork());  // the parent goes on
     // Not under the lock, as it may wait. Threads that come at once each make their own.
     Result made = make_();
     auto held = lock();

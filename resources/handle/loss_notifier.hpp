@@ -8,9 +8,9 @@
 #include "resources/handle/listening.hpp"
 #include "resources/handle/off_loop.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <iterator>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -119,22 +119,25 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   }
   // Each listener is a callback of its own, so that one that blocks hides no other.
   void notify(const std::shared_ptr<round>& loss) {
-    const auto [next, has_more] = take_next(*loss);
-    if (has_more && notices_ != nullptr) schedule(loss);
-    if (next) call(next, loss->what);
-    if (has_more && notices_ == nullptr) schedule(loss);
+    const auto [next, others] = take_next(*loss);
+    if (next && notices_ == nullptr) call(next, loss->what);
+    for (std::size_t i = 0; i < others; ++i)
+      schedule(loss);
+    if (next && notices_ != nullptr) call(next, loss->what);
   }
-  std::pair<listener, bool> take_next(round& loss) {
+  // The first listener of a round comes with the number of the others.
+  std::pair<listener, std::size_t> take_next(round& loss) {
     const std::lock_guard lock{mutex_};
-    if (loss.last_called == 0) loss.last_due = last_;
+    const bool is_first = loss.last_called == 0;
+    if (is_first) loss.last_due = last_;
     const auto next = listeners_.upper_bound(loss.last_called);
     const auto end = listeners_.upper_bound(loss.last_due);
     if (next == end) {
-      if (loss.last_called == 0 && loss.holding == holdings_) missed_ = loss.what;
-      return {nullptr, false};
+      if (is_first && loss.holding == holdings_) missed_ = loss.what;
+      return {nullptr, 0};
     }
     loss.last_called = next->first;
-    return {next->second, std::next(next) != end};
+    return {next->second, is_first ? listeners_.size() - 1 : 0};
   }
   std::pair<std::uint64_t, std::optional<T>> add(listener callback) {
     const std::lock_guard lock{mutex_};
@@ -156,7 +159,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   std::optional<T> held_;     // last, and perhaps no longer
   std::shared_ptr<holding> state_;
   std::uint64_t doubts_ = 0;
-  listening in_doubt_;  // of `state_`, while there are doubts
+  listening in_doubt_;          // of `state_`, while there are doubts
   std::uint64_t holdings_ = 0;  // until now, for the order of holdings and notices
   std::optional<T> missed_;     // lost while there was no listener
   std::uint64_t last_ = 0;

@@ -13,18 +13,22 @@ template <class Value>
 class option_view {
  public:
   option_view() = default;
+  // NOLINTBEGIN(*-explicit-constructor): it stands for a `Value`
+  /// Refers to an object.
   template <class From>
   requires std::is_object_v<From> && std::convertible_to<const From&, Value> option_view(
-      const From& from)  // NOLINT(*-explicit-constructor): it stands for a `Value`
+      const From& from)
       : from_(&from),
         convert_([](const void* at) -> Value { return *static_cast<const From*>(at); }) {}
 
+  /// Refers to a function.
   template <class Function>
   requires std::is_function_v<Function> && std::convertible_to<Function*, Value> option_view(
-      Function& from)  // NOLINT(*-explicit-constructor)
+      Function& from)
       : from_(reinterpret_cast<void*>(&from)), convert_([](const void* at) -> Value {
           return reinterpret_cast<Function*>(const_cast<void*>(at));
         }) {}
+  // NOLINTEND(*-explicit-constructor)
 
   /// A copy; a default `Value` if the field was left out.
   [[nodiscard]] Value get() const { return from_ == nullptr ? Value{} : convert_(from_); }

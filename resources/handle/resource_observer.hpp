@@ -79,8 +79,8 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
 template <class Observer>
 [[nodiscard]] std::shared_ptr<Observer> shared_observer(
     const std::shared_ptr<invoker>& session, const resource_name& resource) {
-  return std::static_pointer_cast<Observer>(
-      session->observers().find_or_add(resource.type + '\0' + resource.name, [&] {
+  return std::static_pointer_cast<Observer>(session->observers().find_or_add(
+      resource.type + '\0' + resource.name, [&]() -> std::shared_ptr<void> {
         auto made = std::make_shared<Observer>();
         made->start(session, resource);
         return made;

@@ -15,12 +15,10 @@
 
 namespace atomix::resources {
 
-class resource_observer;
-
 /// Owns none of them. Thread-safe.
 class shared_observers {
  public:
-  using observer = std::shared_ptr<resource_observer>;
+  using observer = std::shared_ptr<void>;
 
   /// The observer that lives under `key`, or else that of `make`.
   [[nodiscard]] observer find_or_add(const std::string& key, absl::FunctionRef<observer()> make);
@@ -28,7 +26,7 @@ class shared_observers {
  private:
   const fork_mark made_;
   std::mutex mutex_;  // guards all below
-  std::map<std::string, std::weak_ptr<resource_observer>> by_key_;
+  std::map<std::string, std::weak_ptr<void>> by_key_;
   std::size_t living_at_last_sweep_ = 0;
 };
 

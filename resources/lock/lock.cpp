@@ -7,9 +7,11 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/lock/machine.hpp"
+#include "resources/lock/session_turns.hpp"
 
 #include "raft/base/planted.hpp"
 
+#include <atomic>
 #include <utility>
 
 namespace atomix {
@@ -21,6 +23,10 @@ using resources::decode_as;
 using resources::parse_reply;
 using resources::reading;
 using optional_grant = std::optional<lock_grant>;
+
+absl::Status wait_was_cancelled() {
+  return absl::CancelledError("The wait for the lock was cancelled.");
+}
 
 /// Ends the wait of `request`, unless it has its `result`. Any thread may call it.
 std::function<void()> withdrawal_of(
@@ -46,9 +52,10 @@ std::function<void()> withdrawal_of(
 
 /// What a handle and its copies wait for or hold.
 struct lock::requests final : resources::pending_requests<optional_grant> {
-  requests(std::shared_ptr<callback_queue> notices, const std::string& name)
+  requests(invoker& by, const std::string& name)
       : pending_requests("while it waited for the lock"),
-        lost(std::make_shared<resources::loss_notifier<lock_grant>>(std::move(notices), name)) {}
+        lost(std::make_shared<resources::loss_notifier<lock_grant>>(by.notices(), name)),
+        turns(resources::lock::session_turns::of(by, name)) {}
 
   void on_asked(
       const promise<optional_grant>& result,
@@ -74,6 +81,38 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     return answer;
   }
 
+  /// One `Acquire`. Any thread may call these.
+  struct call {
+    promise<optional_grant> result;
+    resources::call_steps withdrawal{[] {
+    }};
+    std::atomic<bool> is_decided = false;  // it is sent, or it never will be
+  };
+  void send(const std::shared_ptr<call>& one, const std::string& operation) {
+    if (one->is_decided.exchange(true)) return;
+    if (session() == nullptr) return one->result.set(wait_was_cancelled());
+    send_command(operation, [this, alive = shared_from_this(), one](const auto& reply) {
+      const auto on_waiting = [&](std::uint64_t request) {
+        one->withdrawal.go_on(withdrawal_of(request, one->result.get_future(), session(), name()));
+      };
+      on_asked(one->result, on_waiting, reply);
+    });
+  }
+  static void cancel(call& one) {
+    if (one.is_decided.exchange(true)) return one.withdrawal.cancel();
+    one.result.set(wait_was_cancelled());
+  }
+  void abandon(call& one) {
+    turns->begin_giving_up();
+    cancel(one);
+    resources::when_ready(
+        one.result.get_future(),
+        [this, alive = shared_from_this()](const absl::StatusOr<optional_grant>& got) {
+          if (const optional_grant grant = got.value_or(std::nullopt)) release(*grant);
+          turns->end_giving_up();
+        });
+  }
+
   /// Releases only once, so it waits while too many calls are under way. Any thread may call it.
   future<bool> release(lock_grant grant) {
     const auto by = session();
@@ -88,6 +127,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
 
   /// Reports a grant that ended with the session or the resource. Thread-safe.
   const std::shared_ptr<resources::loss_notifier<lock_grant>> lost;
+  const std::shared_ptr<resources::lock::session_turns> turns;
 
  private:
   void on_event(index_t /*at*/, std::string_view event) override {
@@ -99,7 +139,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     if (const auto e = decode_as<events, lock_proto::TimedOut>(event))
       settle(index_t{e->request()}, optional_grant{});
     if (const auto e = decode_as<events, lock_proto::Withdrawn>(event))
-      settle(index_t{e->request()}, absl::CancelledError("The wait for the lock was cancelled."));
+      settle(index_t{e->request()}, wait_was_cancelled());
     if (const auto e = decode_as<events, lock_proto::Released>(event))
       on_released(index_t{e->token()});
     if (const auto e = decode_as<events, lock_proto::Deleted>(event)) on_deleted(*e);
@@ -137,6 +177,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
     held_ = lock_grant{token};
     pin();
     lost->hold(*held_, deadline());
+    turns->set_holder(std::static_pointer_cast<requests>(shared_from_this()));
     return held_;
   }
 
@@ -144,8 +185,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
 };
 
 lock::lock(const std::shared_ptr<invoker>& session, const std::string& name)
-    : handle(session, name, type_name),
-      requests_(std::make_shared<requests>(session->notices(), name)) {
+    : handle(session, name, type_name), requests_(std::make_shared<requests>(*session, name)) {
   requests_->start(session, {name, type()});
 }
 
@@ -173,27 +213,20 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   op.set_handle(requests_->number());
   op.set_temporary(is_temporary());
-  const promise<optional_grant> result{callbacks()};
-  const auto withdrawal = std::make_shared<resources::call_steps>([] {});
-  send_command(
-      resources::encode_op<lock_machine::commands>(op),
-      [requests = requests_, result, withdrawal, by = std::weak_ptr{session()}, name = name()](
-          const auto& reply) {
-        const auto on_waiting = [&](std::uint64_t request) {
-          withdrawal->go_on(withdrawal_of(request, result.get_future(), by, name));
-        };
-        requests->on_asked(result, on_waiting, reply);
+  const auto one = std::make_shared<requests::call>();
+  one->result = promise<optional_grant>{callbacks()};
+  requests_->turns->when_free(
+      [all = requests_, one, operation = resources::encode_op<lock_machine::commands>(op)] {
+        all->send(one, operation);
       });
-  const auto abandon = [withdrawal, requests = requests_, asked = result.get_future()] {
-    withdrawal->cancel();
-    resources::when_ready(asked, [requests](const absl::StatusOr<optional_grant>& got) {
-      if (const optional_grant grant = got.value_or(std::nullopt)) requests->release(*grant);
-    });
+  const auto cancel = [one] {
+    requests::cancel(*one);
   };
-  return result.get_future().controlled_by(std::make_shared<resources::call_control>(
-      [withdrawal] { withdrawal->cancel(); },
-      abandon,
-      resources::call_control::abandons::after_timeout));
+  const auto abandon = [all = requests_, one] {
+    all->abandon(*one);
+  };
+  return one->result.get_future().controlled_by(std::make_shared<resources::call_control>(
+      cancel, abandon, resources::call_control::abandons::after_timeout));
 }
 
 future<bool> lock::prune() const {
@@ -229,12 +262,20 @@ future<bool> lock::release_with_retry(lock_grant grant) const {
   return requests_->release(grant);
 }
 
+lock lock::holder_of(lock_grant granted) const {
+  lock found = *this;
+  const auto last = std::static_pointer_cast<requests>(requests_->turns->holder());
+  if (last != nullptr && last->lost->state_of(granted)->is_in_force()) found.requests_ = last;
+  return found;
+}
+
 fenced_grant lock::grant_of(lock_grant granted) const {
-  const auto release = [requests = requests_, granted] {
+  const auto owner = holder_of(granted).requests_;
+  const auto release = [requests = owner, granted] {
     return requests->release(granted);
   };
   return fenced_grant{std::make_shared<const resources::grant_parts>(resources::grant_parts{
-      granted.token, requests_->lost->state_of(granted), session(), name(), release})};
+      granted.token, owner->lost->state_of(granted), session(), name(), release})};
 }
 
 future<lock_state> lock::state(freshness level) const {

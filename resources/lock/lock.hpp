@@ -70,7 +70,7 @@ class lock : public handle {
   /// Errors: as `try_acquire`; deadline_exceeded - another session holds the lock.
   [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds patience) const;
 
-  /// What `acquire` has granted to this handle or a copy, in the shape that all types share:
+  /// What `acquire` has granted to this client, in the shape that all types share:
   /// `grant_guard guard{lock.grant_of(granted)}`. It is lost if that is not held any more.
   [[nodiscard]] fenced_grant grant_of(lock_grant granted) const;
 
@@ -110,6 +110,8 @@ class lock : public handle {
  private:
   friend class lock_hold;
   struct requests;
+  /// The handle of this session that holds `granted`, or else this one.
+  [[nodiscard]] lock holder_of(lock_grant granted) const;
   /// False once what was granted is lost or released, before `on_lost` reports it.
   [[nodiscard]] bool is_held(lock_grant grant) const;
   /// Without `patience` it waits for ever.

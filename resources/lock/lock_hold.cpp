@@ -22,13 +22,13 @@ struct lock_hold::body {
 };
 
 lock_hold::lock_hold(const lock& held, lock_grant grant)
-    : body_(std::make_unique<body>(held, grant)) {
+    : body_(std::make_unique<body>(held.holder_of(grant), grant)) {
   body_->losses->hold(grant);
-  body_->source = held.on_lost([losses = body_->losses, grant](lock_grant lost) {
+  body_->source = body_->held.on_lost([losses = body_->losses, grant](lock_grant lost) {
     if (lost == grant) losses->lose();
   });
   // The loss may have been reported to another listener already.
-  if (!held.is_held(grant)) body_->losses->lose();
+  if (!body_->held.is_held(grant)) body_->losses->lose();
 }
 
 lock_hold::lock_hold(lock_hold&& other) noexcept = default;

@@ -10,7 +10,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -50,20 +49,13 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes the first element; absent if there is none.
-  [[nodiscard]] future<maybe> poll() const {
-    if constexpr (std::is_same_v<T, std::string>) {
-      return poll_bytes();
-    } else {
-      return removed(poll_bytes(), undo_of_poll());
-    }
-  }
+  [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
   /// Removes the first element, or waits for one. Those that wait are served in order. The wait
   /// ends with `cancel` of the future, or when its last copy goes without a continuation; an
   /// element that nobody has read goes back to its place then.
   [[nodiscard]] future<T> take() const {
-    const future<bytes> taken = take_bytes({});
     return resources::decoded<T>(
-        removed(taken, undo_of_take(taken)), [](const maybe& element) -> absl::StatusOr<T> {
+        removed(begin_take({})), [](const maybe& element) -> absl::StatusOr<T> {
           if (!element) return absl::InternalError("The wait ended without an element.");
           return *element;
         });
@@ -71,8 +63,7 @@ class queue : public queue_base {
   /// The same, but gives up after `patience`, in log time: absent then.
   /// Errors: invalid_argument – it is negative.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
-    const future<bytes> taken = take_bytes(patience);
-    return removed(taken, undo_of_take(taken));
+    return removed(begin_take(patience));
   }
   /// The first element, which stays.
   [[nodiscard]] future<maybe> peek(freshness level = {}) const {
@@ -114,12 +105,13 @@ class queue : public queue_base {
   }
 
  private:
-  static future<maybe> removed(const future<bytes>& stored, undo put_back) {
-    return resources::decoded<maybe>(stored, [put_back = std::move(put_back)](const bytes& raw) {
-      absl::StatusOr<maybe> element = resources::decode_previous<T>(raw);
-      if (raw && !element.ok()) put_back(*raw);
-      return element;
-    });
+  static future<maybe> removed(const removal& call) {
+    return resources::decoded<maybe>(
+        call.element, [put_back = call.put_back](const bytes& raw) -> absl::StatusOr<maybe> {
+          absl::StatusOr<maybe> element = resources::decode_optional<T>(raw);
+          if (raw && !element.ok()) return put_back(*raw, element.status());
+          return element;
+        });
   }
 };
 

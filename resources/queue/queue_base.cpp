@@ -4,11 +4,9 @@
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
-#include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/queue/takes.hpp"
 
-#include <atomic>
 #include <utility>
 
 namespace atomix {
@@ -19,6 +17,7 @@ using queue_machine = resources::queue::machine;
 using resources::decode_as;
 using resources::encode_op;
 using resources::reading;
+using resources::queue::element_return;
 using optional_bytes = std::optional<std::string>;
 
 constexpr auto value_in = [](const queue_proto::Found& reply) {
@@ -71,44 +70,43 @@ future<void> queue_base::offer_bytes(std::string element) const {
 }
 
 future<optional_bytes> queue_base::poll_bytes() const {
-  return command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in));
+  return begin_poll().element;
 }
 
-// The reply to `Poll` names no place. That of the first entry of a log is before all elements.
-queue_base::undo queue_base::undo_of_poll() const {
-  return [weak = std::weak_ptr{session()},
-          queue = resource_name{name(), type()},
-          is_undone = std::make_shared<std::atomic<bool>>(false)](const std::string& element) {
-    const auto by = weak.lock();
-    if (by == nullptr || is_undone->exchange(true)) return;
-    queue_proto::GiveBack op;
-    op.set_place(1);
-    op.set_value(element);
-    resources::command_with_retry(
-        by, queue, encode_op<queue_machine::commands>(op), resources::ignore_reply);
+queue_base::removal queue_base::begin_poll() const {
+  const auto back = std::make_shared<element_return>(session(), name());
+  const future<bytes> polled =
+      command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in));
+  const auto abandon = [polled, back] {
+    resources::when_ready(polled, [back](const absl::StatusOr<bytes>& got) {
+      if (const bytes element = got.value_or(std::nullopt)) back->start(*element);
+    });
   };
-}
-
-queue_base::undo queue_base::undo_of_take(const future<bytes>& taken) {
-  if (taken.control() == nullptr)
-    return [](const std::string&) {
-    };
-  return [give_back = taken.control()->abandonment()](const std::string&) {
-    give_back();
-  };
+  const auto control = std::make_shared<resources::call_control>(
+      [polled] { polled.cancel(); }, abandon, resources::call_control::abandons::after_timeout);
+  control->withdrawn_by([] {});
+  return {polled.controlled_by(control), std::bind_front(&element_return::after_error, back)};
 }
 
 future<optional_bytes> queue_base::take_bytes(
     std::optional<std::chrono::milliseconds> patience) const {
+  return begin_take(patience).element;
+}
+
+queue_base::removal queue_base::begin_take(
+    std::optional<std::chrono::milliseconds> patience) const {
   if (patience && patience->count() < 0) {
-    return ready_future<optional_bytes>(
-        absl::InvalidArgumentError("The time to wait must not be negative."));
+    const absl::Status why = absl::InvalidArgumentError("The time to wait must not be negative.");
+    return {ready_future<optional_bytes>(why), nullptr};
   }
   queue_proto::Take op;
   op.set_wait_forever(!patience);
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   op.set_accepts(true);
-  return waiting_->ask(session(), encode_op<queue_machine::commands>(op));
+  const auto back = std::make_shared<element_return>(session(), name());
+  return {
+      waiting_->ask(session(), encode_op<queue_machine::commands>(op), back),
+      std::bind_front(&element_return::after_error, back)};
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {

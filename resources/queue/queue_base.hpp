@@ -54,6 +54,9 @@ class queue_base : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "queue";
+  /// The key of an error's payload that has the bytes of an element which may not be back in the
+  /// queue.
+  static constexpr const char* element_payload = "atomix/element";
 
   /// The number of elements. Does not transfer them.
   [[nodiscard]] future<std::uint64_t> size(freshness level = {}) const;
@@ -70,15 +73,20 @@ class queue_base : public handle {
  protected:
   using bytes = std::optional<std::string>;
   using raw_event = queue_event<std::string>;
-  /// Puts a removed element back, at most once.
-  using undo = std::function<void(const std::string& element)>;
+  /// A call that removes an element.
+  struct removal {
+    future<bytes> element;  ///< absent if there was none
+    /// Puts it back because of the codec's error, and returns the error for the caller.
+    std::function<absl::Status(const std::string& element, const absl::Status& error)> put_back;
+  };
 
   queue_base(const std::shared_ptr<invoker>& session, const std::string& name);
 
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
   [[nodiscard]] future<bytes> poll_bytes() const;
-  [[nodiscard]] undo undo_of_poll() const;
-  [[nodiscard]] static undo undo_of_take(const future<bytes>& taken);
+  [[nodiscard]] removal begin_poll() const;
+  /// Absent: for ever.
+  [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> patience) const;
   /// Absent: for ever.
   [[nodiscard]] future<bytes> take_bytes(std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bytes> peek_bytes(freshness level) const;

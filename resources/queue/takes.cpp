@@ -21,11 +21,13 @@ class takes::call {
   call(
       const std::shared_ptr<invoker>& by,
       const std::shared_ptr<takes>& owner,
-      const std::string& queue)
+      const std::string& queue,
+      std::shared_ptr<element_return> back)
       : result_(by->callbacks()),
         session_(by),
         owner_(owner),
-        queue_{queue, std::string{machine::type_name}} {}
+        queue_{queue, std::string{machine::type_name}},
+        back_(std::move(back)) {}
 
   [[nodiscard]] const promise<element>& result() const { return result_; }
 
@@ -48,8 +50,8 @@ class takes::call {
   }
   void deliver(const proto::Accepted& accepted) {
     std::unique_lock lock{mutex_};
-    unread_.emplace().set_place(accepted.place());
-    unread_->set_value(accepted.value());
+    back_->set_place(accepted.place());
+    unread_ = accepted.value();
     follow_wish(lock);
     result_.set(element{accepted.value()});
   }
@@ -61,7 +63,7 @@ class takes::call {
     const auto unread = wish_ == wish::abandoned ? std::exchange(unread_, {}) : std::nullopt;
     is_withdrawn_ = is_withdrawn_ || !request.is_none();
     lock.unlock();
-    if (unread) send(encode_op<machine::commands>(*unread), ignore_reply);
+    if (unread) back_->start(*unread);
     if (request.is_none()) return;
     proto::Withdraw op;
     op.set_request(request.value());
@@ -80,16 +82,20 @@ class takes::call {
   const std::weak_ptr<invoker> session_;
   const std::weak_ptr<takes> owner_;
   const resource_name queue_;
+  const std::shared_ptr<element_return> back_;
   std::mutex mutex_;  // guards what is below
   wish wish_ = wish::element;
   index_t withdrawable_;
   bool is_withdrawn_ = false;
-  std::optional<proto::GiveBack> unread_;
+  element unread_;
 };
 
-future<takes::element> takes::ask(const std::shared_ptr<invoker>& by, std::string operation) {
+future<takes::element> takes::ask(
+    const std::shared_ptr<invoker>& by,
+    std::string operation,
+    std::shared_ptr<element_return> back) {
   const auto self = std::static_pointer_cast<takes>(shared_from_this());
-  const auto one = std::make_shared<call>(by, self, name());
+  const auto one = std::make_shared<call>(by, self, name(), std::move(back));
   by->command(
       {name(), std::string{machine::type_name}},
       std::move(operation),

@@ -10,6 +10,7 @@
 
 #include "resources/handle/future.hpp"
 #include "resources/handle/resource_observer.hpp"
+#include "resources/queue/element_return.hpp"
 
 #include <map>
 #include <memory>
@@ -24,7 +25,10 @@ class takes final : public resource_observer {
   using element = std::optional<std::string>;
 
   /// Sends the encoded `Take`. Any thread may call it.
-  [[nodiscard]] future<element> ask(const std::shared_ptr<invoker>& by, std::string operation);
+  [[nodiscard]] future<element> ask(
+      const std::shared_ptr<invoker>& by,
+      std::string operation,
+      std::shared_ptr<element_return> back);
 
  private:
   class call;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Users' code that blocks: it cannot hang the client, and no grant is believed for too long.
 #include "resources/group/group.hpp"
+#include "resources/queue/queue.hpp"
 #include "resources/semaphore/semaphore.hpp"
 #include "resources/store/store.hpp"
 
@@ -119,7 +120,7 @@ TEST_F(stalled_client, sends_the_calls_of_its_listener_in_the_next_session) {
 }
 
 TEST_F(stalled_client, has_no_listener_hidden_by_one_that_blocks) {
-  constexpr int count = 100;
+  constexpr int count = 700;  // one after the other, they would need more than `long_enough`
   std::atomic<int> told = 0;
   const client holder = cluster.connect();
   const lock mine = holder.get<lock>("lock");
@@ -134,6 +135,35 @@ TEST_F(stalled_client, has_no_listener_hidden_by_one_that_blocks) {
   }
   ASSERT_TRUE(await(rival.get<lock>("lock").destroy()).ok());
   EXPECT_TRUE(wait_until([&] { return told == count; })) << told;
+}
+
+TEST_F(stalled_client, is_not_hindered_by_the_calls_that_it_gave_up) {
+  const client mine = cluster.connect();
+  ASSERT_TRUE(await(mine.get<queue<>>("queue").offer("element")).ok());
+  std::optional<future<lock_grant>> last;
+  {
+    const gate stall;
+    const promise<void> has_begun;
+    static_cast<void>(on_loop(mine, [has_begun, block = stall.blocker()] {
+      has_begun.set(absl::OkStatus());
+      block();
+    }));
+    ASSERT_TRUE(await(has_begun.get_future()).ok());
+    EXPECT_FALSE(mine.get<queue<>>("queue").poll().get_for({}));
+    for (int i = 0; i < 3; ++i)
+      EXPECT_FALSE(mine.get<lock>("lock").acquire().get_for({}));
+    last = mine.get<lock>("lock").acquire();
+  }
+  EXPECT_EQ(await(*last).status(), absl::OkStatus());
+  EXPECT_EQ(await(rival.get<queue<>>("queue").take()).value_or(""), "element");
+}
+
+TEST_F(stalled_client, has_put_an_element_back_when_it_reports_that_it_cannot_decode_it) {
+  ASSERT_TRUE(await(rival.get<queue<>>("queue").offer("no number")).ok());
+  const client mine = cluster.connect();
+  EXPECT_EQ(
+      certainty_of(await(mine.get<queue<int>>("queue").take()).status()), certainty::not_done);
+  EXPECT_EQ(await(rival.get<queue<>>("queue").size()).value_or(0), 1U);
 }
 
 TEST_F(stalled_client, throws_for_a_wait_on_its_loop) {

@@ -85,6 +85,7 @@ TEST_F(users_process, has_a_forked_child_hold_nothing_and_fail_all_calls) {
     std::string faults;
     if (held.is_held() || mine->state() != session_state::closed) faults += "believes; ";
     if (!names_fork(waiting.get().status())) faults += "an earlier call; ";
+    if (certainty_of(waiting.get().status()) != certainty::unknown) faults += "its certainty; ";
     if (!names_fork(mine->get<counter>("count").get().get().status())) faults += "a new call; ";
     if (!names_fork(mine->another().status())) faults += "another; ";
     if (!names_fork(cluster.at(0).exists("lock").get().status())) faults += "the replica; ";

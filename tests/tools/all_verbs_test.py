@@ -46,7 +46,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "set add": ("s x", 3, f"{LONG} x"), "set remove": ("s x", 3), "set contains": ("s x", 3), "set size": ("s", 1),
     "set values": ("s", 1), "set clear": ("s", 1), "set delete": ("s", 1), "set watch": ("s", 1, LONG),
     "group join": ("g -- true", 1, f"g --member {LONG} -- true"), "group members": ("g", 1, LONG), "group leader": ("g", 3),
-    "group remove": ("g a", 3), "group send": ("g t x", 3, "g t x --to a --next"), "group delete": ("g", 1),
+    "group remove": ("g a", 3), "group send": ("g t x", 3, "g t x --to a --next", "g t x --to ''"), "group delete": ("g", 1),
     "group watch": ("g", 1),
     "topic publish": ("t --wait x", 1, f"{LONG} x"), "topic subscribers": ("t", 1), "topic subscribe": ("t", 1),
     "topic delete": ("t", 1),

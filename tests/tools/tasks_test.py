@@ -136,11 +136,12 @@ class Tasks(unittest.TestCase):
         self.tasks("work", "--count", "1", "--", "true")
         self.assertEqual(again("--wait"), (0, "ok", f"{known} is done."))
         self.assertEqual(json.loads(again("-o", "json")[1]), {"value": int(number), "known": True, "state": "done"})
+        self.assertEqual(json.loads(again("--wait", "-o", "json")[1]), {"ok": True, "known": True, "state": "done"})
 
     def test_wrong_arguments_need_no_cluster(self) -> None:
         self.cluster.kill("n1")
         for wrong in (("configure", "--tries", "0"), ("reconfigure", "--tries", "0"), ("submit", "a", "--every", "0"),
-                      ("submit", "a", "--key", "k" * 257), ("submit", "a", "--wait", "--every", "often")):
+                      ("submit", "a", "--key", "k" * 257), ("submit", "a", "--at", "1960-01-01T06:00:00Z"), ("submit", "a", "--wait", "--every", "often")):
             self.tasks(*wrong, code=2)
 
     def test_a_configure_that_changes_nothing_says_so(self) -> None:

@@ -181,7 +181,11 @@ void add_to(CLI::App& app, int& exit_code) {
       "none",
       {takes::required("TOPIC", &arguments::topic, "Topic of the message"),
        takes::value("The message"),
-       takes::option("--to", &arguments::member, "Only to the member of this id"),
+       takes::option(
+           "--to",
+           &arguments::member,
+           "Only to the member of this id",
+           {.check = must_be::not_empty()}),
        takes::option("--next", &arguments::to_next, "Only to one that is there, each in turn"),
        takes::rule(check_receivers),
        takes::no_header,

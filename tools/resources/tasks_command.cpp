@@ -78,6 +78,11 @@ int run(const strings& t, const arguments& a, const task_options& options) {
   }
   remark_on(*task);
   const absl::Status how = started.ended.get();
+  if (how.ok() && task->was_known && a.output == output_format::json) {
+    print_record(
+        a.output, {{"ok", true}, {"known", true}, {"state", unless_empty(state_of(*task))}});
+    return exit_ok;
+  }
   if (!is_task_failure(how)) return show(a, how);
   say(std::string{how.message()});
   return exit_no;
@@ -102,6 +107,7 @@ int submit(const arguments& given) {
     absl::Time at;
     if (!absl::ParseTime(absl::RFC3339_full, *given.at, &at, nullptr))
       return refuse_usage("--at: expected a time with its zone, such as 2030-01-31T08:00:00Z");
+    if (at < absl::UnixEpoch()) return refuse_usage("--at: expected a time after 1970");
     options.at = absl::ToChronoTime(at);
   }
   arguments a = given;

@@ -199,13 +199,14 @@ TEST_F(throwing_callback, fails_a_task_and_the_worker_goes_on) {
     if (task.content == 1) throw 7;
     return absl::OkStatus();
   });
-  EXPECT_EQ(jobs.run(1).get(), absl::AbortedError("int"));
+  EXPECT_EQ(jobs.run(1).get().ToString(absl::StatusToStringMode::kWithNoExtraData), "ABORTED: int");
   ok(jobs.run(2));
   worker = jobs.work([](const assigned_task<int>& task) {
     if (task.content == 1) throw std::out_of_range{"map::at"};
     return ready_future<void>(absl::OkStatus());
   });
-  EXPECT_EQ(jobs.run(1).get(), absl::AbortedError("map::at"));
+  EXPECT_EQ(
+      jobs.run(1).get().ToString(absl::StatusToStringMode::kWithNoExtraData), "ABORTED: map::at");
   ok(jobs.run(2));
   expect_logged(
       {"A task handler of 'jobs' threw int",
@@ -246,7 +247,8 @@ TEST_F(throwing_callback, and_an_error_of_a_codec_do_not_deny_a_command) {
   ok(value<>{mine, "v"}.set("text"));
   EXPECT_EQ(certainty_of(value<int>{mine, "v"}.get_and_set(1).get().status()), certainty::unknown);
   ok(queue<>{mine, "q"}.offer("text"));
-  EXPECT_EQ(certainty_of(queue<int>{mine, "q"}.poll().get().status()), certainty::unknown);
+  EXPECT_EQ(certainty_of(queue<int>{mine, "q"}.poll().get().status()), certainty::not_done);
+  EXPECT_EQ(ok(queue<>{mine, "q"}.size()), 1U) << "the command was undone";
 }
 
 TEST_F(throwing_callback, leaves_a_local_replica_usable) {

@@ -4,6 +4,8 @@
 #include "resources/queue/queue.hpp"
 #include "resources/value/value.hpp"
 
+#include <absl/strings/cord.h>
+
 #include <chrono>
 #include <functional>
 #include <string>
@@ -20,7 +22,8 @@ struct undecodable : handle_fixture {
     ok(texts.clear());
     ok(texts.offer("no number"));
     ok(texts.offer("2"));
-    EXPECT_TRUE(absl::IsInvalidArgument(remove(queue<int>{mine, "q"})));
+    const absl::Status error = remove(queue<int>{mine, "q"});
+    EXPECT_TRUE(absl::IsInvalidArgument(error) && certainty_of(error) == certainty::not_done);
     EXPECT_EQ(ok(texts.size()), 2U);
     EXPECT_EQ(ok(texts.poll()), "no number");
   }
@@ -31,6 +34,15 @@ TEST_F(undecodable, element_goes_back_to_the_head_of_its_queue) {
   expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
   expect_element_stays(
       [](const queue<int>& from) { return from.take(std::chrono::seconds{1}).get().status(); });
+}
+
+TEST_F(undecodable, element_comes_with_the_error_if_it_cannot_be_put_back) {
+  ok(queue<>{yours, "q"}.offer("no number"));
+  const auto polled = queue<int>{mine, "q"}.poll();
+  replica.close(mine);
+  const absl::Status error = polled.get().status();
+  EXPECT_EQ(certainty_of(error), certainty::unknown);
+  EXPECT_EQ(error.GetPayload(queue_base::element_payload), absl::Cord{"no number"});
 }
 
 TEST_F(undecodable, element_goes_to_the_next_call_that_waits) {

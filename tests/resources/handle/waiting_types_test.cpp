@@ -43,6 +43,12 @@ struct any_wait {
     cancel = [only] {
       only->cancel();
     };
+    transformed = [only]() -> any_wait {
+      return transform<void>(*only, [](const auto&) { return absl::OkStatus(); });
+    };
+    chained = [only]() -> any_wait {
+      return chain<T>(ready_future<int>(0), [only](int) { return *only; });
+    };
     status = [only] {
       if constexpr (std::is_void_v<T>) {
         return only->get();
@@ -55,6 +61,8 @@ struct any_wait {
   std::function<bool()> is_ready;
   std::function<bool()> runs_out;
   std::function<void()> cancel;
+  std::function<any_wait()> transformed;
+  std::function<any_wait()> chained;
   std::function<absl::Status()> status;
 };
 
@@ -264,6 +272,13 @@ TEST_P(waiting_call, keeps_nothing_if_it_is_given_up) {
   EXPECT_TRUE(!type.is_free || type.is_free(yours));
 }
 
+TEST_P(waiting_call, keeps_nothing_if_a_future_made_from_it_is_given_up) {
+  EXPECT_TRUE(type.wait(mine).transformed().runs_out());
+  EXPECT_TRUE(type.wait(mine).chained().runs_out());
+  open(1);
+  EXPECT_TRUE(!type.is_free || type.is_free(yours));
+}
+
 TEST_P(waiting_call, keeps_nothing_if_it_succeeds_between_a_timeout_and_its_drop) {
   std::optional<any_wait> call = type.wait(mine);
   EXPECT_TRUE(call->runs_out());
@@ -339,6 +354,18 @@ TEST_F(lock_wait, goes_on_if_its_future_was_never_looked_at) {
   static_cast<void>(lock{mine, name}.acquire());
   ok(lock{yours, name}.release());
   EXPECT_EQ(ok(lock{yours, name}.state()).holder, mine->id());
+}
+
+TEST_F(lock_wait, is_held_through_any_handle_of_its_session) {
+  const lock_grant granted = ok(lock{mine, name}.acquire());
+  const lock other{mine, name};
+  EXPECT_TRUE(other.grant_of(granted).is_held());
+  lock_hold held{other, granted};
+  int told = 0;
+  held.on_lost([&] { ++told; });
+  EXPECT_TRUE(held.is_held() && told == 0);
+  replica.expire(mine);
+  EXPECT_EQ(told, 1);
 }
 
 TEST_F(lock_wait, keeps_a_grant_that_was_seen_after_a_timeout) {

@@ -209,7 +209,7 @@ TEST_F(map_events, a_listener_follows_its_client_into_a_new_session) {
 TEST_F(map_events, says_if_the_stored_bytes_are_of_another_type) {
   const subscription one = here.on_change(noting("all"));
   ok(map<>{yours, "m"}.set("a", "no number"));
-  EXPECT_EQ(take(), (notes{"all added * ->- unreadable"}));
+  EXPECT_EQ(take(), (notes{"all added a ->- unreadable"}));
 }
 
 TEST_F(map_handle, forgets_everything_when_deleted) {

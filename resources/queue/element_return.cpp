@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "resources/queue/element_return.hpp"
+
+#include "resources/handle/retry_when_full.hpp"
+#include "resources/queue/machine.hpp"
+#include "resources/queue/queue_base.hpp"
+
+#include <absl/strings/cord.h>
+#include <absl/strings/str_cat.h>
+
+#include <chrono>
+
+namespace atomix::resources::queue {
+
+void element_return::start(const std::string& element) {
+  if (has_started_.exchange(true)) return;
+  proto::GiveBack op;
+  op.set_place(place_);
+  op.set_value(element);
+  send(encode_op<machine::commands>(op));
+}
+
+void element_return::send(const std::string& operation) {
+  const auto by = session_.lock();
+  if (by == nullptr) return returned_.set(absl::FailedPreconditionError("the client is closed"));
+  const auto done = [self = shared_from_this(), operation](const absl::StatusOr<outcome>& reply) {
+    const absl::Status& how = reply.status();
+    const bool is_outage = absl::IsAborted(how) || is_without_session(how);
+    if (is_outage && certainty_of(how) == certainty::not_done) return self->send(operation);
+    self->returned_.set(how);
+  };
+  command_with_retry(by, {queue_, std::string{machine::type_name}}, operation, done);
+}
+
+absl::Status element_return::after_error(const std::string& element, const absl::Status& error) {
+  start(element);
+  // The caller may exit as soon as it has the error. A session without a clock has one thread.
+  const auto by = session_.lock();
+  const bool waits = may_block() && by != nullptr && by->clock() != nullptr;
+  const auto how = returned_.get_future().get_for(std::chrono::seconds{waits ? 2 : 0});
+  const auto with = [&error](const std::string& fate) {
+    return absl::Status{error.code(), absl::StrCat(error.message(), " (", fate, ")")};
+  };
+  if (how && how->ok()) return with("the element is back in the queue");
+  absl::Status unsure = with(
+      how ? absl::StrCat("the element was removed, and putting it back failed: ", how->message())
+          : "the element is being put back; it is lost if this client's session ends first");
+  unsure.SetPayload(queue_base::element_payload, absl::Cord{element});
+  return unknown_outcome(unsure);
+}
+
+}  // namespace atomix::resources::queue
