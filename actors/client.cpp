@@ -90,7 +90,7 @@ absl::StatusOr<client> client::connect(const client_options& options) {
   p->options = options;
   const auto credentials = net::tls_credentials::open(options.tls);
   if (!credentials.ok()) return credentials.status();
-  const absl::Status started = actors::with_runtime([&] {
+  absl::Status started = actors::with_runtime([&] {
     p->runtime = std::make_shared<actors::runtime>(*credentials);
     return absl::OkStatus();
   });

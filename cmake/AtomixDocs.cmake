@@ -5,9 +5,13 @@
 set(atomix_internal_headers
     raft/base/callback_site.hpp
     raft/base/check.hpp
+    raft/base/forks.hpp
     resources/handle/call_control.hpp
     resources/handle/callback_guard.hpp
     resources/handle/direct_port.hpp
+    resources/handle/future_state.hpp
+    resources/handle/off_loop.hpp
+    resources/handle/shared_observers.hpp
     resources/host/batch_order.hpp
     resources/host/command_planner.hpp
     resources/host/directory.hpp

@@ -58,7 +58,8 @@ class semaphore : public handle {
   /// Waits for the permits, here, and holds them for as long as the result lives.
   /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
-      std::chrono::milliseconds patience = std::chrono::milliseconds::max(), std::uint64_t permits = 1) const;
+      std::chrono::milliseconds patience = std::chrono::milliseconds::max(),
+      std::uint64_t permits = 1) const;
 
   /// How many permits exist and are held, and how many calls wait.
   [[nodiscard]] future<semaphore_state> state(freshness level = {}) const;

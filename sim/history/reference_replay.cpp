@@ -87,9 +87,10 @@ std::optional<log_time> reference_replay::next_deadline() const {
 
 std::optional<std::uint64_t> reference_replay::awaited_time_of_day() const {
   std::optional<std::uint64_t> first;
-  for (const auto& r : resources_)
+  for (const auto& r : resources_) {
     if (const auto ms = r->machine.awaited_time_of_day())
       first = std::min(first.value_or(*ms), *ms);
+  }
   return first;
 }
 

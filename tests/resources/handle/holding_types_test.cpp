@@ -120,6 +120,14 @@ is_held listen_by_handle(const Handle& handle, const fenced_grant& held, const l
   };
 }
 
+is_held listen_by_guard(const guarded_type& type, const session& by, const listener& lost) {
+  const auto guard = std::make_shared<grant_guard>(type.guard(by));
+  guard->on_lost(lost);
+  return [guard] {
+    return guard->is_held();
+  };
+}
+
 is_held listen_to_lease(const future<store_lease>& granted, const listener& lost) {
   const store_lease lease = handle_fixture::ok(granted);
   lease.lost().then([lost](const absl::Status& why) {
@@ -182,16 +190,8 @@ std::vector<holding_type> all_types() {
        },
        destroy<store<>>},
       {"task", take_task, destroy<tasks<>>}};
-  for (const guarded_type& type : guarded_types()) {
-    const auto take = [type](const session& by, const listener& lost) -> is_held {
-      const auto guard = std::make_shared<grant_guard>(type.guard(by));
-      guard->on_lost(lost);
-      return [guard] {
-        return guard->is_held();
-      };
-    };
-    all.push_back({type.title + "_guard", take, type.destroy});
-  }
+  for (const guarded_type& type : guarded_types())
+    all.push_back({type.title + "_guard", std::bind_front(listen_by_guard, type), type.destroy});
   return all;
 }
 

@@ -191,12 +191,16 @@ waiting_type queue_row() {
       destroy<queue<>>};
 }
 
+absl::Status succeed(const assigned_task<std::string>& /*task*/) {
+  return absl::OkStatus();
+}
+
 waiting_type tasks_row() {
   return {
       "tasks",
       [](const session& rival) -> opener {
         return [rival](std::size_t) {
-          const auto worker = tasks<>{rival, name}.work([](auto&) { return absl::OkStatus(); });
+          const auto worker = tasks<>{rival, name}.work(succeed);
         };
       },
       [](const session& by) {
