@@ -92,7 +92,8 @@ void machine::stall() {
 }
 
 void machine::unstall() {
-  if (stalls_ == 0 || --stalls_ != 0) return;
+  if (stalls_ == 0) return;
+  if (--stalls_ != 0) return;
   world_.unstall(id());
   announce(machine_event::unstalled);
 }
