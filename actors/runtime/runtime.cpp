@@ -150,7 +150,8 @@ void runtime::parts::live() {
 
 runtime::~runtime() {
   parts_->log->close();
-  parts_->scheduler->request_stop();
+  // By way of the loop: if that was stopped before, the scheduler is gone.
+  post([&p = *parts_] { p.scheduler->request_stop(); });
   parts_->thread.join();
   parts_->callbacks->finish();
   parts_->notices->finish();

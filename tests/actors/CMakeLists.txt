@@ -7,7 +7,7 @@ set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test
 atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix::asio)
 if(ATOMIX_SANITIZER STREQUAL thread)
   # Each message there is a race that cmake/tsan.supp leaves out, and looking that up takes a millisecond.
-  set_source_files_properties(runtime/reactor_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_THREAD_SANITIZER)
+  set_source_files_properties(cluster_test.cpp runtime/reactor_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_THREAD_SANITIZER)
 endif()
 if(ATOMIX_SANITIZER)
   set_source_files_properties(users_process_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_SANITIZED)

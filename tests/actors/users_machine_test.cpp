@@ -200,7 +200,7 @@ TEST(users_machine, that_sends_too_large_an_event_ends_the_session_and_no_more) 
   running_cluster servers{1};
   start_with<echo_machine>(servers);
   auto options = servers.how_to_connect();
-  options.session_timeout = milliseconds{500};
+  options.session_timeout = milliseconds{3'000};  // more than the command takes, also sanitized
   const auto c = servers.connect(options);
   c.on_state_change([&](session_state s) { states.add(s); });
   EXPECT_TRUE(await(c.get<echo>("e").shout(1 << 20)).ok());
