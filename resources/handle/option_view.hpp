@@ -18,7 +18,7 @@ class option_view {
   template <class From>
   requires std::is_object_v<From> && std::convertible_to<const From&, Value> option_view(
       const From& from)
-      : from_(&from),
+      : from_(static_cast<const void*>(&from)),
         convert_([](const void* at) -> Value { return *static_cast<const From*>(at); }) {}
 
   /// Refers to a function.
