@@ -191,9 +191,9 @@ waiting_type queue_row() {
       destroy<queue<>>};
 }
 
-absl::Status succeed(const assigned_task<std::string>& /*task*/) {
+constexpr auto succeed = [](const assigned_task<std::string>& /*task*/) {
   return absl::OkStatus();
-}
+};
 
 waiting_type tasks_row() {
   return {
