@@ -14,5 +14,5 @@ target_link_libraries(write_sample_report PRIVATE atomix_report atomix_options a
 atomix_compile_as(write_sample_report test)
 add_test(NAME report.browser COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/browser_test.py")
 set_tests_properties(
-  report.browser PROPERTIES LABELS "e2e;sim" TIMEOUT 300
+  report.browser PROPERTIES LABELS "e2e;sim" TIMEOUT 900
                             ENVIRONMENT "ATOMIX_WRITE_SAMPLE=$<TARGET_FILE:write_sample_report>;ATOMIX_SIM=$<TARGET_FILE:atomix-sim>")

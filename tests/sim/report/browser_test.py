@@ -322,7 +322,7 @@ class RealRun(unittest.TestCase):
     def report(cls, name, *arguments, code):
         folder = os.path.join(cls.folder.name, name)
         command = [SIM, "sim", *arguments, "--report", folder, "--reports-max", "12"]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=100)
+        done = subprocess.run(command, capture_output=True, text=True, timeout=600)  # for the thread sanitizer
         if done.returncode != code:
             raise AssertionError(f"exit code {done.returncode}: {done.stdout}{done.stderr}")
         return (pathlib.Path(folder) / "latest" / "timeline.html").resolve().as_uri()
