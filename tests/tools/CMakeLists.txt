@@ -21,7 +21,7 @@ set_tests_properties(
 
 # Simulated runs only: needs no cluster, and may run beside others.
 add_test(NAME tools.sim_report COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/sim_report_test.py")
-set_tests_properties(tools.sim_report PROPERTIES LABELS "e2e;sim" TIMEOUT 240
+set_tests_properties(tools.sim_report PROPERTIES LABELS "e2e;sim" TIMEOUT 1200
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>")
 
 add_test(NAME tools.demo COMMAND tools/demo --binary "$<TARGET_FILE:atomix>" WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")

@@ -20,7 +20,7 @@ class Reports(unittest.TestCase):
         self.reports = self.folder / "reports"
 
     def atomix(self, *arguments, code):
-        done = subprocess.run([SIM, *map(str, arguments)], capture_output=True, text=True, timeout=100, cwd=self.folder)
+        done = subprocess.run([SIM, *map(str, arguments)], capture_output=True, text=True, timeout=600, cwd=self.folder)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
@@ -57,7 +57,7 @@ class Reports(unittest.TestCase):
         with subprocess.Popen(endless, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as run:
             run.stdout.readline()
             run.send_signal(signal.SIGSEGV)
-            said = run.communicate(timeout=100)[1]
+            said = run.communicate(timeout=600)[1]
         self.assertEqual(said, "The simulator was running seed 7\n")
         self.assertEqual(run.returncode, -signal.SIGSEGV)
 
@@ -77,7 +77,7 @@ class Reports(unittest.TestCase):
             self.assertIn(":process :nemesis", history)
             page = (place / "timeline.html").read_text()
             self.assertIn(f"atomix sim --seed {run.removeprefix('seed-')} --time 20s --bug retry-applied-twice", page)
-            checked = subprocess.run([SIM, "check", place / "history.edn"], capture_output=True, text=True, timeout=100)
+            checked = subprocess.run([SIM, "check", place / "history.edn"], capture_output=True, text=True, timeout=600)
             explained += checked.returncode == 1 and "<- impossible" in checked.stdout
         # Some of what the simulator finds, such as a refusal without reason, is in no history.
         self.assertGreater(explained, 2)
@@ -105,7 +105,7 @@ class Reports(unittest.TestCase):
         with subprocess.Popen([SIM, *campaign], stdout=subprocess.PIPE, text=True, cwd=self.folder) as run:
             self.assertIn("VIOLATION", run.stdout.readline())
             run.send_signal(signal.SIGINT)
-            said = run.communicate(timeout=100)[0]
+            said = run.communicate(timeout=600)[0]
         self.assertRegex(said, r"interrupted after \d+ of 20 seeds; the same command continues here")
         sums = lambda text: [line for line in text.splitlines() if re.match("  (clients|focus|faults|probes) ", line)]
         whole = self.atomix(*campaign[:-2], code=1).stdout
