@@ -17,6 +17,7 @@ from phases import Failed, Phases
 
 CORES = len(os.sched_getaffinity(0))
 WAITING_TESTS_PER_CORE = 2
+SANITIZER_PRESETS = ("asan", "tsan")
 
 
 class Repeat(enum.Enum):
@@ -82,7 +83,9 @@ class Suite:
             print(f"{len(due)} of {len(wanted)} tests have to run", flush=True)
         options = ["--preset", self._preset, *(["-C", configuration] if configuration else [])]
         failures = self._tally.count(Verdict.FAILED)
-        for waits, kind, jobs in ((False, "compute", CORES), (True, "wait", CORES * WAITING_TESTS_PER_CORE)):
+        # With a sanitizer, the servers of one test keep two cores busy.
+        waiting = max(1, CORES // 2) if self._preset in SANITIZER_PRESETS else CORES * WAITING_TESTS_PER_CORE
+        for waits, kind, jobs in ((False, "compute", CORES), (True, "wait", waiting)):
             chosen = {test: fingerprint for test, fingerprint in due.items() if mostly_waits(test) == waits}
             if chosen:
                 with contextlib.suppress(Failed), self._phases.phase(f"{title}: tests that {kind}"):
