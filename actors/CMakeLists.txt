@@ -10,8 +10,12 @@ atomix_library(
 # Only a program that saves backups gets the code that checks them.
 set_source_files_properties(client_snapshots.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# Calls and their values, for programs and for the checker of histories.
+atomix_find_sources(of_history history/*.cpp)
+atomix_library(atomix_history SOURCES ${of_history} DEPENDS atomix_handles)
+
 atomix_find_sources(of_programs program/*.cpp)
-list(APPEND of_programs run.cpp run_with_replica.cpp)
+list(APPEND of_programs run.cpp run_as_node.cpp run_with_replica.cpp)
 
 # The same for both worlds. toml++ is compiled in, so that users need no further package.
 atomix_find_sources(of_config config/*.cpp)
@@ -23,7 +27,7 @@ atomix_compile_as(atomix_config library)
 set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_config)
 
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_client} ${of_programs} ${of_config})
+list(REMOVE_ITEM of_server ${of_client} ${of_history} ${of_programs} ${of_config})
 atomix_library(
   atomix_actors
   SOURCES ${of_server}
@@ -31,7 +35,7 @@ atomix_library(
   PRIVATE_DEPENDS absl::time atomix::asio)
 
 # Users' programs. Only one that embeds a replica gets the code of the server.
-atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_actors PRIVATE_DEPENDS atomix::asio)
+atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_actors atomix_history PRIVATE_DEPENDS atomix::asio)
 set_source_files_properties(run_with_replica.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 if(ATOMIX_SANITIZER AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
   # clang 14 cannot mark coroutines for this check ("Cannot represent a difference across sections").

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/run.hpp"
-
 #include "actors/client_options.hpp"
 #include "actors/program/running_program.hpp"
+#include "actors/run_hooks.hpp"
 #include "actors/runtime/runtime.hpp"
+
+#include "net/udp.hpp"
 
 #include "raft/base/visible_text.hpp"
 #include "raft/storage/posix_file_system.hpp"
@@ -42,17 +43,24 @@ task<> report_lack_of_session(
 /// The calling thread waits for signals and for the end, while the runtime's thread works.
 class real_process {
  public:
-  real_process(const run_options& options, const std::shared_ptr<net::tls_credentials>& tls)
-      : options_(options), runtime_(tls, raft::posix_file_system()) {}
+  real_process(
+      const run_options& options,
+      const actors::run_hooks& hooks,
+      const std::shared_ptr<net::tls_credentials>& tls)
+      : options_(options), hooks_(hooks), runtime_(tls, raft::posix_file_system()) {}
 
-  absl::Status run(const actors::session_options& session, const program_function& main) {
+  /// `session` is null without a cluster.
+  absl::Status run(const actors::session_options* session, const program_function& main) {
     if (options_.handle_signals) {
       signals_.add(SIGINT);
       signals_.add(SIGTERM);
       await_signal();
     }
-    runtime_.call([&](caf::actor_system& system, const actors::world& world) {
-      start(system, world, actors::start_session(system, world, session), main);
+    runtime_.call([&](caf::actor_system& system, actors::world world) {
+      if (hooks_.wrap_tcp) world.network = keep(hooks_.wrap_tcp(*world.network));
+      const auto opened =
+          session == nullptr ? nullptr : actors::start_session(system, world, *session);
+      start(system, world, opened, main);
     });
     if (options_.stop) stop_after(*options_.stop);
     const auto work = asio::make_work_guard(*waiting_);
@@ -61,27 +69,40 @@ class real_process {
   }
 
  private:
+  template <class Transport>
+  Transport* keep(const std::shared_ptr<Transport>& transport) {
+    runtime_.keep(transport);
+    return transport.get();
+  }
+
+  net::datagram_transport* open_datagrams() {
+    auto* const udp = keep(std::shared_ptr{net::make_udp_transport(runtime_.loop())});
+    return hooks_.wrap_udp ? keep(hooks_.wrap_udp(*udp)) : udp;
+  }
+
   void start(
       caf::actor_system& system,
       const actors::world& world,
       const std::shared_ptr<actors::session>& session,
       const program_function& main) {
     actors::program_setup setup{
-        .name = options_.name.empty() ? asio::ip::host_name() : options_.name,
+        .name = options_.name,
         .directory = options_.directory,
         .stop_timeout = options_.stop_timeout,
         .session = session,
         .calls = session,
-        .log = options_.log ? options_.log : log_to_standard_error,
+        .log = options_.log,
         .on_result = [this](const absl::Status& result) { result_ = result; },
-        .on_end =
-            [this] {
-              waiting_->stop();
-            }};
+        .on_end = [this] { waiting_->stop(); },
+        .self = hooks_.self,
+        .hosts = std::make_shared<const std::vector<node_address>>(options_.hosts),
+        .observer = hooks_.observer,
+        .datagrams = open_datagrams()};
     const std::shared_ptr<actors::running_program> program{
         new actors::running_program{system, world, std::move(setup), main}, destroy_program};
     runtime_.keep(program);
     program_ = program.get();
+    if (session == nullptr) return;
     program->spawn(report_lack_of_session(*program, *session, options_.client.connect_timeout));
     session->watch_state([weak = std::weak_ptr{program}, &of = *session](session_state now) {
       const auto running = now == session_state::closed ? weak.lock() : nullptr;
@@ -130,6 +151,7 @@ class real_process {
   }
 
   const run_options& options_;
+  const actors::run_hooks& hooks_;
   std::shared_ptr<asio::io_context> waiting_ = std::make_shared<asio::io_context>();
   asio::signal_set signals_{*waiting_};
   asio::steady_timer last_chance_{*waiting_};
@@ -141,14 +163,27 @@ class real_process {
 
 }  // namespace
 
-absl::Status run(const run_options& options, const program_function& program) {
+run_options actors::with_defaults(run_options options) {
+  if (options.name.empty()) options.name = asio::ip::host_name();
+  if (!options.log) options.log = log_to_standard_error;
+  return options;
+}
+
+absl::Status actors::run_with_hooks(
+    const run_options& options, const program_function& program, const run_hooks& hooks) {
   if (!program) return absl::InvalidArgumentError("there is no program to run");
-  auto session = actors::session_options_from(options.client);
-  if (!session.ok()) return session.status();
-  session->has_one_thread = true;
+  if (options.without_cluster && !options.client.servers.empty()) {
+    return absl::InvalidArgumentError(
+        "run_options has both without_cluster and client.servers: leave one of them out");
+  }
   const auto tls = net::tls_credentials::open(options.client.tls);
   if (!tls.ok()) return tls.status();
-  return actors::with_runtime([&] { return real_process{options, *tls}.run(*session, program); });
+  if (options.without_cluster)
+    return with_runtime([&] { return real_process{options, hooks, *tls}.run(nullptr, program); });
+  auto session = session_options_from(options.client);
+  if (!session.ok()) return session.status();
+  session->has_one_thread = true;
+  return with_runtime([&] { return real_process{options, hooks, *tls}.run(&*session, program); });
 }
 
 }  // namespace atomix

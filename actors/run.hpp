@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace atomix {
 
@@ -30,12 +31,20 @@ struct run_options {
   /// have their default action.
   bool handle_signals = true;
   std::optional<future<void>> stop = {};  ///< requests a stop when it is ready
+  /// The program has no session, and calls of handles fail. `client` must name no servers.
+  bool without_cluster = false;
+  /// The nodes of the system, for `context::hosts`. `context::self` is the entry with the program's
+  /// name. Names and addresses are unique. Give all nodes the same list.
+  std::vector<node_address> hosts = {};
+  /// A file to which each `context::call` and its outcome append a line, for `atomix check`. The
+  /// processes of one computer may share it, also across restarts. Empty: calls are not recorded.
+  std::string history = {};
 };
 
 /// Runs `program` on a thread of its own until it returns, then closes its session.
 /// Errors: that of the program; invalid_argument – a wrong option; failed_precondition – the
 /// cluster refuses it; internal – it threw, or `context::require` failed; deadline_exceeded,
-/// cancelled – it was ended after a stop request.
+/// cancelled – it was ended after a stop request; data_loss – the history could not be written.
 [[nodiscard]] absl::Status run(const run_options& options, const program_function& program);
 
 /// The same with a replica in this process. The session goes to that replica's cluster, with its

@@ -25,6 +25,10 @@ std::vector<std::string> servers_of(const replica_options& member, const replica
 
 absl::Status run(
     const replica_options& member, run_options options, const program_function& program) {
+  if (options.without_cluster) {
+    return absl::InvalidArgumentError(
+        "run_options::without_cluster does not go with a replica: leave one of them out");
+  }
   absl::StatusOr<replica> running = replica::start(member);
   if (!running.ok()) return running.status();
   if (options.name.empty()) options.name = member.name;

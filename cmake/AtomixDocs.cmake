@@ -37,7 +37,7 @@ set(atomix_internal_headers
     resources/state/state_slice.hpp
     sim/checker/check.hpp
     sim/checker/history/cat.hpp
-    sim/checker/history/shared.hpp
+    actors/history/shared.hpp
     sim/checker/models/machine_walks.hpp
     sim/checker/models/stand_ins.hpp
     sim/checker/search/search.hpp

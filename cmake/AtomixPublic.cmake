@@ -9,8 +9,14 @@ set(ATOMIX_PUBLIC_HEADERS
     actors/base/member_status.hpp
     actors/base/version.hpp
     actors/client.hpp
+    actors/history/observed.hpp
+    actors/history/shared.hpp
+    actors/history/value.hpp
+    actors/program/callback_handle.hpp
     actors/program/channel.hpp
     actors/program/context.hpp
+    actors/program/datagram.hpp
+    actors/program/node_address.hpp
     actors/program/resource_actor.hpp
     actors/program/task.hpp
     actors/recovery.hpp
@@ -87,8 +93,6 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/checker/check.hpp
     sim/checker/history/cat.hpp
     sim/checker/history/history.hpp
-    sim/checker/history/shared.hpp
-    sim/checker/history/value.hpp
     sim/checker/models/machine_model.hpp
     sim/checker/models/machine_walks.hpp
     sim/checker/models/machine_words.hpp
@@ -99,6 +103,7 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/testing/client.hpp
     sim/testing/experiment.hpp
     sim/testing/generated_operations.hpp
+    sim/testing/nodes.hpp
     sim/testing/linearizability.hpp
     sim/testing/plan.hpp
     sim/testing/rapidcheck.hpp
@@ -143,6 +148,12 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   if(header MATCHES "^(actors|resources|sim/checker)/(base|state|machine|host|handle|local|history|models|search)/(.*)")
     atomix_forward(${CMAKE_MATCH_1}/${CMAKE_MATCH_3} ${header})
   endif()
+endforeach()
+
+# Values belonged to the checker.
+foreach(header shared.hpp value.hpp)
+  atomix_forward(sim/checker/${header} actors/history/${header})
+  atomix_forward(sim/checker/history/${header} actors/history/${header})
 endforeach()
 
 # Umbrella headers, <atomix/lock.hpp> and so on: what users write.

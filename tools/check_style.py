@@ -29,8 +29,8 @@ ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/bounds/",
-             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "scenario/", "run/",
-             "real/", "testing/")
+             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "nodes/", "scenario/",
+             "run/", "real/", "testing/")
 LAYERS = {
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/base/crc32c.cpp": (("raft/base/",), ("std", "absl/", "isa-l/", "nmmintrin.h")),
@@ -43,10 +43,10 @@ LAYERS = {
     ),
     "resources/": (("raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
     "actors/": (("raft/", "net/", "resources/", "actors/"), ANY),
-    "sim/checker/": (("raft/base/", "resources/", "sim/checker/"), ANY),
+    "sim/checker/": (("raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
     "tools/": (ANY, ANY),
     "tests/": (ANY, ANY),
-    "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck")),
+    "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck", "raft.h")),
 }
 
 for place, folder in enumerate(SIMULATOR, 1):
@@ -59,10 +59,10 @@ REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
         "base": (), "config": ("base",), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
-        "messages": ("base", "rules"), "program": ("base", "session"),
+        "messages": ("base", "rules"), "history": (), "program": ("base", "session", "history"),
         **{actor: ("base", "rules", "messages") for actor in REPLICA_ACTORS},
         "assembly": ("base", "runtime", "rules", "messages", *REPLICA_ACTORS),
-        "": ("base", "config", "runtime", "session", "program", "rules", "assembly"),
+        "": ("base", "config", "runtime", "session", "history", "program", "rules", "assembly"),
     },
     "resources/": {
         "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),
@@ -93,12 +93,15 @@ PURE = ("raft/core/", "resources/")
 # Handles are not here: the threads of the user, of the session and of callbacks share them.
 ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/machine/", "resources/*/machine")
 # Code that has the real world as its job, and hands time and chance to the rest.
-REAL_WORLD = ("actors/runtime/", "net/tcp", "tools/", "sim/real/")
+REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "tools/", "sim/real/")
 TEST_TIME = "tests/real_time.hpp"
+# Code that defines the functions of the standard library for users' nodes, and its test.
+STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp")
 BANS = [
-    Ban("random", EVERYWHERE, (), r"(?<![\w:])s?rand\(|std::rand\b|std::uniform_|std::mt19937|std::default_random_engine",
+    Ban("random", EVERYWHERE, STANDARD_LIBRARY, r"(?<![\w:])s?rand\(|std::rand\b|std::uniform_|std::mt19937|std::default_random_engine",
         "raft/base/prng.hpp, seeded from outside"),
-    Ban("random", EVERYWHERE, ("actors/runtime/runtime.cpp",), r"std::random_device", "the seed of the process, which is logged"),
+    Ban("random", EVERYWHERE, ("actors/runtime/runtime.cpp", *STANDARD_LIBRARY), r"std::random_device",
+        "the seed of the process, which is logged"),
     Ban("time", PURE, (), r"_clock::now\b|(?<![\w:.>])time\(|clock_gettime|gettimeofday|std::time\b",
         "the time that the input carries"),
     Ban("threads", ONE_THREAD, (),
@@ -109,13 +112,13 @@ BANS = [
         "std::map, std::set or a sorted vector: order must not depend on a hash"),
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
     # `task<> sleep(...)` declares a coroutine, which waits for a timer.
-    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/", TEST_TIME),
+    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/", TEST_TIME, *STANDARD_LIBRARY),
         r"\bsleep_(for|until)\b|absl::SleepFor|(?<![\w.>])(?<!\w::)(?<!task<> )(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
     Ban("poll", ("tests/",), (TEST_TIME,),
         r"this_thread::yield\b|\bsched_yield\b|\b(while|for) \(.*(\bstopwatch\b|\.elapsed\(\))",
         f"an event, or wait_until of {TEST_TIME}"),
-    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/shrinking.cpp"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]

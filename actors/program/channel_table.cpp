@@ -105,13 +105,13 @@ class channel_table::handler final : public net::connection_handler {
   void accept_for(std::weak_ptr<open_listener> listener) { listener_ = std::move(listener); }
 
   void opened(net::connection_id id, const std::string& /*remote*/) override {
-    table_.calls_.after({}, [this, id] { table_.on_opened(id, listener_.lock()); });
+    table_.calls_.soon([this, id] { table_.on_opened(id, listener_.lock()); });
   }
   void received(net::connection_id id, std::vector<net::frame> frames) override {
-    table_.calls_.after({}, [this, id, all = std::move(frames)] { table_.on_frames(id, all); });
+    table_.calls_.soon([this, id, all = std::move(frames)] { table_.on_frames(id, all); });
   }
   void closed(net::connection_id id, const absl::Status& why) override {
-    table_.calls_.after({}, [this, id, why] { table_.on_closed(id, why); });
+    table_.calls_.soon([this, id, why] { table_.on_closed(id, why); });
   }
 
  private:

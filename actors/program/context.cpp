@@ -1,11 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/program/context.hpp"
 
+#include <stdexcept>
+
 namespace atomix {
 namespace {
 
 task<> run_function(std::function<task<>()> work) {  // NOLINT(performance-unnecessary-value-param)
   co_await work();
+}
+
+// Ends after the first error, which `act` gets too. If `act` cancels the callback, the next
+// arrival stays in `source`.
+template <class Source, class T>
+// NOLINTBEGIN(performance-unnecessary-value-param): the frame keeps them.
+task<> pass_each(
+    std::shared_ptr<Source> source,
+    future<T> (Source::*next)(),
+    std::function<void(absl::StatusOr<T>)> act,
+    std::shared_ptr<bool> goes_on) {
+  // NOLINTEND(performance-unnecessary-value-param)
+  while (*goes_on) {
+    const future<T> arrival = (*source.*next)();
+    absl::StatusOr<T> got = co_await arrival;
+    *goes_on = got.ok();
+    act(std::move(got));
+  }
+}
+
+template <class T>
+std::function<void(absl::StatusOr<T>)> unless_error(std::function<void(T)> act) {
+  return [act = std::move(act)](absl::StatusOr<T> got) {
+    if (got.ok()) act(*std::move(got));
+  };
 }
 
 absl::Status read_all(raft::file_system& files, const std::string& path, std::string& into) {
@@ -49,6 +76,84 @@ task<> context::sleep(std::chrono::nanoseconds duration) {
 
 future<void> context::spawn(std::function<task<>()> work) {
   return spawn(run_function(std::move(work)));
+}
+
+callback_handle context::repeat(std::chrono::nanoseconds period, std::function<void()> act) {
+  struct repetition {
+    context& owner;
+    std::chrono::nanoseconds period;
+    std::function<void()> act;
+    std::function<void()> forget = {};  // null once it is cancelled
+
+    static void schedule(const std::shared_ptr<repetition>& self) {
+      self->forget = self->owner.at_time(self->period, [self] {
+        self->act();
+        if (self->forget) schedule(self);
+      });
+    }
+  };
+  const auto made = std::make_shared<repetition>(repetition{*this, period, std::move(act)});
+  repetition::schedule(made);
+  return callback_handle{[weak = std::weak_ptr{made}] {
+    if (const auto running = weak.lock()) std::exchange(running->forget, nullptr)();
+  }};
+}
+
+template <class Source, class T>
+callback_handle context::pass_arrivals(
+    std::shared_ptr<Source> source,
+    future<T> (Source::*next)(),
+    std::function<void(absl::StatusOr<T>)> act) {
+  const auto goes_on = std::make_shared<bool>(true);
+  const auto revoke = spawn_revocable(pass_each(std::move(source), next, std::move(act), goes_on));
+  return callback_handle{[goes_on, revoke] {
+    *goes_on = false;
+    revoke();
+  }};
+}
+
+callback_handle context::on_message(
+    std::shared_ptr<channel> from, std::function<void(absl::StatusOr<std::string>)> act) {
+  return pass_arrivals(std::move(from), &channel::receive, std::move(act));
+}
+
+callback_handle context::on_accept(
+    std::shared_ptr<channel_listener> at, std::function<void(std::shared_ptr<channel>)> act) {
+  return pass_arrivals(std::move(at), &channel_listener::accept, unless_error(std::move(act)));
+}
+
+callback_handle context::on_datagram(
+    std::shared_ptr<datagram_socket> at, std::function<void(datagram)> act) {
+  return pass_arrivals(std::move(at), &datagram_socket::receive, unless_error(std::move(act)));
+}
+
+// The following defaults serve contexts that users have written for earlier releases.
+
+std::vector<node_address> context::hosts(std::string_view /*role*/) {
+  return {};
+}
+
+observed context::call(std::string_view, const std::string&, const checker::value&) {
+  return observed{nullptr};
+}
+
+raft::file_system& context::files() {
+  throw std::logic_error("this context has no blocking file calls");
+}
+
+absl::StatusOr<std::shared_ptr<datagram_socket>> context::open_datagrams(std::string_view) {
+  return absl::UnimplementedError("this context has no datagrams");
+}
+
+std::function<void()> context::at_time(
+    std::chrono::nanoseconds duration, std::function<void()> act) {
+  return at_timeout(duration, std::move(act));
+}
+
+std::function<void()> context::spawn_revocable(task<> work) {
+  spawn(std::move(work));
+  return [] {
+  };
 }
 
 future<std::string> context::read_file(const std::string& file) {

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What a program is given. `atomix::run` runs a program for real, and
-/// `testing::experiment::process` runs the same function in the simulator.
+/// `testing::experiment::nodes` runs the same function in the simulator.
 #pragma once
 
+#include "actors/history/observed.hpp"
+#include "actors/program/callback_handle.hpp"
 #include "actors/program/channel.hpp"
+#include "actors/program/datagram.hpp"
+#include "actors/program/node_address.hpp"
 #include "actors/program/task.hpp"
 
 #include "resources/handle/invoker.hpp"
@@ -20,6 +24,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace caf {
 class actor_system;
@@ -39,6 +44,10 @@ class context {
 
   /// The name of this process; the same after a restart.
   [[nodiscard]] virtual const std::string& name() const = 0;
+  /// This node. Its role and address are empty if `run_options::hosts` does not list it.
+  [[nodiscard]] virtual node_address self() const { return {name(), {}, {}}; }
+  /// The nodes of that role, in the same order on every node.
+  [[nodiscard]] virtual std::vector<node_address> hosts(std::string_view role);
 
   /// A handle, as `client::get`. After an outage it goes on in the next session.
   template <class Handle>
@@ -88,6 +97,41 @@ class context {
   virtual future<void> spawn(task<> work) = 0;
   /// The same for a lambda, whose captures then live as long as its task.
   future<void> spawn(std::function<task<>()> work);
+  /// The same for a task with a result. Cancelling the future cancels what the task waits for, and
+  /// destroys the task.
+  template <class T>
+  future_of_task<T> spawn(task<T> work) {
+    return run_revocably(std::move(work));
+  }
+  /// Runs `work` for at most `patience`, or until a stop is requested. Then what it waits for is
+  /// cancelled, it is destroyed, and the result is cancelled. What it has done so far stays.
+  template <class T, std::integral Count, class Unit>
+  [[nodiscard]] future_of_task<T> within(
+      std::chrono::duration<Count, Unit> patience, task<T> work) {
+    return within(saturated(patience), run_revocably(std::move(work)));
+  }
+
+  /// Calls `act` once, after `delay`. A stop request does not change that. An exception that
+  /// leaves this or one of the following callbacks ends the program.
+  template <std::integral Count, class Unit>
+  callback_handle call_after(std::chrono::duration<Count, Unit> delay, std::function<void()> act) {
+    return callback_handle{at_time(saturated(delay), std::move(act))};
+  }
+  /// Calls `act` again and again, each time `period` after the end of the last call.
+  template <std::integral Count, class Unit>
+  callback_handle call_every(std::chrono::duration<Count, Unit> period, std::function<void()> act) {
+    return repeat(saturated(period), std::move(act));
+  }
+  /// Passes each message of `from` to `act`, and last the error that broke the channel. The
+  /// callback keeps the channel open.
+  callback_handle on_message(
+      std::shared_ptr<channel> from, std::function<void(absl::StatusOr<std::string>)> act);
+  /// Passes each incoming channel to `act`. The callback keeps the listener open.
+  callback_handle on_accept(
+      std::shared_ptr<channel_listener> at, std::function<void(std::shared_ptr<channel>)> act);
+  /// Passes each datagram to `act`. The callback keeps the socket open.
+  callback_handle on_datagram(
+      std::shared_ptr<datagram_socket> at, std::function<void(datagram)> act);
 
   /// From the seed in the simulator, from the operating system otherwise. Not for secrets.
   [[nodiscard]] virtual prng& random() = 0;
@@ -105,6 +149,18 @@ class context {
   /// Unless `holds`, the program ends with an error at its next wait, and a test fails. `claim` is
   /// a short text that does not vary; `detail` says what was seen.
   virtual void require(bool holds, std::string_view claim, std::string_view detail = {}) = 0;
+  /// A test fails unless `holds` is true in at least one of its runs. Does nothing in production.
+  virtual void sometimes(bool /*holds*/, std::string_view /*claim*/) {}
+  /// False in production. In some simulated runs it is true now and then, while faults last. Use it
+  /// to take a path that is legal but rare.
+  [[nodiscard]] virtual bool rarely(std::string_view /*name*/) { return false; }
+  /// Gives this node a tag, such as "primary", or takes it away. Faults aim at tags, and reports
+  /// show them. Tags end with the process.
+  virtual void tag(std::string_view /*name*/, bool /*is_set*/ = true) {}
+  /// Records the start of a call for the model of `object`, in the model's words: "write", 7. See
+  /// `testing::experiment::linearizable` and `run_options::history`.
+  [[nodiscard]] virtual observed call(
+      std::string_view object, const std::string& f, const checker::value& argument = {});
 
   /// For the files of this process. It is created when it is first used.
   [[nodiscard]] virtual const std::string& directory() const = 0;
@@ -112,6 +168,9 @@ class context {
   /// the program uses meanwhile. Errors: those of `work`; failed_precondition – no directory.
   [[nodiscard]] virtual future<void> with_files(
       std::function<absl::Status(raft::file_system&)> work) = 0;
+  /// File calls that block the program's thread. Paths begin with `directory`. In the simulator
+  /// they take virtual time, and the power can fail at each of them.
+  [[nodiscard]] virtual raft::file_system& files();
   /// The whole file of that name in `directory`. Errors: not_found; those of the disk.
   [[nodiscard]] future<std::string> read_file(const std::string& file);
   /// Replaces the file, by way of "FILE.new". After a crash it has the old content or the new one;
@@ -124,6 +183,9 @@ class context {
       std::string_view address) = 0;
   /// Errors: invalid_argument – no address; unavailable, deadline_exceeded – no connection.
   [[nodiscard]] virtual future<std::shared_ptr<channel>> connect(std::string_view address) = 0;
+  /// Opens a socket for datagrams at "host:port". Errors: as `listen`.
+  [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<datagram_socket>> open_datagrams(
+      std::string_view address);
 
   /// For the program's own actors, which must be neither blocking nor detached. In the simulator
   /// the seed schedules them, and their clock is virtual. `caf::aout` writes to the log. An
@@ -141,6 +203,25 @@ class context {
   /// Calls `act` when `after(duration)` would be ready. The result takes that back.
   virtual std::function<void()> at_timeout(
       std::chrono::nanoseconds duration, std::function<void()> act) = 0;
+  /// As `at_timeout`, but a stop request does not end the wait.
+  virtual std::function<void()> at_time(
+      std::chrono::nanoseconds duration, std::function<void()> act);
+  /// As `spawn`. The result withdraws and destroys the task.
+  virtual std::function<void()> spawn_revocable(task<> work);
+  callback_handle repeat(std::chrono::nanoseconds period, std::function<void()> act);
+  template <class Source, class T>
+  callback_handle pass_arrivals(
+      std::shared_ptr<Source> source,
+      future<T> (Source::*next)(),
+      std::function<void(absl::StatusOr<T>)> act);
+
+  template <class T>
+  future_of_task<T> run_revocably(task<T> work) {
+    const promise<typename coroutines::future_value<T>::type> done;
+    const auto revoke = spawn_revocable(coroutines::deliver(std::move(work), done));
+    done.get_future().then([revoke](const auto&) { revoke(); });
+    return done.get_future();
+  }
 };
 
 /// The main function of a process. An error asks for a restart, as a non-zero exit code does.

@@ -2,10 +2,14 @@
 #include "actors/program/running_program.hpp"
 
 #include "actors/base/line_printer.hpp"
+#include "actors/program/no_cluster.hpp"
 
 #include <absl/strings/cord.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <iterator>
 
 namespace atomix::actors {
 namespace {
@@ -38,14 +42,18 @@ running_program::running_program(
       setup_(std::move(setup)),
       main_(std::move(main)),
       random_(prng{world.seed}.fork()),
-      calls_(system),
-      channels_(std::make_shared<channel_table>(*world.network, calls_)) {
+      calls_(std::make_shared<scheduled_calls>(
+          setup_.alarm ? std::move(setup_.alarm) : make_actor_alarm(system))),
+      channels_(std::make_shared<channel_table>(*world.network, *calls_)),
+      sockets_(*setup_.datagrams, *calls_) {
+  if (setup_.session == nullptr) setup_.calls = std::make_shared<no_cluster>();
   line_printer::of(system).print_to([this](const std::string& line) { on_printed(line); });
   running_program::spawn(run_main());
 }
 
 running_program::~running_program() {
   kill();
+  destroy_tasks();
   line_printer::of(system_).print_to(nullptr);
 }
 
@@ -53,31 +61,97 @@ task<> running_program::run_main() {
   finish(co_await main_(*this));
 }
 
+node_address running_program::self() const {
+  return setup_.self.name.empty() ? context::self() : setup_.self;
+}
+
+std::vector<node_address> running_program::hosts(std::string_view role) {
+  std::vector<node_address> found;
+  if (setup_.hosts != nullptr) {
+    std::ranges::copy_if(*setup_.hosts, std::back_inserter(found), [role](const auto& each) {
+      return each.role == role;
+    });
+  }
+  if (found.empty() && !is_dead_ && missing_roles_.emplace(role).second) {
+    const std::string sentence = "context::hosts: no node has the role '" + std::string{role} + "'";
+    log(sentence);
+    setup_.observer->on_warning(sentence);
+  }
+  return found;
+}
+
+std::function<void()> running_program::cancellation_of(const scheduled_calls::ticket& which) const {
+  return [weak = std::weak_ptr{calls_}, which] {
+    if (const auto all = weak.lock()) all->cancel(which);
+  };
+}
+
 std::function<void()> running_program::at_timeout(
     std::chrono::nanoseconds duration, std::function<void()> act) {
-  return [weak = std::weak_ptr{timeouts_}, ticket = timeouts_->after(duration, std::move(act))] {
-    if (const auto all = weak.lock()) all->cancel(ticket);
-  };
+  return cancellation_of(calls_->timeout(duration, std::move(act)));
+}
+
+std::function<void()> running_program::at_time(
+    std::chrono::nanoseconds duration, std::function<void()> act) {
+  return cancellation_of(calls_->after(duration, [this, act = std::move(act)] {
+    try {
+      if (!has_result_) act();
+    } catch (...) {
+      require(false, "exception", "a timer threw: " + text_of_thrown(std::current_exception()));
+    }
+  }));
 }
 
 future<void> running_program::spawn(task<> work) {
   if (has_result_) return ready_future<void>(absl::CancelledError("the program has ended"));
-  const auto added = tasks_.insert(tasks_.end(), {std::move(work), {}});
-  calls_.after({}, [this, added] { start(added); });
-  return added->done.get_future();
+  return tasks_.at(add_task(std::move(work))).done.get_future();
 }
 
-void running_program::start(std::list<spawned_task>::iterator which) {
-  if (has_result_) return;
-  which->work.start([this, which](const std::exception_ptr& thrown) {
+std::function<void()> running_program::spawn_revocable(task<> work) {
+  if (has_result_)
+    return [] {
+    };
+  return [this, life = std::weak_ptr{calls_}, number = add_task(std::move(work))] {
+    if (!life.expired()) revoke_task(number);
+  };
+}
+
+std::uint64_t running_program::add_task(task<> work) {
+  const std::uint64_t number = ++task_count_;
+  tasks_.emplace(number, spawned_task{std::move(work)});
+  calls_->after({}, [this, number] { start_task(number); });
+  return number;
+}
+
+void running_program::start_task(std::uint64_t number) {
+  const auto found = tasks_.find(number);
+  if (has_result_ || found == tasks_.end() || found->second.is_revoked) return;
+  found->second.work.start([this, number](const std::exception_ptr& thrown) {
     if (thrown) require(false, "exception", "a task threw: " + text_of_thrown(thrown));
-    calls_.after({}, [this, which] {
-      if (has_result_) return;
-      const spawned_task ended = std::move(*which);
-      tasks_.erase(which);
-      ended.done.set(absl::OkStatus());
-    });
+    calls_->after({}, [this, number] { remove_task(number); });
   });
+}
+
+void running_program::revoke_task(std::uint64_t number) {
+  if (has_result_) return;
+  const auto found = tasks_.find(number);
+  if (found == tasks_.end() || std::exchange(found->second.is_revoked, true)) return;
+  if (found->second.work.withdraw()) return remove_task(number);
+  calls_->after({}, [this, number] { remove_task(number); });
+}
+
+void running_program::remove_task(std::uint64_t number) {
+  if (has_result_) return;
+  const auto ended = tasks_.extract(number);
+  if (ended.empty()) return;
+  ended.mapped().work.withdraw();  // a task that has revoked itself may wait again by now
+  ended.mapped().done.set(absl::OkStatus());
+}
+
+// The newest first: a task may refer to variables of the one that spawned it.
+void running_program::destroy_tasks() {
+  while (!tasks_.empty())
+    static_cast<void>(tasks_.extract(std::prev(tasks_.end())));
 }
 
 // Each caller gets its own future, which it may cancel.
@@ -89,18 +163,18 @@ future<void> running_program::stop_requested() {
 }
 
 void running_program::request_stop() {
-  calls_.after({}, [this] { on_stop(); });
+  calls_->after({}, [this] { on_stop(); });
 }
 
 void running_program::on_stop() {
   if (std::exchange(is_stopping_, true)) return;
-  calls_.after(setup_.stop_timeout, [this] {
+  calls_->after(setup_.stop_timeout, [this] {
     finish(absl::DeadlineExceededError(absl::StrCat(
         "the program has not returned ",
         setup_.stop_timeout.count(),
         " ms after the request to stop")));
   });
-  timeouts_->call_all_now();
+  calls_->end_timeouts();
   for (const promise<void>& each : std::exchange(stop_waiters_, {}))
     each.set(absl::OkStatus());
 }
@@ -124,6 +198,43 @@ void running_program::require(bool holds, std::string_view claim, std::string_vi
   finish(broken);
 }
 
+void running_program::sometimes(bool holds, std::string_view claim) {
+  if (!is_dead_) setup_.observer->on_sometimes(claim, holds);
+}
+
+bool running_program::rarely(std::string_view name) {
+  return !is_dead_ && setup_.observer->rarely(name);
+}
+
+void running_program::tag(std::string_view name, bool is_set) {
+  if (is_dead_ || tags_.contains(name) == is_set) return;
+  const std::string changed{name};
+  if (is_set) tags_.insert(changed);
+  if (!is_set) tags_.erase(changed);
+  setup_.observer->on_tag(changed, is_set);
+}
+
+observed running_program::call(
+    std::string_view object, const std::string& f, const checker::value& argument) {
+  if (is_dead_) return observed{nullptr};
+  return observed{[this,
+                   life = std::weak_ptr{calls_},
+                   recorded = setup_.observer->begin_call(object, f, argument)](
+                      bool happened, checker::value result) mutable {
+    if (life.expired() || is_dead_) return;
+    happened ? recorded.returned(std::move(result)) : recorded.failed();
+  }};
+}
+
+raft::file_system& running_program::files() {
+  raft::file_system& all =
+      setup_.blocking_files == nullptr ? *world_.files : *setup_.blocking_files;
+  // If the directory cannot be made, the program's own call fails and names the cause.
+  if (!has_blocking_directory_ && !setup_.directory.empty())
+    has_blocking_directory_ = all.make_directory(setup_.directory).ok();
+  return all;
+}
+
 future<void> running_program::with_files(std::function<absl::Status(raft::file_system&)> work) {
   if (is_dead_ || setup_.directory.empty()) {
     return ready_future<void>(absl::FailedPreconditionError(
@@ -141,9 +252,11 @@ future<void> running_program::with_files(std::function<absl::Status(raft::file_s
   // The disk may drop a job long after a crash, so the job must not own the promise.
   const future<void> done = file_jobs_.emplace_back().get_future();
   world_.disk->run(disk_lane::log, std::move(job), [this, result] {
-    const promise<void> first = std::move(file_jobs_.front());
-    file_jobs_.pop_front();
-    first.set(*result);
+    calls_->soon([this, result] {
+      const promise<void> first = std::move(file_jobs_.front());
+      file_jobs_.pop_front();
+      first.set(*result);
+    });
   });
   return done;
 }
@@ -151,7 +264,7 @@ future<void> running_program::with_files(std::function<absl::Status(raft::file_s
 // At once: tasks may refer to variables of the main function.
 void running_program::halt_tasks() {
   has_result_ = true;
-  for (spawned_task& each : tasks_)
+  for (auto& [number, each] : tasks_)
     each.work.halt();
 }
 
@@ -159,21 +272,21 @@ void running_program::finish(const absl::Status& result) {
   if (has_result_) return;
   halt_tasks();
   setup_.on_result(result);
-  calls_.after({}, [this] { close_session(); });
+  calls_->after({}, [this] { close_session(); });
 }
 
 void running_program::close_session() {
-  while (!tasks_.empty())
-    tasks_.pop_back();
+  destroy_tasks();
+  calls_->after(time_to_close, [this] { end(); });
+  if (setup_.session == nullptr) return end_once_sent();
   setup_.session->finish_work({});
   setup_.session->close([this] { end_once_sent(); });
-  calls_.after(time_to_close, [this] { end(); });
 }
 
 // The transport does not say when it has written everything.
 void running_program::end_once_sent() {
   if (!channels_->is_sending()) return end();
-  calls_.after(std::chrono::milliseconds{5}, [this] { end_once_sent(); });
+  calls_->after(std::chrono::milliseconds{5}, [this] { end_once_sent(); });
 }
 
 void running_program::end() {
@@ -182,10 +295,16 @@ void running_program::end() {
   setup_.on_end();
 }
 
-void running_program::kill() {
+void running_program::mute() {
   is_dead_ = true;
   halt_tasks();
+  calls_->stop();
+}
+
+void running_program::kill() {
+  mute();
   channels_->detach();
+  sockets_.detach();
 }
 
 }  // namespace atomix::actors

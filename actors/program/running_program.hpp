@@ -7,12 +7,15 @@
 #include "actors/base/world.hpp"
 #include "actors/program/channel_table.hpp"
 #include "actors/program/context.hpp"
+#include "actors/program/datagram_table.hpp"
+#include "actors/program/program_observer.hpp"
 #include "actors/program/scheduled_calls.hpp"
 #include "actors/session/session.hpp"
 
 #include <deque>
-#include <list>
+#include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace atomix::actors {
@@ -29,12 +32,18 @@ struct program_setup {
   std::string name;
   std::string directory;
   std::chrono::milliseconds stop_timeout{10'000};
-  std::shared_ptr<actors::session> session;
+  std::shared_ptr<actors::session> session;  ///< null: the program has no cluster
   std::shared_ptr<invoker> calls;  ///< for handles: `session`, or a recorder in front of it
   std::function<void(std::string_view line)> log;
   // Neither of these may destroy the program.
   std::function<void(const absl::Status&)> on_result;
   std::function<void()> on_end;  ///< later, when the session is closed
+  node_address self = {};
+  std::shared_ptr<const std::vector<node_address>> hosts = {};  ///< null: none
+  std::shared_ptr<program_observer> observer = std::make_shared<program_observer>();
+  net::datagram_transport* datagrams = nullptr;  ///< needed; it outlives the program's last call
+  raft::file_system* blocking_files = nullptr;   ///< null: those of the world
+  std::unique_ptr<loop_alarm> alarm = {};        ///< null: `make_actor_alarm`
 };
 
 /// Used on the actors' thread. Requires: destroyed when no actor runs any more, before the actor
@@ -46,8 +55,10 @@ class running_program final : public context {
   ~running_program() override;
 
   [[nodiscard]] const std::string& name() const override { return setup_.name; }
+  [[nodiscard]] node_address self() const override;
+  [[nodiscard]] std::vector<node_address> hosts(std::string_view role) override;
   [[nodiscard]] std::shared_ptr<invoker> session() const override { return setup_.calls; }
-  [[nodiscard]] std::chrono::nanoseconds now() const override { return calls_.now() - started_; }
+  [[nodiscard]] std::chrono::nanoseconds now() const override { return calls_->now() - started_; }
   using context::spawn;
   future<void> spawn(task<> work) override;
   [[nodiscard]] prng& random() override { return random_; }
@@ -56,6 +67,12 @@ class running_program final : public context {
   void request_stop() override;
   void log(std::string_view line) override;
   void require(bool holds, std::string_view claim, std::string_view detail) override;
+  void sometimes(bool holds, std::string_view claim) override;
+  [[nodiscard]] bool rarely(std::string_view name) override;
+  void tag(std::string_view name, bool is_set) override;
+  [[nodiscard]] observed call(
+      std::string_view object, const std::string& f, const checker::value& argument) override;
+  [[nodiscard]] raft::file_system& files() override;
   [[nodiscard]] const std::string& directory() const override { return setup_.directory; }
   [[nodiscard]] future<void> with_files(
       std::function<absl::Status(raft::file_system&)> work) override;
@@ -66,23 +83,39 @@ class running_program final : public context {
   [[nodiscard]] future<std::shared_ptr<channel>> connect(std::string_view address) override {
     return channels_->connect(address);
   }
+  [[nodiscard]] absl::StatusOr<std::shared_ptr<datagram_socket>> open_datagrams(
+      std::string_view address) override {
+    return sockets_.open(address);
+  }
   [[nodiscard]] caf::actor_system& actor_system() override { return system_; }
 
   /// Ends it in order, wherever it waits. Only the first result counts.
   void finish(const absl::Status& result);
+  /// The process has died in the middle of its code. That code runs on to its next wait, and sees
+  /// no errors, but nothing that it reports counts. Nothing else is called.
+  void mute();
   /// The process is dead: its destructors log nothing and write nothing.
   void kill();
 
  private:
   struct spawned_task {
     task<> work;
-    promise<void> done;
+    promise<void> done = {};
+    bool is_revoked = false;
   };
 
   std::function<void()> at_timeout(
       std::chrono::nanoseconds duration, std::function<void()> act) override;
+  std::function<void()> at_time(
+      std::chrono::nanoseconds duration, std::function<void()> act) override;
+  std::function<void()> spawn_revocable(task<> work) override;
+  [[nodiscard]] std::function<void()> cancellation_of(const scheduled_calls::ticket& which) const;
   [[nodiscard]] task<> run_main();
-  void start(std::list<spawned_task>::iterator which);
+  std::uint64_t add_task(task<> work);
+  void start_task(std::uint64_t number);
+  void revoke_task(std::uint64_t number);
+  void remove_task(std::uint64_t number);
+  void destroy_tasks();
   void on_printed(const std::string& line);
   void on_stop();
   void halt_tasks();
@@ -95,18 +128,22 @@ class running_program final : public context {
   program_setup setup_;
   const program_function main_;
   prng random_;
-  scheduled_calls calls_;
-  const std::chrono::nanoseconds started_ = calls_.now();
+  const std::shared_ptr<scheduled_calls>
+      calls_;  // what may outlive the program refers weakly to it
+  const std::chrono::nanoseconds started_ = calls_->now();
   std::shared_ptr<channel_table> channels_;
+  datagram_table sockets_;
+  std::set<std::string, std::less<>> tags_;
+  std::set<std::string, std::less<>> missing_roles_;  // each is logged once
   bool is_stopping_ = false;
   std::vector<promise<void>> stop_waiters_;
-  // These end early at a stop request.
-  std::shared_ptr<scheduled_calls> timeouts_ = std::make_shared<scheduled_calls>(system_);
   std::deque<promise<void>> file_jobs_;
   bool has_directory_ = false;  // of the helper thread
+  bool has_blocking_directory_ = false;
   bool has_result_ = false;
   bool is_dead_ = false;
-  std::list<spawned_task> tasks_;
+  std::uint64_t task_count_ = 0;
+  std::map<std::uint64_t, spawned_task> tasks_;  // by number
 };
 
 }  // namespace atomix::actors

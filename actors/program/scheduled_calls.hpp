@@ -2,49 +2,61 @@
 /// \file Calls functions on the actors' thread, by the actors' clock.
 #pragma once
 
-#include <caf/actor.hpp>
+#include "actors/program/loop_alarm.hpp"
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 
 /// Calls that are due at one moment keep their order. Destroying it takes all of them back.
+/// No function is called from within the call that schedules it.
 class scheduled_calls {
  public:
   using duration = std::chrono::nanoseconds;
   using ticket = std::pair<duration, std::uint64_t>;
 
-  explicit scheduled_calls(caf::actor_system& system);
+  explicit scheduled_calls(std::unique_ptr<loop_alarm> alarm);
   scheduled_calls(const scheduled_calls&) = delete;
   scheduled_calls& operator=(const scheduled_calls&) = delete;
   ~scheduled_calls() = default;
 
-  [[nodiscard]] duration now() const;
-  /// Never calls from within. Even without a wait, sockets have their turn first.
+  [[nodiscard]] duration now() const { return alarm_->now(); }
+  /// For what comes from outside the program. No time needs to pass, so a call that is made this
+  /// way must not schedule itself again.
+  void soon(std::function<void()> call);
+  /// Even without a wait, some time passes, and sockets have their turn first.
   ticket after(duration wait, std::function<void()> call);
-  void cancel(const ticket& which) { calls_.erase(which); }
-  /// Not those that are added meanwhile.
-  void call_all_now() {
-    for (const auto& [which, call] : std::exchange(calls_, {}))
-      call();
-  }
+  /// As `after`, but `end_timeouts` calls it early.
+  ticket timeout(duration wait, std::function<void()> call);
+  void cancel(const ticket& which) { timed_.erase(which); }
+  /// Calls all timeouts now, except those that are added meanwhile.
+  void end_timeouts();
+  /// Nothing is called any more.
+  void stop() { is_stopped_ = true; }
 
  private:
-  void set_alarm();
-  void on_alarm(duration due);
+  struct timed_call {
+    std::function<void()> call;
+    bool is_timeout = false;
+  };
 
-  caf::actor_system& system_;
-  std::map<ticket, std::function<void()>> calls_;
-  std::set<duration> alarms_;  // on their way: CAF cannot take a delayed message back
+  ticket add(duration wait, timed_call what);
+  void set_alarm();
+  void on_ring();
+
+  std::unique_ptr<loop_alarm> alarm_;
+  std::vector<std::function<void()>> soon_;
+  std::vector<std::function<void()>> running_;  // a member, so that its memory is used again
+  std::map<ticket, timed_call> timed_;
   std::uint64_t count_ = 0;
-  std::shared_ptr<scheduled_calls*> self_ = std::make_shared<scheduled_calls*>(this);
-  caf::actor actor_;
+  bool is_ringing_ = false;
+  bool is_stopped_ = false;
 };
 
 }  // namespace atomix::actors

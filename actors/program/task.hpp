@@ -19,10 +19,24 @@ class task;
 
 namespace coroutines {
 
+/// The future that a suspended task waits for, of any type.
+struct pending_wait {
+  const void* source = nullptr;  // null: the task does not wait for a future
+  void (*cancel)(const void* source) = nullptr;
+};
+
 /// Whether the frame is still there, for those who would resume it.
 struct frame_life {
   std::coroutine_handle<> frame;  // null: gone, or halted
   std::shared_ptr<const frame_life> caller;
+  mutable pending_wait wait;  // in the outermost frame only
+
+  [[nodiscard]] const frame_life& outermost() const {
+    const frame_life* each = this;
+    while (each->caller != nullptr)
+      each = each->caller.get();
+    return *each;
+  }
 
   [[nodiscard]] bool may_go_on() const {
     for (const frame_life* each = this; each != nullptr; each = each->caller.get())
@@ -37,9 +51,13 @@ struct future_awaiter {
   future<T> source;
   std::shared_ptr<frame_life> life;
 
-  [[nodiscard]] bool await_ready() const { return source.is_ready(); }
+  [[nodiscard]] bool await_ready() const { return source.is_ready() && life->may_go_on(); }
   void await_suspend(std::coroutine_handle<>) const {
+    life->outermost().wait = {&source, [](const void* awaited) {
+                                static_cast<const future<T>*>(awaited)->cancel();
+                              }};
     source.then([waiting = life](const auto&) {
+      waiting->outermost().wait = {};
       if (waiting->may_go_on()) waiting->frame.resume();
     });
   }
@@ -91,6 +109,20 @@ template <>
 struct promise_of<void> : promise_base {
   void return_void() const {}
   void take() const {}
+};
+
+/// The `U` of the `future<U>` that stands for a `task<T>`.
+template <class T>
+struct future_value {
+  using type = T;
+};
+template <class T>
+struct future_value<absl::StatusOr<T>> {
+  using type = T;
+};
+template <>
+struct future_value<absl::Status> {
+  using type = void;
 };
 
 }  // namespace coroutines
@@ -153,6 +185,14 @@ class [[nodiscard]] task {
   void halt() {
     if (frame_) frame_.promise().life->frame = nullptr;
   }
+  /// Halts the outermost task, and cancels the future that it waits for. Returns false if it waits
+  /// for none: then it may be running, and must not be destroyed yet.
+  bool withdraw() {
+    const coroutines::pending_wait wait = std::exchange(frame_.promise().life->wait, {});
+    halt();
+    if (wait.source != nullptr) wait.cancel(wait.source);
+    return wait.source != nullptr;
+  }
 
  private:
   friend struct coroutines::promise_base;
@@ -166,5 +206,28 @@ class [[nodiscard]] task {
 
   std::coroutine_handle<promise_type> frame_;
 };
+
+/// The future of a spawned `task<T>`: `future<void>` for `void` and `absl::Status`, and `future<U>`
+/// for `U` and `absl::StatusOr<U>`.
+template <class T>
+using future_of_task = future<typename coroutines::future_value<T>::type>;
+
+namespace coroutines {
+
+/// Awaits `work`, destroys it, and then sets `done` to its result.
+template <class T, class U>
+task<> deliver(task<T> work, promise<U> done) {
+  if constexpr (std::is_void_v<T>) {
+    co_await std::move(work);
+    work = {};
+    done.set(absl::OkStatus());
+  } else {
+    T result = co_await std::move(work);
+    work = {};
+    done.set(std::move(result));
+  }
+}
+
+}  // namespace coroutines
 
 }  // namespace atomix

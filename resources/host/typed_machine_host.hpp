@@ -29,7 +29,7 @@
 namespace atomix::resources {
 
 template <replicated_machine M>
-class typed_machine_host final : public machine_facts<M>, private batch_target {
+class typed_machine_host : public machine_facts<M>, private batch_target {
  public:
   [[nodiscard]] batch_results run(const batch& work) override {
     return run_batch(work, timers_, version_, *this);

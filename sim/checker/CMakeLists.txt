@@ -1,6 +1,6 @@
-# The checker of histories: needs neither the simulator nor actors.
+# The checker of histories: needs no simulator, and of actors/ only the values.
 atomix_find_sources(sources *.cpp)
 atomix_simulation_library(
   atomix_checker
   SOURCES ${sources}
-  DEPENDS atomix_resources absl::flat_hash_map absl::strings absl::status absl::statusor)
+  DEPENDS atomix_history atomix_resources absl::flat_hash_map absl::strings absl::status absl::statusor)

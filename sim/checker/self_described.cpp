@@ -10,10 +10,14 @@ std::vector<modelled_part> split_by_model(const history& h) {
   for (std::size_t i = 0; i < h.operations.size(); ++i) {
     const operation& op = h.operations[i];
     if (op.model.empty()) continue;
-    auto own = std::find_if(
-        parts.begin(), parts.end(), [&op](const auto& part) { return part.model == op.model; });
+    const auto given = op.key ? h.initial_values.find(*op.key) : h.initial_values.end();
+    const auto initial =
+        given == h.initial_values.end() ? std::nullopt : std::optional{given->second};
+    auto own = std::find_if(parts.begin(), parts.end(), [&](const modelled_part& part) {
+      return part.model == op.model && part.initial == initial;
+    });
     if (own == parts.end()) {
-      own = parts.insert(parts.end(), {op.model, {}, {}});
+      own = parts.insert(parts.end(), {op.model, {}, {}, initial});
       own->operations.source = h.source + ", " + op.model;
       own->operations.nil = h.nil;
       own->operations.failed_cas_observes = h.failed_cas_observes;

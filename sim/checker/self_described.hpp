@@ -6,6 +6,7 @@
 #include "sim/checker/history/history.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,10 +15,12 @@ namespace atomix::checker {
 struct modelled_part {
   std::string model;
   history operations;
-  std::vector<std::size_t> numbers;  ///< of the operations, in the whole history
+  std::vector<std::size_t> numbers;   ///< of the operations, in the whole history
+  std::optional<value> initial = {};  ///< what each of its objects holds at first
 };
 
-/// By model, in the order of their first operations. Operations that name none are in no part.
+/// By model and initial value, in the order of their first operations. Operations that name none
+/// are in no part.
 [[nodiscard]] std::vector<modelled_part> split_by_model(const history& h);
 
 }  // namespace atomix::checker

@@ -48,12 +48,13 @@ std::vector<caf::resumable*> world::end_process(process_id who) {
   ATOMIX_CHECK(!who.is_none(), "the world itself does not end");
   process_entry& ended = entry(who);
   ended.alive = false;
+  ended.environment = nullptr;
   ended.held_events.clear();
   set_idle(who);
   std::vector<caf::resumable*> left;
   left.reserve(ended.actors.size());
   for (const runnable& each : ended.actors)
-    left.push_back(each.what);
+    if (each.what != nullptr) left.push_back(each.what);
   ended.actors.clear();
   return left;
 }
@@ -172,7 +173,9 @@ void world::run_one_actor(process_id who) {
   mix(trace_kind::actor, who, index);
   static_cast<void>(take_visits());  // of checks
   running_ = who;
+  is_in_actor_step_ = true;
   next.runner->resume(next.what);
+  is_in_actor_step_ = false;
   running_ = {};
   constexpr unsigned turn_steps_max = 200;
   if (spent_ != 0 && owner.steps_in_turn == 0) owner.steps_in_turn = turn_steps_max;
@@ -197,6 +200,7 @@ void world::keep_busy(process_id who) {
   process_entry& owner = entry(who);
   owner.busy = true;
   set_idle(who);
+  if (spent_ != 0) owner.blocked_until = now_ + spent_;
   const sim_time until = now_ + std::exchange(spent_, 0)
                          + owner.pick.between(1, std::max<sim_duration>(2 * step_time_, 1));
   queue_.push({until, 0, [this, who] {

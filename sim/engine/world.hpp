@@ -23,6 +23,7 @@
 
 namespace atomix::sim {
 
+class program_environment;
 class recorder;
 
 /// Runs one message of an actor. Implemented by the scheduler of a process.
@@ -53,6 +54,14 @@ class world {
   /// A generator for one life of a machine: depends on its name and on how often it has lived.
   [[nodiscard]] prng chance_of_life(process_id who, std::string_view purpose) const;
   [[nodiscard]] bool is_alive(process_id who) const;
+  /// Makes it a user's process. `environment` stays until the process ends.
+  void set_environment(process_id who, program_environment& environment) {
+    entry(who).environment = &environment;
+  }
+  /// Null for a process that is no user's, or has ended.
+  [[nodiscard]] program_environment* environment_of(process_id who) const {
+    return entry(who).environment;
+  }
   /// Drops the process's events, now and later. Its runnable actors are handed back: the caller
   /// owns one reference of each.
   [[nodiscard]] std::vector<caf::resumable*> end_process(process_id who);
@@ -84,6 +93,10 @@ class world {
   void set_step_time(sim_duration each) { step_time_ = each; }
   /// The actor that runs works for so long. Its process does nothing else meanwhile.
   void spend(sim_duration time) { spent_ += time; }
+  /// The same for a blocking call. Outside the step of an actor it takes no time.
+  void block_for(sim_duration time) { spent_ += is_in_actor_step_ ? time : 0; }
+  /// The end of the last step in which the process spent time.
+  [[nodiscard]] sim_time blocked_until(process_id who) const { return entry(who).blocked_until; }
   /// Of one element that a machine visits: see `note_visits`.
   void set_visit_time(sim_duration each) { visit_time_ = each; }
   /// What the visits in this step have taken, since the last call.
@@ -104,6 +117,7 @@ class world {
   /// any, counts). So crashes come in the middle of things as well, but not of a step: an actor
   /// that runs must not be destroyed.
   void after_actor_steps(std::uint64_t count, action what);
+  /// `what` is null for a runner that is no scheduler of actors.
   void make_runnable(process_id who, actor_runner& runner, caf::resumable* what);
 
   /// One actor that may run, picked by noise; if there is none, the next event.
@@ -181,6 +195,8 @@ class world {
     sim_time paused_at = 0;
     sim_duration slept = 0;  // before that
     bool busy = false;
+    sim_time blocked_until = 0;
+    program_environment* environment = nullptr;
     unsigned steps_in_turn = 0;      // that may still come before its timers
     std::deque<action> held_events;  // in the order in which they were due
     /// These come before any actor runs: after a pause a reactor reads all sockets first.
@@ -226,6 +242,7 @@ class world {
   std::uint64_t events_ = 0;
   std::uint64_t steps_at_this_moment_ = 0;
   process_id running_;
+  bool is_in_actor_step_ = false;
   bool halted_ = false;
   std::uint64_t halt_at_ = ~std::uint64_t{0};
   sim::trace trace_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_actions.hpp"
 
+#include "sim/faults/node_fault_plan.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include <absl/status/status.h>
@@ -73,7 +74,8 @@ void fault_actions::partition(const fault& f, const host_pairs& pairs) {
 void fault_actions::worsen_links(const fault& f) {
   link_quality worse = network_.paths().normal();
   const auto strength = static_cast<std::uint32_t>(f.detail % 4 + 1);
-  const auto of_one = pairs_around(replica_of(f), hosts());
+  const auto of_one = f.aim == fault_aim::hosts ? pairs_of_group(f.group, hosts())
+                                                : pairs_around(replica_of(f), hosts());
   switch (f.kind) {
     case fault_kind::slow_link:
       worse.base = f.detail * 4 * millisecond;
@@ -128,8 +130,11 @@ void fault_actions::change_links(
 }
 
 void fault_actions::open_half(const fault& f) {
-  const host_id host =
-      aims_at_client(f.kind) ? host_of_client(f) : cluster_.host_of_replica(replica_of(f));
+  open_half(
+      f, aims_at_client(f.kind) ? host_of_client(f) : cluster_.host_of_replica(replica_of(f)));
+}
+
+void fault_actions::open_half(const fault& f, host_id host) {
   const std::size_t broken = network_.open_half(host, f.detail);
   if (broken == 0) return;
   effects_.open(f.kind, has_changed(network_.counts().half_open_met));
@@ -215,14 +220,13 @@ void fault_actions::change_clock(const fault& f) {
   if (!m.is_running()) return;
   const bool leads = cluster_.leader() == replica;  // then its clock is the log time
   if (f.kind == fault_kind::clock_jump) {
-    // From 5 ms to 41 s.
-    const std::uint64_t by_ms = std::uint64_t{5} << (f.detail % 14);
+    const std::uint64_t by_ms = clock_step_of(f).by / millisecond;
     effects_.open(f.kind, [leads] { return leads; });
     describe(
         f.with_duration(0), replica, absl::StrCat("has its clock jump ahead by ", by_ms, " ms"));
     return m.jump_clock(by_ms * millisecond);
   }
-  const std::uint64_t rate = 500'000 + f.detail * 23'000;
+  const std::uint64_t rate = clock_rate_of(f);
   describe(f, replica, absl::StrCat("has a clock at ", rate / 10'000, " % of normal speed"));
   m.set_clock_rate(rate);
   const auto mattered = [this, leads, replica, since = world_.now()] {

@@ -18,9 +18,13 @@ inline constexpr sim_duration permanently = 3'600 * second;
 
 class fault_actions {
  public:
-  fault_actions(world& w, network& n, cluster& c) : world_(w), network_(n), cluster_(c) {}
+  /// `nodes` outlives it.
+  fault_actions(world& w, network& n, cluster& c, std::span<const user_node> nodes = {})
+      : world_(w), network_(n), cluster_(c), nodes_(nodes) {}
 
-  [[nodiscard]] host_counts hosts() const { return {cluster_.replicas(), cluster_.clients()}; }
+  [[nodiscard]] host_counts hosts() const {
+    return {cluster_.replicas(), cluster_.clients(), nodes_};
+  }
   [[nodiscard]] std::size_t replica_of(const fault& f) const {
     return f.target % cluster_.replicas();
   }
@@ -30,6 +34,7 @@ class fault_actions {
   void worsen_links(const fault& f);
   void fade_client(const fault& f);
   void open_half(const fault& f);
+  void open_half(const fault& f, host_id host);
   /// Ends the replica, if it runs, and starts it again after the fault.
   void crash(const fault& f, std::size_t replica, ending how);
   /// The same, right after the present step, which has reached this fault point.
@@ -49,6 +54,8 @@ class fault_actions {
   void end_replica(fault_kind kind, std::size_t replica, ending how);
   /// After `heal`, only replicas of the core are started.
   void restart(std::size_t replica, sim_duration after);
+  /// Counts the fault, and undoes it after its duration.
+  void undo_later(const fault& f, condition mattered, action undo);
   /// Runs `act` after `wait`, unless the faults are healed by then.
   void schedule(sim_duration wait, action act);
   /// Writes what a fault does into the trace and the report.
@@ -75,14 +82,13 @@ class fault_actions {
   [[nodiscard]] host_id host_of_client(const fault& f) const {
     return cluster_.host_of_client(f.target % cluster_.clients());
   }
-  /// Counts the fault, and undoes it after its duration.
-  void undo_later(const fault& f, condition mattered, action undo);
   void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
   void leave_out(std::size_t replica);
 
   world& world_;
   network& network_;
   cluster& cluster_;
+  std::span<const user_node> nodes_;
   fault_effects effects_;
   std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
   host_pairs blocked_;                      // once for each partition that blocks a pair

@@ -11,7 +11,7 @@ void fault_effects::count_mattered(fault_kind kind) {
 }
 
 std::size_t fault_effects::open(fault_kind kind, condition mattered) {
-  count_fired(kind);
+  ++fired_[kind];
   effects_.emplace_back(kind, std::move(mattered));
   return effects_.size() - 1;
 }
@@ -20,13 +20,16 @@ void fault_effects::poll() {
   for (auto& [kind, mattered] : effects_) {
     if (!mattered || !mattered()) continue;
     count_mattered(kind);
+    ++effective_[kind];
     mattered = nullptr;
   }
 }
 
 void fault_effects::close(std::size_t effect) {
   const condition mattered = std::exchange(effects_[effect].second, nullptr);
-  if (mattered && mattered()) count_mattered(effects_[effect].first);
+  if (!mattered || !mattered()) return;
+  count_mattered(effects_[effect].first);
+  ++effective_[effects_[effect].first];
 }
 
 void fault_effects::close_all() {

@@ -17,7 +17,10 @@ using fault_counts = std::map<fault_kind, std::uint64_t>;
 
 class fault_effects {
  public:
-  void count_fired(fault_kind kind) { ++fired_[kind]; }
+  void count_fired(fault_kind kind) {
+    ++fired_[kind];
+    ++effective_[kind];
+  }
   /// Requires: this fault was counted as fired.
   void count_mattered(fault_kind kind);
   /// Counts a fault whose effect shows later. It counts as mattered, once, if the condition holds
@@ -29,10 +32,14 @@ class fault_effects {
 
   [[nodiscard]] const fault_counts& fired() const { return fired_; }
   [[nodiscard]] const fault_counts& mattered() const { return mattered_; }
+  /// The fired faults without those that were opened and never mattered. A crash always changes
+  /// something, also if it loses no write.
+  [[nodiscard]] const fault_counts& effective() const { return effective_; }
 
  private:
   fault_counts fired_;
   fault_counts mattered_;
+  fault_counts effective_;
   std::vector<std::pair<fault_kind, condition>> effects_;  // empty condition: closed
 };
 

@@ -25,6 +25,7 @@ fault_injector::~fault_injector() {
 
 void fault_injector::play(const fault_plan& plan) {
   for (const fault& f : plan.faults) {
+    if (f.aim == fault_aim::hosts || !f.tags.awaited.empty()) continue;
     world_.at(f.start, process_id{}, [this, f] {
       f.trigger ? triggers_.wait_for(f) : start(f, std::nullopt);
     });

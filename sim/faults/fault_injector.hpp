@@ -29,8 +29,10 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_injector(world& w, cluster& c, fault_actions& actions, fault_operator& o);
   ~fault_injector() override;
 
-  /// Schedules all its faults. None begins after `fault_actions::heal`.
+  /// Schedules its faults, except those that aim at users' computers or wait for a tag. None begins
+  /// after `fault_actions::heal`.
   void play(const fault_plan& plan);
+  void start_now(const fault& f) { start(f, std::nullopt); }
 
   /// `listener` is offered every fault that begins, for the workload and users' processes.
   void share_with(std::function<void(const fault&)> listener) { share_ = std::move(listener); }

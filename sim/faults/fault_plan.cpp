@@ -7,7 +7,6 @@
 
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 #include <absl/strings/str_split.h>
 
 #include <algorithm>
@@ -168,39 +167,6 @@ std::optional<fault> draw_newcomers(prng chance, const plan_limits& limits) {
   return f;
 }
 
-/// " aim=source at=joint-appended ...": empty for a fault at a fixed time and target.
-std::string aim_text(const fault& f) {
-  std::string text;
-  if (f.aim != fault_aim::target)
-    text = " aim=" + fault_aim_names()[static_cast<std::size_t>(f.aim)];
-  if (f.others != 0) absl::StrAppendFormat(&text, " others=%x", f.others);
-  if (!f.trigger) return text;
-  return absl::StrFormat(
-      "%s at=%s skip=%d delay=%s length=%s",
-      text,
-      probe_name(static_cast<std::size_t>(f.trigger->at)),
-      f.trigger->skip,
-      show_time(f.trigger->delay),
-      show_time(f.trigger->length));
-}
-
-void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
-  std::set<fault_kind> allowed = limits.kinds;
-  allowed.erase(fault_kind::hunted_newcomer);
-  allowed.erase(fault_kind::client_stalled);
-  std::erase_if(allowed, needs_operator);
-  const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
-  if (kinds.empty()) return;
-  // Some runs are calm, some are not: mean pause between faults, evenly on a scale of magnitudes.
-  const sim_duration pause = (std::uint64_t{250} << chance.below(5)) * millisecond;
-  sim_time at = chance.between(200, 1'500) * millisecond;
-  while (at < limits.duration) {
-    const fault_kind kind = kinds[chance.below(kinds.size())];
-    plan.faults.push_back(draw_fault(chance, kind, at, limits));
-    at += draw_exponential(chance, pause) + 1 * millisecond;
-  }
-}
-
 /// Beside the other faults, in a quarter of the runs; in all, if a few kinds were chosen.
 void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   if (!limits.kinds.contains(fault_kind::client_stalled)) return;
@@ -279,42 +245,26 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
 
 const std::vector<std::string>& fault_aim_names() {
   static const std::vector<std::string> all{
-      "target", "leader", "source", "successor", "learner", "role"};
+      "target", "leader", "source", "successor", "learner", "role", "hosts"};
   return all;
 }
 
 bool fault_plan::bends_clocks() const {
   return std::any_of(faults.begin(), faults.end(), [](const fault& f) {
-    return f.kind == fault_kind::clock_jump || f.kind == fault_kind::clock_rate;
+    return f.aim != fault_aim::hosts
+           && (f.kind == fault_kind::clock_jump || f.kind == fault_kind::clock_rate);
   });
 }
 
 std::optional<sim_time> fault_plan::end() const {
   sim_time last = 0;
   for (const fault& f : faults) {
-    if (costs_replicas(f.kind)) return std::nullopt;
-    const sim_duration wait = f.aim == fault_aim::role ? wait_for_leader : 0;
+    if (costs_replicas(f.kind) && f.aim != fault_aim::hosts) return std::nullopt;
+    const bool waits = f.aim == fault_aim::role || !(f.tags.of_group + f.tags.of_others).empty();
+    const sim_duration wait = waits ? wait_for_leader : 0;
     if (!f.lasting) last = std::max(last, f.start + wait + f.duration);
   }
   return last;
-}
-
-std::string fault_plan::to_string() const {
-  std::string text;
-  for (const fault& f : faults) {
-    absl::StrAppendFormat(
-        &text,
-        "%s for %s  %-15s target=%d group=%x detail=%d%s%s\n",
-        show_time(f.start),
-        show_time(f.duration),
-        text_of(sim::to_string(f.kind)),
-        f.target,
-        f.group,
-        f.detail,
-        f.lasting ? " lasting" : "",
-        aim_text(f));
-  }
-  return text.empty() ? "no faults\n" : text;
 }
 
 bool spares_majority(const fault& f, std::size_t replicas) {
@@ -372,6 +322,23 @@ fault counted_from(std::size_t leader, fault f, std::size_t replicas) {
   f.target = (f.target + leader) % replicas;
   f.aim = fault_aim::target;
   return f;
+}
+
+void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
+  std::set<fault_kind> allowed = limits.kinds;
+  allowed.erase(fault_kind::hunted_newcomer);
+  allowed.erase(fault_kind::client_stalled);
+  std::erase_if(allowed, needs_operator);
+  const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
+  if (kinds.empty()) return;
+  // Some runs are calm, some are not: mean pause between faults, evenly on a scale of magnitudes.
+  const sim_duration pause = (std::uint64_t{250} << chance.below(5)) * millisecond;
+  sim_time at = chance.between(200, 1'500) * millisecond;
+  while (at < limits.duration) {
+    const fault_kind kind = kinds[chance.below(kinds.size())];
+    plan.faults.push_back(draw_fault(chance, kind, at, limits));
+    at += draw_exponential(chance, pause) + 1 * millisecond;
+  }
 }
 
 void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan) {

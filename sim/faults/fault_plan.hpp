@@ -140,6 +140,7 @@ enum class fault_aim : std::uint8_t {
   successor,  ///< the replica that a leader last began to hand over to
   learner,    ///< the replica that was last seen without a vote
   role,       ///< replicas are counted from the leader on: see `counted_from`
+  hosts,      ///< `group` and `others` hold computers of users: see node_fault_plan.hpp
 };
 /// A fault that aims at a role waits so long for a leader.
 inline constexpr sim_duration wait_for_leader = 5 * second;
@@ -155,6 +156,17 @@ struct fault_trigger {
   friend bool operator==(const fault_trigger&, const fault_trigger&) = default;
 };
 
+/// The tags that a fault aims at: see `context::tag`. Empty: none.
+struct fault_tags {
+  /// For `of_group`: one node, with the tag that the fewest nodes have.
+  static constexpr std::string_view any = "*";
+
+  std::string of_group;   ///< only the hosts of `group` that have this tag when the fault begins
+  std::string of_others;  ///< the same for `others`
+  std::string awaited;    ///< the trigger is no probe, but that a node gets this tag
+  friend bool operator==(const fault_tags&, const fault_tags&) = default;
+};
+
 struct fault {
   fault_kind kind = fault_kind::halves;
   sim_time start = 0;
@@ -167,8 +179,9 @@ struct fault {
   /// With a trigger, `start` and `duration` are the window in which it waits, happens and ends.
   std::optional<fault_trigger> trigger = {};
   std::uint64_t others = 0;  ///< bits: the other side of a `cut`
+  fault_tags tags = {};
   [[nodiscard]] fault with_duration(sim_duration other) const {
-    return {kind, start, other, target, group, detail, lasting, aim, trigger, others};
+    return {kind, start, other, target, group, detail, lasting, aim, trigger, others, tags};
   }
   friend bool operator==(const fault&, const fault&) = default;
 };
@@ -178,12 +191,10 @@ struct fault {
 
 struct fault_plan {
   std::vector<fault> faults;  ///< by start
-  /// Whether some clock jumps or runs at another speed.
+  /// Whether some replica's clock jumps or runs at another speed.
   [[nodiscard]] bool bends_clocks() const;
   /// When the last one ends, of those that do not last; none if one destroys a replica.
   [[nodiscard]] std::optional<sim_time> end() const;
-  /// One line per fault.
-  [[nodiscard]] std::string to_string() const;
 };
 
 struct plan_limits {
@@ -205,6 +216,9 @@ struct plan_limits {
 /// there is no minority.
 [[nodiscard]] std::optional<fault> draw_lasting_fault(
     prng chance, const plan_limits& limits, sim_time start);
+
+/// Appends faults of some of `limits.kinds`, at a drawn rate, without those of the operator.
+void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan);
 
 /// Adds faults of those `limits.kinds` that hit users' processes or their machines.
 void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan);

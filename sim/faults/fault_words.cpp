@@ -4,17 +4,13 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <bit>
 
 namespace atomix::sim {
 namespace {
 
 /// More are counted: nobody reads so many.
 constexpr std::size_t links_named = 6;
-
-std::string name_of_host(host_id host, const host_counts& hosts) {
-  const bool replica = host < hosts.replicas;
-  return absl::StrCat(replica ? "n" : "c", replica ? host + 1 : host + 1 - hosts.replicas);
-}
 
 bool has_pair(const host_pairs& pairs, host_id from, host_id to) {
   return std::find(pairs.begin(), pairs.end(), std::pair{from, to}) != pairs.end();
@@ -56,12 +52,14 @@ std::string words_around(host_id one, const host_pairs& cut, const host_counts& 
 std::string words_of_sides(const fault& f, const host_counts& hosts) {
   std::vector<host_id> sides[2];
   const bool joined = f.kind == fault_kind::bridge;
-  const host_id bridge = f.target % hosts.replicas;
+  const host_id bridge = f.aim == fault_aim::hosts
+                             ? static_cast<host_id>(std::countr_zero(f.others))
+                             : f.target % hosts.replicas;
   for (host_id host = 0; host < hosts.all(); ++host) {
     if (!joined || host != bridge) sides[(f.group >> host) & 1U].push_back(host);
   }
   const std::string both = names_of(sides[1], hosts) + " | " + names_of(sides[0], hosts);
-  return joined ? both + ", joined by " + name_of_host(bridge, hosts) : both;
+  return joined ? both + ", joined by " + hosts.name_of(bridge) : both;
 }
 
 std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
@@ -69,9 +67,14 @@ std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
   for (const auto& [from, to] : cut) {
     const bool both = has_pair(cut, to, from);
     if (both && to < from) continue;
-    links.push_back(name_of_host(from, hosts) + (both ? "-" : "->") + name_of_host(to, hosts));
+    links.push_back(hosts.name_of(from) + (both ? "-" : "->") + hosts.name_of(to));
   }
-  if (links.size() > links_named) return absl::StrCat(links.size(), " links cut");
+  if (links.size() > links_named) {
+    std::uint64_t ends = 0;
+    for (const auto& [from, to] : cut)
+      ends |= bit_of(from) | bit_of(to);
+    return absl::StrCat(links.size(), " links cut among ", names_of(hosts_in(ends), hosts));
+  }
   std::string words;
   for (const std::string& link : links)
     absl::StrAppend(&words, words.empty() ? "" : ", ", link);
@@ -83,7 +86,7 @@ std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
 std::string names_of(const std::vector<host_id>& who, const host_counts& hosts) {
   std::string names;
   for (const host_id host : who)
-    absl::StrAppend(&names, names.empty() ? "" : ", ", name_of_host(host, hosts));
+    absl::StrAppend(&names, names.empty() ? "" : ", ", hosts.name_of(host));
   return names;
 }
 

@@ -1,47 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fitted_plan.hpp"
 
+#include "sim/faults/node_fault_plan.hpp"
+#include "sim/faults/plan_names.hpp"
+#include "sim/faults/plan_round.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <bit>
 #include <map>
 
 namespace atomix::sim {
 namespace {
-
-using among = plan_target::among;
-using pick = plan_target::pick;
 
 constexpr std::size_t usual_hosts = 3;
 constexpr sim_duration time_to_recover = 3 * second;  // between rounds, and after the last step
 constexpr sim_duration time_for_repeats = 20 * second;
 constexpr std::size_t rounds_max = 100'000;
 
-std::vector<plan_target> targets_of(const plan_step& step) {
-  std::vector<plan_target> all;
-  for (const auto& list : step.lists)
-    all.insert(all.end(), list.begin(), list.end());
-  return all;
-}
-
-bool is_role(const plan_target& t) {
-  return t.hosts == among::leader || t.hosts == among::followers;
-}
-
-struct host_span {
-  std::size_t first = 0;
-  std::size_t count = 0;
-};
-
-host_span span_of(const plan_target& t, const plan_world& w) {
-  if (t.hosts == among::clients) return {w.servers, w.clients};
-  if (t.hosts == among::followers) return {1, w.servers - 1};
-  return {0, t.hosts == among::leader ? 1 : w.servers};
-}
-
 duration_range period_of(const plan_step& step) {
-  const sim_duration usual = step.length.most + time_to_recover;
+  const sim_duration usual = step.when.empty() ? step.length.most + time_to_recover : 0;
   return step.every.value_or(duration_range{usual, usual});
 }
 
@@ -49,145 +27,34 @@ duration_range period_of(const plan_step& step) {
 std::optional<std::size_t> rounds_of(const plan_step& step, const plan_world& w) {
   if (step.times) return step.times;
   for (const plan_target& t : targets_of(step))
-    if (t.which == pick::each) return span_of(t, w).count;
+    if (t.which == plan_target::pick::each) return span_of(t, w).count;
   return step.every ? std::nullopt : std::optional<std::size_t>{1};
 }
 
 sim_time last_start(const plan_step& step, const plan_world& w) {
-  return step.at.most + (rounds_of(step, w).value_or(1) - 1) * period_of(step).most;
+  return step.start().most + (rounds_of(step, w).value_or(1) - 1) * period_of(step).most;
 }
 
 void complete_sizes(const plan_file& file, plan_world& w) {
   plan_world needed{usual_hosts, usual_hosts};
   for (const plan_step& step : file.steps) {
     for (const plan_target& t : targets_of(step)) {
-      std::size_t& count = t.hosts == among::clients ? needed.clients : needed.servers;
-      const std::size_t leaders = t.hosts == among::followers ? 1 : 0;
+      if (is_of_user(t)) continue;
+      std::size_t& count = t.hosts == plan_target::among::clients ? needed.clients : needed.servers;
+      const std::size_t leaders = t.hosts == plan_target::among::followers ? 1 : 0;
       count = std::clamp<std::size_t>(t.number + 1 + leaders, count, 9);
     }
   }
   if (w.servers == 0) w.servers = file.servers == 0 ? needed.servers : file.servers;
   if (w.clients == 0) w.clients = file.clients == 0 ? needed.clients : file.clients;
+  if (!w.has_cluster) w.servers = w.clients = 0;
   for (const plan_step& step : file.steps) {
-    const sim_duration rest = rounds_of(step, w) ? time_to_recover : time_for_repeats;
+    const bool has_known_end = rounds_of(step, w) && step.when.empty();
+    const sim_duration rest = has_known_end ? time_to_recover : time_for_repeats;
     needed.time = std::max(needed.time, last_start(step, w) + step.length.most + rest);
   }
   if (w.time == 0) w.time = file.time == 0 ? std::min(needed.time, 4 * (3600 * second)) : file.time;
 }
-
-// --- The faults of one round of a step
-
-class step_round {
- public:
-  step_round(const plan_step& step, const plan_world& w, prng& chance, std::size_t number)
-      : step_(step), world_(w), chance_(chance), number_(number) {}
-
-  std::vector<fault> faults(sim_time start, sim_duration length) {
-    base_ = {
-        .kind = step_.action.of_server,
-        .start = start,
-        .duration = length,
-        .detail = step_.action.detail};
-    switch (step_.action.takes) {
-      case plan_action::form::targets:
-        for (const plan_target& t : step_.lists.front())
-          hit(t);
-        break;
-      case plan_action::form::partition:
-        partition(sides());
-        break;
-      case plan_action::form::one_way:
-        if (const auto both = sides(); !std::has_single_bit(both[0] | both[1]))
-          cut(both[0], both[1]);
-        break;
-      case plan_action::form::random:
-        draw();
-    }
-    return std::move(made_);
-  }
-
- private:
-  // Several draws of one round give different hosts, as far as there are any.
-  std::uint64_t hosts_of(const plan_target& t) {
-    const auto [first, count] = span_of(t, world_);
-    if (t.which == pick::all) return ((std::uint64_t{1} << count) - 1) << first;
-    std::size_t which = t.which == pick::each ? number_ % count : t.number;
-    if (t.which == pick::any) which = chance_.below(count);
-    const auto bit = [&which, from = first] {
-      return std::uint64_t{1} << (from + which);
-    };
-    for (std::size_t i = 0; t.which == pick::any && (picked_ & bit()) != 0 && i < count; ++i)
-      which = (which + 1) % count;
-    picked_ |= bit();
-    return bit();
-  }
-
-  void hit(const plan_target& t) {
-    for (std::uint64_t hosts = hosts_of(t); hosts != 0; hosts &= hosts - 1) {
-      fault& f = made_.emplace_back(base_);
-      f.target = static_cast<std::size_t>(std::countr_zero(hosts));
-      f.group = std::uint64_t{1} << f.target;
-      if (is_role(t)) f.aim = fault_aim::role;
-      if (t.hosts != among::clients) continue;
-      f.kind = step_.action.of_client.value_or(f.kind);
-      f.target -= world_.servers;
-      if (f.kind == fault_kind::client_paused) f.detail = 1;  // at once
-    }
-  }
-
-  std::vector<std::uint64_t> sides() {
-    std::vector<std::uint64_t> all(step_.lists.size());
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      for (const plan_target& t : step_.lists[i])
-        all[i] |= hosts_of(t);
-    }
-    if (std::ranges::any_of(targets_of(step_), is_role)) base_.aim = fault_aim::role;
-    return all;
-  }
-
-  // Two hosts that are named reach each other only if a list has both.
-  void partition(const std::vector<std::uint64_t>& lists) {
-    const auto reached_by = [&lists](std::uint64_t hosts) {
-      std::uint64_t all = 0;
-      for (const std::uint64_t list : lists)
-        all |= (list & hosts) == 0 ? 0 : list;
-      return all;
-    };
-    const auto first_of = [](std::uint64_t hosts) {
-      return hosts & ~(hosts - 1);
-    };
-    for (std::uint64_t left = reached_by(~std::uint64_t{0}); left != 0;) {
-      const std::uint64_t reached = reached_by(first_of(left));
-      std::uint64_t alike = 0;
-      for (std::uint64_t rest = left; rest != 0; rest &= rest - 1)
-        alike |= reached_by(first_of(rest)) == reached ? first_of(rest) : 0;
-      left &= ~alike;
-      if ((left & ~reached) != 0) cut(alike, left & ~reached);
-    }
-  }
-
-  void cut(std::uint64_t from, std::uint64_t to) {
-    fault& f = made_.emplace_back(base_);
-    f.group = from;
-    f.others = to;
-  }
-
-  void draw() {
-    const auto place = static_cast<std::ptrdiff_t>(chance_.below(step_.kinds.size()));
-    const plan_limits limits{world_.time, world_.servers, world_.clients, {}};
-    const fault f =
-        draw_fault(chance_, *std::next(step_.kinds.begin(), place), base_.start, limits);
-    made_.push_back(f.with_duration(base_.duration));
-  }
-
-  const plan_step& step_;
-  const plan_world& world_;
-  prng& chance_;
-  std::size_t number_;
-  fault base_;
-  std::uint64_t picked_ = 0;
-  std::vector<fault> made_;
-};
 
 // --- What is wrong with a step. Each gives an empty text if nothing is.
 
@@ -203,7 +70,9 @@ std::string lack_of_kind(fault_kind kind, const std::string& name, const plan_wo
 std::string mistake_in_target(
     const plan_action& action, const plan_target& t, const plan_world& w) {
   const std::string name = absl::StrCat("'", action.key, "' of '", t.name, "'");
-  const bool is_client = t.hosts == among::clients;
+  if (is_of_user(t))
+    return action.of_server == fault_kind::cut ? "" : lack_of_kind(action.of_server, name, w);
+  const bool is_client = t.hosts == plan_target::among::clients;
   if (t.number >= span_of(t, w).count) {
     return absl::StrCat(
         name,
@@ -217,7 +86,7 @@ std::string mistake_in_target(
     return name + " is not possible: this fault is for clients";
   if (kind != fault_kind::cut && kind != fault_kind::client_cut)
     return lack_of_kind(*kind, name, w);
-  if (!w.is_real || !is_client || t.which == pick::all) return {};
+  if (!w.is_real || w.has_tags() || !is_client || t.which == plan_target::pick::all) return {};
   return "only the simulator can inject " + name
          + ": real clients share one link, called 'clients'";
 }
@@ -226,13 +95,24 @@ std::string mistake_in_lists(const plan_step& step, const plan_world& w) {
   if (step.lists.size() < 2) return {};
   const auto targets = targets_of(step);
   const auto is_named = [](const plan_target& t) {
-    return t.hosts == among::servers && t.which == pick::one;
+    return t.hosts == plan_target::among::servers && t.which == plan_target::pick::one;
   };
   if (std::ranges::any_of(targets, is_role) && std::ranges::any_of(targets, is_named))
     return "these lists take roles (leader, follower1) or names (n1), not both";
+  const auto is_tag = [](const plan_target& t) {
+    return t.hosts == plan_target::among::tagged;
+  };
+  if (std::ranges::any_of(targets, is_tag)) {
+    const auto is_mixed = [&](const auto& list) {
+      return list.size() > 1 && std::ranges::any_of(list, is_tag);
+    };
+    if (step.lists.size() > 2 || std::ranges::any_of(step.lists, is_mixed)
+        || std::ranges::any_of(targets, is_role))
+      return "with a tag, the step takes two lists: one tag, and another tag or names";
+  }
   prng chance{1};
   for (std::size_t round = 0; round < 64; ++round)
-    if (!step_round{step, w, chance, round}.faults(0, 0).empty()) return {};
+    if (!faults_of_round(step, w, chance, {round, 0, 0}).empty()) return {};
   return "the step hits nobody: its lists cut no link";
 }
 
@@ -242,6 +122,8 @@ std::string mistake_in_step(const plan_step& step, const plan_world& w) {
   for (const fault_kind kind : step.kinds) {
     const std::string name = "'" + std::string{to_string(kind)} + "'";
     if (std::string wrong = lack_of_kind(kind, name, w); !wrong.empty()) return wrong;
+    if (fault_pools{w.hosts(), w.has_processes}.can_hit(kind) && !w.has_cluster) continue;
+    if (!w.has_cluster) return name + " hits nobody: it is a fault of a cluster";
     if (needs_operator(kind) || costs_replicas(kind) || kind == fault_kind::hunted_newcomer)
       return name + " shapes a whole run and cannot be a step; name it in --faults instead";
   }
@@ -261,7 +143,7 @@ void join_outages(std::vector<fault>& by_start) {
   for (fault& f : by_start) {
     const bool ends_server = f.kind == fault_kind::killed || f.kind == fault_kind::stopped
                              || f.kind == fault_kind::power_loss;
-    if (!ends_server || f.aim == fault_aim::role || f.group != std::uint64_t{1} << f.target)
+    if (!ends_server || f.aim != fault_aim::target || f.trigger || f.group != bit_of(f.target))
       continue;
     fault*& first = last[f.target];
     if (first == nullptr || first->start + first->duration < f.start) first = &f;
@@ -285,15 +167,17 @@ const std::set<fault_kind>& real_fault_kinds() {
 absl::StatusOr<std::shared_ptr<const fitted_plan>> fitted_plan::fit(
     absl::StatusOr<plan_file> file, plan_world world) {
   if (!file.ok()) return file.status();
+  if (absl::Status named = resolve_names(*file, world); !named.ok()) return named;
   complete_sizes(*file, world);
   std::size_t rounds = 0;
   for (const plan_step& step : file->steps) {
     std::string wrong = mistake_in_step(step, world);
-    rounds += rounds_of(step, world).value_or(world.time / period_of(step).least);
+    rounds += rounds_of(step, world)
+                  .value_or(world.time / std::max<sim_duration>(period_of(step).least, 1));
     if (wrong.empty() && rounds > rounds_max) wrong = "the steps repeat more than 100,000 times";
     if (!wrong.empty()) return plan_error(file->path, step.line, wrong);
   }
-  return std::make_shared<const fitted_plan>(fitted_plan{*std::move(file), world});
+  return std::make_shared<const fitted_plan>(fitted_plan{*std::move(file), std::move(world)});
 }
 
 fault_plan fitted_plan::faults(prng chance) const {
@@ -304,10 +188,10 @@ fault_plan fitted_plan::faults(prng chance) const {
       return own.between(range.least, range.most);
     };
     const std::size_t rounds = rounds_of(step, world_).value_or(rounds_max);
-    sim_time start = draw(step.at);
+    sim_time start = draw(step.start());
     for (std::size_t round = 0; round < rounds && start < world_.time; ++round) {
       const sim_duration length = std::min(draw(step.length), world_.time - start);
-      for (const fault& f : step_round{step, world_, own, round}.faults(start, length))
+      for (const fault& f : faults_of_round(step, world_, own, {round, start, length}))
         plan.faults.push_back(f);
       start += draw(period_of(step));
     }

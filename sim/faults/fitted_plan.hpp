@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/faults/plan_file.hpp"
+#include "sim/faults/run_hosts.hpp"
 
 #include <memory>
 
@@ -18,6 +19,11 @@ struct plan_world {
   sim_duration time = 0;
   bool is_real = false;
   bool has_processes = false;  ///< of a user, on the machines of the clients
+  bool has_cluster = true;     ///< without one, `servers` and `clients` are 0
+  std::vector<user_node> nodes = {};
+
+  [[nodiscard]] host_counts hosts() const { return {servers, clients, nodes}; }
+  [[nodiscard]] bool has_tags() const { return has_processes || !nodes.empty(); }
 };
 
 class fitted_plan {
@@ -32,7 +38,8 @@ class fitted_plan {
   [[nodiscard]] fault_plan faults(prng chance) const;
 
  private:
-  fitted_plan(plan_file file, plan_world world) : file_(std::move(file)), world_(world) {}
+  fitted_plan(plan_file file, plan_world world)
+      : file_(std::move(file)), world_(std::move(world)) {}
 
   plan_file file_;
   plan_world world_;

@@ -4,6 +4,7 @@
 #include <absl/functional/function_ref.h>
 
 #include <algorithm>
+#include <bit>
 
 namespace atomix::sim {
 namespace {
@@ -29,23 +30,59 @@ host_pairs between_groups(const fault& f, const host_counts& hosts) {
   });
 }
 
-// Whether two replicas reach each other in a ring, chain or star.
-bool are_joined(const fault& f, host_id one, host_id other, std::size_t replicas) {
-  const std::size_t apart = one > other ? one - other : other - one;
-  const host_id middle = f.target % replicas;
-  if (f.kind == fault_kind::star) return one == middle || other == middle;
-  return apart == 1 || (f.kind == fault_kind::ring && apart == replicas - 1);
+bool is_in(std::uint64_t group, host_id host) {
+  return (group & bit_of(host)) != 0;
+}
+
+// A ring, a chain, or a star around `middle`, of the hosts `among`, whose numbers are consecutive.
+host_pairs figure_of(
+    fault_kind kind, std::uint64_t among, host_id middle, const host_counts& hosts) {
+  const auto count = static_cast<std::size_t>(std::popcount(among));
+  return only(all_pairs(hosts), [&](host_id one, host_id other) {
+    if (!is_in(among, one) || !is_in(among, other)) return false;
+    if (kind == fault_kind::star) return one != middle && other != middle;
+    const std::size_t apart = one > other ? one - other : other - one;
+    return apart != 1 && (kind != fault_kind::ring || apart != count - 1);
+  });
 }
 
 // Of a quarter, half or three quarters of their links, one way or the other.
-host_pairs some_of(const fault& f, const host_counts& hosts) {
+host_pairs some_of(const fault& f, std::uint64_t among, const host_counts& hosts) {
   prng chance{(f.target << 8U) ^ f.detail};
   const std::uint64_t quarters = 1 + f.detail % 3;
   return only(all_pairs(hosts), [&](host_id from, host_id to) {
-    const bool among = from < hosts.replicas && to < hosts.replicas;
-    const bool theirs = (((f.group >> from) | (f.group >> to)) & 1U) != 0;
-    return among && theirs && chance.chance(quarters, 4);
+    const bool theirs = is_in(f.group, from) || is_in(f.group, to);
+    return is_in(among, from) && is_in(among, to) && theirs && chance.chance(quarters, 4);
   });
+}
+
+host_pairs blocked_among_nodes(const fault& f, const host_counts& hosts) {
+  const auto first_of = [](std::uint64_t group) {
+    return static_cast<host_id>(std::countr_zero(group));
+  };
+  switch (f.kind) {
+    case fault_kind::isolated:
+    case fault_kind::isolated_leader:
+      return pairs_of_group(f.group, hosts);
+    case fault_kind::one_way:
+      return only(pairs_of_group(f.group, hosts), [&](host_id from, host_id to) {
+        return is_in(f.group, f.detail % 2 == 0 ? to : from);
+      });
+    case fault_kind::halves:
+    case fault_kind::bridge:
+      return across(f.group, first_of(f.others), hosts);
+    case fault_kind::ring:
+    case fault_kind::chain:
+    case fault_kind::star:
+      return figure_of(f.kind, f.others, first_of(f.group), hosts);
+    case fault_kind::partial:
+      return some_of(f, f.others, hosts);
+    case fault_kind::leader_sees_few:
+    case fault_kind::cut:
+      return between_groups(f, hosts);
+    default:
+      return {};
+  }
 }
 
 }  // namespace
@@ -70,7 +107,14 @@ host_pairs pairs_around(host_id one, const host_counts& hosts) {
   return pairs;
 }
 
+host_pairs pairs_of_group(std::uint64_t group, const host_counts& hosts) {
+  return only(all_pairs(hosts), [group](host_id from, host_id to) {
+    return is_in(group, from) || is_in(group, to);
+  });
+}
+
 host_pairs blocked_by(const fault& f, const host_counts& hosts, std::optional<host_id> leader) {
+  if (f.aim == fault_aim::hosts) return blocked_among_nodes(f, hosts);
   const host_id one = f.target % hosts.replicas;
   const host_id nobody = hosts.all();
   const auto is_replica = [&](host_id host) {
@@ -102,11 +146,9 @@ host_pairs blocked_by(const fault& f, const host_counts& hosts, std::optional<ho
     case fault_kind::ring:
     case fault_kind::chain:
     case fault_kind::star:
-      return only(all_pairs(hosts), [&](host_id from, host_id to) {
-        return is_replica(from) && is_replica(to) && !are_joined(f, from, to, hosts.replicas);
-      });
+      return figure_of(f.kind, bits_of(0, hosts.replicas), one, hosts);
     case fault_kind::partial:
-      return some_of(f, hosts);
+      return some_of(f, bits_of(0, hosts.replicas), hosts);
     case fault_kind::cut:
       return between_groups(f, hosts);
     case fault_kind::halves:

@@ -44,6 +44,9 @@ constexpr plan_action plan_actions[] = {
     {"full-disk", form::targets, fault_kind::full_disk, fault_kind::process_full_disk},
     {"fail-sync", form::targets, fault_kind::failed_sync, fault_kind::process_failed_sync},
     {"fail-write", form::targets, fault_kind::failed_write, fault_kind::process_failed_write},
+    {"clock-jump", form::targets, fault_kind::clock_jump, std::nullopt, 11},
+    {"slow-clock", form::targets, fault_kind::clock_rate, std::nullopt, 0},
+    {"fast-clock", form::targets, fault_kind::clock_rate, std::nullopt, 63},
     {"random", form::random},
 };
 
@@ -55,10 +58,6 @@ std::string action_keys() {
   return absl::StrJoin(plan_actions, ", ", [](std::string* out, const auto& a) { *out += a.key; });
 }
 
-std::string spelled(std::string_view word) {
-  return absl::StrReplaceAll(absl::AsciiStrToLower(std::string{word}), {{"_", "-"}, {" ", ""}});
-}
-
 std::size_t read_count(const toml::node& value, const std::string& key, std::size_t most) {
   const std::int64_t count = value.value_exact<std::int64_t>().value_or(0);
   if (count < 1 || std::cmp_greater(count, most))
@@ -67,7 +66,7 @@ std::size_t read_count(const toml::node& value, const std::string& key, std::siz
 }
 
 duration_range read_range(const toml::node& value, const std::string& key) {
-  const absl::Duration shortest = absl::Milliseconds(key == "at" ? 0 : 1);
+  const absl::Duration shortest = absl::Milliseconds(key == "at" || key == "after" ? 0 : 1);
   const std::string expected = absl::StrCat(
       "'",
       key,
@@ -88,10 +87,16 @@ duration_range read_range(const toml::node& value, const std::string& key) {
   return range;
 }
 
+std::string read_name(const toml::node& value) {
+  std::string name = spelled(value.value_or(""));
+  if (name.empty()) refuse_node(value, R"(a name in quotes is expected, such as "n1")");
+  return name;
+}
+
 plan_target read_target(const toml::node& value) {
   using among = plan_target::among;
   using pick = plan_target::pick;
-  const std::string name = spelled(value.value_or(""));
+  const std::string name = read_name(value);
   std::vector<plan_target> known{
       {"leader", among::leader},
       {"follower", among::followers, pick::any},
@@ -102,21 +107,15 @@ plan_target read_target(const toml::node& value) {
       {"any-client", among::clients, pick::any},
       {"each-client", among::clients, pick::each},
       {"clients", among::clients, pick::all}};
-  const std::string words =
-      absl::StrJoin(known, ", ", [](std::string* out, const auto& t) { *out += t.name; });
   for (std::size_t i = 0; i < plan_hosts_max; ++i) {
     known.push_back({absl::StrCat("n", i + 1), among::servers, pick::one, i});
     known.push_back({absl::StrCat("c", i + 1), among::clients, pick::one, i});
     known.push_back({absl::StrCat("follower", i + 1), among::followers, pick::one, i});
   }
   const auto found = std::ranges::find(known, name, &plan_target::name);
-  if (found != known.end()) return *found;
-  refuse_node(
-      value,
-      absl::StrCat(
-          value.is_string() ? "nobody is called '" + name + "'" : "a name in quotes is expected",
-          "; there are n1 to n9, c1 to c9, follower1 to follower8, ",
-          words));
+  plan_target read = found == known.end() ? plan_target{name, among::unknown} : *found;
+  read.line = value.source().begin.line;
+  return read;
 }
 
 std::vector<const toml::node*> one_or_many(const toml::node& value) {
@@ -161,6 +160,10 @@ void read_step_key(const std::string& key, const toml::node& value, plan_step& s
     step.length = read_range(value, key);
   } else if (key == "every") {
     step.every = read_range(value, key);
+  } else if (key == "when") {
+    step.when = read_name(value);
+  } else if (key == "after") {
+    step.after = read_range(value, key);
   } else if (key == "times") {
     step.times = read_count(value, key, plan_times_max);
   } else {
@@ -168,7 +171,9 @@ void read_step_key(const std::string& key, const toml::node& value, plan_step& s
         std::ranges::find_if(plan_actions, [&key](const auto& a) { return key == a.key; });
     if (action == std::end(plan_actions)) {
       refuse_node(
-          value, "a step has no key '" + key + "'; it has at, for, every, times, " + action_keys());
+          value,
+          "a step has no key '" + key + "'; it has at, for, every, times, when, after, "
+              + action_keys());
     }
     if (*step.action.key != '\0')
       refuse_node(value, "a step has one fault; give '" + key + "' a [[step]] of its own");
@@ -185,6 +190,9 @@ plan_step read_step(const toml::node& table) {
     read_step_key(spelled(key.str()), value, step);
   if (*step.action.key == '\0')
     refuse_node(table, "the step has no fault; add one of " + action_keys());
+  if (step.after && step.when.empty()) refuse_node(table, "'after' needs 'when'; or use 'at'");
+  if (step.every && !step.when.empty())
+    refuse_node(table, "a step has 'when' or 'every', not both; 'times' repeats either");
   return step;
 }
 
@@ -207,6 +215,10 @@ void read_plan_key(const std::string& key, const toml::node& value, plan_file& p
 }
 
 }  // namespace
+
+std::string spelled(std::string_view word) {
+  return absl::StrReplaceAll(absl::AsciiStrToLower(std::string{word}), {{"_", "-"}, {" ", ""}});
+}
 
 absl::Status plan_error(const std::string& path, std::size_t line, const std::string& what) {
   return absl::InvalidArgumentError(visible(absl::StrCat(path, ", line ", line, ": ", what)));

@@ -19,15 +19,19 @@ struct duration_range {
   sim_duration most = 0;
 };
 
-/// A name in a plan: "n2", "leader", "any-client".
+/// A name in a plan: "n2", "leader", "any-client", "primary".
 struct plan_target {
-  enum class among : std::uint8_t { servers, leader, followers, clients };
+  /// The last three are a user's. `resolve_names` turns each `unknown` into one of the other two.
+  enum class among : std::uint8_t { servers, leader, followers, clients, nodes, tagged, unknown };
   enum class pick : std::uint8_t { one, any, each, all };
 
   std::string name;
   among hosts = among::servers;
   pick which = pick::one;
-  std::size_t number = 0;  ///< for `one`, from 0
+  std::size_t number = 0;      ///< for `one`, from 0
+  std::size_t first_node = 0;  ///< for `nodes`: where their role begins
+  std::size_t nodes = 0;       ///< for `nodes`: the size of their role
+  std::size_t line = 0;
 };
 
 struct plan_action {
@@ -50,10 +54,17 @@ struct plan_step {
   plan_action action;
   std::vector<std::vector<plan_target>> lists;
   std::set<fault_kind> kinds;  ///< for `random`
-  duration_range at{2 * second, 2 * second};
+  std::optional<duration_range> at;
   duration_range length{2 * second, 2 * second};
   std::optional<duration_range> every;
   std::optional<std::size_t> times;
+  std::string when;                     ///< each round waits until a node gets this tag
+  std::optional<duration_range> after;  ///< and then for so long
+
+  [[nodiscard]] duration_range start() const {
+    const sim_time usual = when.empty() ? 2 * second : 0;
+    return at.value_or(duration_range{usual, usual});
+  }
 };
 
 struct plan_file {
@@ -64,6 +75,9 @@ struct plan_file {
   sim_duration time = 0;
   std::vector<plan_step> steps;
 };
+
+/// Names in plans, and tags, are compared in this form: in lower case, with '-' for '_'.
+[[nodiscard]] std::string spelled(std::string_view word);
 
 /// "PATH, line N: `what`".
 [[nodiscard]] absl::Status plan_error(

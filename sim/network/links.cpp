@@ -5,9 +5,19 @@
 
 namespace atomix::sim {
 
+bool is_wildcard(const net::address& at) {
+  return at.host == "0.0.0.0" || at.host == "::";
+}
+
+bool is_loopback(const net::address& at) {
+  return at.host.starts_with("127.") || at.host == "::1" || at.host == "localhost";
+}
+
 host_id links::add_host(const std::string& name) {
   const host_id added = up_.size();
   by_name_[name] = added;
+  names_.push_back(name);
+  apart_.push_back(false);
   up_.push_back(true);
   directions_.emplace_back();
   for (auto& row : directions_) {
@@ -22,6 +32,13 @@ host_id links::add_host(const std::string& name) {
 host_id links::find(const std::string& name) const {
   const auto found = by_name_.find(name);
   return found == by_name_.end() ? up_.size() : found->second;
+}
+
+absl::Status links::check_local(host_id host, const net::address& local) const {
+  if (!apart_[host] || is_wildcard(local) || is_loopback(local) || local.host == names_[host])
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      local.to_string() + " is no address of " + names_[host] + ": use context::self().address");
 }
 
 void links::set_quality(host_id from, host_id to, const link_quality& quality) {

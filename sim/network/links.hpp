@@ -4,6 +4,8 @@
 
 #include "sim/engine/world.hpp"
 
+#include "net/address.hpp"
+
 #include "raft/base/prng.hpp"
 
 #include <cstdint>
@@ -15,6 +17,9 @@ namespace atomix::sim {
 
 /// A machine of the simulated network: a replica's or a client's.
 using host_id = std::size_t;
+
+[[nodiscard]] bool is_wildcard(const net::address& at);
+[[nodiscard]] bool is_loopback(const net::address& at);
 
 /// One direction between two hosts. Units: parts per million of frames.
 struct link_quality {
@@ -45,12 +50,24 @@ class links {
   [[nodiscard]] std::size_t hosts() const { return up_.size(); }
   /// The host called `name`, or `hosts()`.
   [[nodiscard]] host_id find(const std::string& name) const;
+  [[nodiscard]] const std::string& name_of(host_id host) const { return names_[host]; }
+  /// Hosts share the ports of 127.0.0.1, as processes on one computer do. This one has its own,
+  /// and can listen only at its own addresses.
+  void set_apart(host_id host) { apart_[host] = true; }
+  [[nodiscard]] bool is_apart(host_id host) const { return apart_[host]; }
+  /// Errors: invalid_argument – the host is apart, and `local` names another one.
+  [[nodiscard]] absl::Status check_local(host_id host, const net::address& local) const;
 
   void set_normal(const link_quality& quality) { normal_ = quality; }
   [[nodiscard]] const link_quality& normal() const { return normal_; }
   void set_quality(host_id from, host_id to, const link_quality& quality);
   void reset_quality(host_id from, host_id to);
   [[nodiscard]] const link_quality& quality(host_id from, host_id to) const;
+
+  /// Whether a fault has set the quality.
+  [[nodiscard]] bool is_worsened(host_id from, host_id to) const {
+    return directions_[from][to].special;
+  }
 
   void block(host_id from, host_id to) { ++direction(from, to).blocks; }
   void unblock(host_id from, host_id to) { --direction(from, to).blocks; }
@@ -91,6 +108,8 @@ class links {
   link_quality normal_;
   bool calm_ = false;
   std::map<std::string, host_id> by_name_;
+  std::vector<std::string> names_;
+  std::vector<bool> apart_;
   std::vector<bool> up_;
   std::vector<std::vector<direction_state>> directions_;  // [from][to]
 };

@@ -15,21 +15,13 @@ constexpr sim_duration dial_patience = 1 * second;
 constexpr sim_duration keep_alive_idle = 10 * second;
 constexpr sim_duration keep_alive_patience = 3 * second;
 
-bool is_wildcard(const net::address& at) {
-  return at.host == "0.0.0.0" || at.host == "::";
-}
-
-bool is_of_this_machine(const net::address& at) {
-  return at.host.starts_with("127.") || at.host == "::1" || at.host == "localhost";
-}
-
 std::string wildcard_key(host_id host, std::uint16_t port) {
   return absl::StrCat("*", host, ":", port);
 }
 
-// Programs that use loopback expect to share one machine, so all hosts share its ports.
-std::string listener_key(host_id host, const net::address& at) {
-  if (is_of_this_machine(at)) return absl::StrCat("localhost:", at.port);
+std::string listener_key(const links& paths, host_id host, const net::address& at) {
+  if (is_loopback(at))
+    return absl::StrCat("localhost", paths.is_apart(host) ? host + 1 : 0, ":", at.port);
   return is_wildcard(at) ? wildcard_key(host, at.port) : at.to_string();
 }
 
@@ -65,9 +57,10 @@ void network::detach(endpoint& gone, bool kernel_alive) {
 
 absl::StatusOr<net::address> network::listen(
     endpoint& owner, const net::address& local, net::connection_handler& handler) {
+  if (absl::Status own = links_.check_local(owner.host_, local); !own.ok()) return own;
   net::address bound = local;
   if (bound.port == 0) bound.port = next_port_++;
-  const std::string name = listener_key(owner.host_, bound);
+  const std::string name = listener_key(links_, owner.host_, bound);
   if (listeners_.contains(name)) {
     return absl::AlreadyExistsError(
         absl::StrCat("Somebody listens on ", bound.to_string(), " already."));
@@ -77,7 +70,7 @@ absl::StatusOr<net::address> network::listen(
 }
 
 void network::stop_listening(const endpoint& owner, const net::address& bound) {
-  const auto found = listeners_.find(listener_key(owner.host_, bound));
+  const auto found = listeners_.find(listener_key(links_, owner.host_, bound));
   if (found == listeners_.end() || found->second.owner != &owner) return;
   arrive_queue(found->second);
   const net::connection_handler* const gone = found->second.handler;
@@ -90,10 +83,11 @@ void network::stop_listening(const endpoint& owner, const net::address& bound) {
 }
 
 host_id network::host_at(host_id from, const net::address& remote) const {
-  if (!is_of_this_machine(remote) && !is_wildcard(remote)) return links_.find(remote.host);
-  if (listeners_.contains(wildcard_key(from, remote.port))) return from;
+  if (!is_loopback(remote) && !is_wildcard(remote)) return links_.find(remote.host);
+  if (links_.is_apart(from) || listeners_.contains(wildcard_key(from, remote.port))) return from;
   for (const auto& [key, at] : listeners_) {
-    if (at.local.port == remote.port && (is_of_this_machine(at.local) || is_wildcard(at.local)))
+    if (links_.is_apart(at.owner->host_)) continue;
+    if (at.local.port == remote.port && (is_loopback(at.local) || is_wildcard(at.local)))
       return at.owner->host_;
   }
   return from;
@@ -137,7 +131,7 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     return;
   }
   const sim_duration back = links_.delay(to, dialled->host);
-  auto listening = listeners_.find(listener_key(to, remote));
+  auto listening = listeners_.find(listener_key(links_, to, remote));
   if (listening == listeners_.end()) listening = listeners_.find(wildcard_key(to, remote.port));
   if (listening == listeners_.end()) {
     tell_closed(
@@ -316,6 +310,10 @@ net::connection_id endpoint::dial(const net::address& remote, net::connection_ha
 
 void endpoint::send(net::connection_id connection, std::string frames) {
   if (!detached_) network_.send(*this, connection, std::move(frames));
+}
+
+std::size_t endpoint::unsent_bytes(net::connection_id connection) const {
+  return network_.unsent_bytes(network::ref_of(connection));
 }
 
 void endpoint::close(net::connection_id connection) {

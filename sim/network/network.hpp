@@ -5,7 +5,8 @@
 /// lost, repeated or overtaken. A peer whose process was killed is heard of (its kernel resets the
 /// connection), one whose host lost power is not: the connection stays half-open until somebody
 /// sends into it, or the kernel does (keep-alive). What a partition swallows is gone; the
-/// connection may die of it after 1-3 s.
+/// connection may die of it after 1-3 s. Users' channels always behave like TCP: a fault makes
+/// their messages late, or breaks the connection.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -105,7 +106,9 @@ class network {
     certificate shown;
     net::connection_handler* handler = nullptr;
     net::frame_parser parser;
-    std::string outgoing;  // leaves at the end of the present moment
+    std::string outgoing;       // leaves at the end of the present moment
+    std::size_t in_flight = 0;  // bytes of a channel that have left, and were not read yet
+    bool is_channel = false;
     bool flush_posted = false;
     bool is_dialling = false;         // what is sent waits until the other side has accepted
     bool is_new = false;              // accepted, and its handler has not heard of it yet
@@ -160,8 +163,11 @@ class network {
   void arrive_dial(end_ref from, const net::address& remote);
   void arrive_queue(listener& at);
   void flush(end_ref from);
+  void flush_after_step(end_ref from);
   void transmit(end_ref from, std::string bytes);
   void send_frames_apart(end_ref from, std::string_view bytes);
+  [[nodiscard]] sim_duration harm_channel(end_ref from, std::string& bytes);
+  [[nodiscard]] std::size_t unsent_bytes(end_ref from);
   void post_delivery(end_ref to, sim_time at, std::string bytes, message_fate fate);
   void arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, message_fate fate);
   // For the record of the run, if there is one.
@@ -207,6 +213,8 @@ class endpoint final : public net::transport {
   void stop_listening(const net::address& bound) override;
   net::connection_id dial(const net::address& remote, net::connection_handler& handler) override;
   void send(net::connection_id connection, std::string frames) override;
+  /// Known for channels only.
+  [[nodiscard]] std::size_t unsent_bytes(net::connection_id connection) const override;
   void close(net::connection_id connection) override;
   void pause_accepting() override;
   void resume_accepting() override;

@@ -28,7 +28,6 @@ std::size_t first_frame_size(std::string_view bytes) {
   return std::min<std::size_t>(net::frame_header_bytes + length, bytes.size());
 }
 
-/// Users' programs rely on TCP: their frames are late, or the connection breaks, and nothing else.
 bool is_of_channel(std::string_view bytes) {
   return bytes.size() > 4 && bytes[4] == static_cast<char>(net::frame_type::user_message);
 }
@@ -47,6 +46,7 @@ void network::send(endpoint& owner, net::connection_id id, std::string frames) {
   const end_ref from = ref_of(id);
   side* const sender = find_open(from);
   if (sender == nullptr || sender->owner != &owner) return;
+  sender->is_channel = is_of_channel(frames);
   if (sender->outgoing.empty()) {
     sender->outgoing = std::move(frames);
   } else {
@@ -55,7 +55,23 @@ void network::send(endpoint& owner, net::connection_id id, std::string frames) {
   if (sender->flush_posted) return;
   sender->flush_posted = true;
   // Actors run before events: whatever else is sent at this moment leaves in the same write.
-  world_.at(world_.now(), sender->process, [this, id] { flush(ref_of(id)); });
+  world_.at(world_.now(), sender->process, [this, from] { flush_after_step(from); });
+}
+
+// What a program sends leaves when its blocking calls have returned.
+void network::flush_after_step(end_ref from) {
+  const side* const sender = find_open(from);
+  if (sender == nullptr) return;
+  const sim_time until = sender->is_channel ? world_.blocked_until(sender->process) : 0;
+  if (until <= world_.now()) return flush(from);
+  world_.at(until, sender->process, [this, from] { flush(from); });
+}
+
+std::size_t network::unsent_bytes(end_ref from) {
+  constexpr std::size_t kernel_buffers = 4U << 20U;
+  const side* const sender = find_open(from);
+  if (sender == nullptr || !sender->is_channel) return 0;
+  return sender->outgoing.size() + std::max(sender->in_flight, kernel_buffers) - kernel_buffers;
 }
 
 void network::flush(end_ref from) {
@@ -63,7 +79,9 @@ void network::flush(end_ref from) {
   if (sender == nullptr) return;
   sender->flush_posted = false;
   if (sender->outgoing.empty() || sender->is_dialling) return;
-  if (is_of_channel(sender->outgoing) && !links_.passes(sender->host, find(from.other())->host)) {
+  const host_id to = find(from.other())->host;
+  if (sender->is_channel && !links_.passes(sender->host, to)) {
+    ++links_.counts(sender->host, to).swallowed;
     sender->flush_posted = true;
     world_.after(200 * millisecond, sender->process, [this, from] { flush(from); });
     return watch_for_break(from);
@@ -72,7 +90,7 @@ void network::flush(end_ref from) {
 }
 
 void network::transmit(end_ref from, std::string bytes) {
-  const side& sender = *find(from);
+  side& sender = *find(from);
   side& receiver = *find(from.other());
   if (!links_.passes(sender.host, receiver.host)) {
     ++counts_.writes_swallowed;
@@ -83,13 +101,38 @@ void network::transmit(end_ref from, std::string bytes) {
     return;
   }
   ++links_.counts(sender.host, receiver.host).carried;
-  if (links_.quality(sender.host, receiver.host).harms_frames() && !is_of_channel(bytes)) {
-    send_frames_apart(from, bytes);
-    return;
+  if (!sender.is_channel && links_.quality(sender.host, receiver.host).harms_frames())
+    return send_frames_apart(from, bytes);
+  sim_time arrival = world_.now() + links_.delay(sender.host, receiver.host);
+  if (sender.is_channel) {
+    sender.in_flight += bytes.size();
+    if (links_.is_worsened(sender.host, receiver.host)) arrival += harm_channel(from, bytes);
   }
-  const sim_time arrival = world_.now() + links_.delay(sender.host, receiver.host);
   receiver.next_delivery = std::max(receiver.next_delivery, arrival);
   post_delivery(from.other(), receiver.next_delivery, std::move(bytes), message_fate::arrived);
+}
+
+// TCP sends a lost packet again, each time after twice as long, and all that follows waits for it.
+// A flipped bit that its checksum misses breaks the connection. Returns the added delay.
+sim_duration network::harm_channel(end_ref from, std::string& bytes) {
+  constexpr sim_duration first_timeout = 200 * millisecond;
+  constexpr sim_duration longest_delay = 3 * second;
+  const host_id sender = find(from)->host;
+  side& receiver = *find(from.other());
+  const link_quality& quality = links_.quality(sender, receiver.host);
+  prng chance = links_.noise(sender, receiver.host);
+  sim_duration late = 0;
+  while (late < longest_delay && chance.chance(quality.lost_ppm, million))
+    late = 2 * late + first_timeout;
+  if (chance.chance(quality.reordered_ppm, million))
+    late += 2 * links_.delay(sender, receiver.host, chance);
+  const bool is_altered = chance.chance(quality.corrupt_ppm, million);
+  if (is_altered) {
+    flip_a_bit(bytes, chance);
+    receiver.altered = true;
+  }
+  if (is_altered || late != 0) ++links_.counts(sender, receiver.host).harmed;
+  return late;
 }
 
 void network::send_frames_apart(end_ref from, std::string_view bytes) {
@@ -175,8 +218,9 @@ void network::post_delivery(end_ref to, sim_time at, std::string bytes, message_
 void network::arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, message_fate fate) {
   side* const receiver = find(to);
   if (receiver == nullptr) return;
-  const side& sender = *find(to.other());
-  if (!links_.passes(sender.host, receiver->host) && !is_of_channel(bytes)) {
+  side& sender = *find(to.other());
+  if (sender.is_channel) sender.in_flight -= bytes.size();
+  if (!sender.is_channel && !links_.passes(sender.host, receiver->host)) {
     ++counts_.writes_swallowed;
     ++links_.counts(sender.host, receiver->host).swallowed;
     receiver->misses = true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/real/fault_network.hpp"
 
+#include "sim/real/datagram_relay.hpp"
 #include "sim/real/proxied_connection.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -15,27 +16,36 @@ namespace atomix::sim::real {
 using asio::ip::tcp;
 
 struct fault_network::parts {
-  parts(std::size_t members, std::uint64_t seed) : paths(members + 1, seed) {}
+  parts(std::size_t hosts, std::uint64_t seed) : paths(hosts, seed) {}
 
   network_paths paths;
-  std::vector<tcp::acceptor> doors;
+  std::vector<tcp::acceptor> doors;  // of the members, then that of the programs
   std::vector<net::address> fronts;
+  std::optional<datagram_relay> relay;
   std::vector<std::shared_ptr<proxied_connection>> connections;
   asio::executor_work_guard<asio::io_context::executor_type> work{paths.loop.get_executor()};
   std::thread thread;
 
-  absl::Status open_door();
-  void accept(host member);
-  void take(host member, tcp::socket socket);
+  absl::StatusOr<std::uint16_t> open_door();
+  absl::Status open_to_programs(const host_counts& hosts);
+  void accept(host_id member);
+  void take(host_id member, tcp::socket socket);
   void poke_all();
 
   template <class Task>
   void post(Task task) {
     asio::post(paths.loop, std::move(task));
   }
+  template <class Task>
+  auto ask(Task task) {
+    std::packaged_task<decltype(task())()> asked{std::move(task)};
+    auto answer = asked.get_future();
+    post([job = std::move(asked)]() mutable { job(); });
+    return answer.get();
+  }
 };
 
-absl::Status fault_network::parts::open_door() {
+absl::StatusOr<std::uint16_t> fault_network::parts::open_door() {
   std::error_code error;
   tcp::acceptor door{paths.loop};
   door.open(tcp::v4(), error);
@@ -43,12 +53,16 @@ absl::Status fault_network::parts::open_door() {
   if (!error) door.listen(asio::socket_base::max_listen_connections, error);
   if (error)
     return absl::UnavailableError(absl::StrCat("No free port on 127.0.0.1: ", error.message()));
-  fronts.push_back({"127.0.0.1", door.local_endpoint().port()});
-  doors.push_back(std::move(door));
-  return absl::OkStatus();
+  return doors.emplace_back(std::move(door)).local_endpoint().port();
 }
 
-void fault_network::parts::accept(host member) {
+absl::Status fault_network::parts::open_to_programs(const host_counts& hosts) {
+  const auto door = open_door();
+  if (!door.ok()) return door.status();
+  return relay.emplace(paths, paths.computers.emplace(hosts, *door)).open();
+}
+
+void fault_network::parts::accept(host_id member) {
   doors[member].async_accept([this, member](const std::error_code& error, tcp::socket socket) {
     if (error == asio::error::operation_aborted) return;
     if (!error) take(member, std::move(socket));
@@ -56,9 +70,10 @@ void fault_network::parts::accept(host member) {
   });
 }
 
-void fault_network::parts::take(host member, tcp::socket socket) {
+void fault_network::parts::take(host_id member, tcp::socket socket) {
   std::erase_if(connections, [](const auto& c) { return c->is_over(); });
-  connections.push_back(std::make_shared<proxied_connection>(paths, std::move(socket), member));
+  const auto to = member < fronts.size() ? std::optional{member} : std::nullopt;
+  connections.push_back(std::make_shared<proxied_connection>(paths, std::move(socket), to));
   connections.back()->start();
 }
 
@@ -71,11 +86,16 @@ void fault_network::parts::poke_all() {
 fault_network::fault_network(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
 
 absl::StatusOr<std::unique_ptr<fault_network>> fault_network::start(
-    const std::vector<std::string>& members, std::uint64_t seed) {
-  auto p = std::make_unique<parts>(members.size(), seed);
-  for (const std::string& name : members) {
-    p->paths.names.push_back(name);
-    if (absl::Status opened = p->open_door(); !opened.ok()) return opened;
+    const host_counts& hosts, bool has_programs, std::uint64_t seed) {
+  auto p = std::make_unique<parts>(hosts.all(), seed);
+  for (host_id member = 0; member < hosts.replicas; ++member) {
+    p->paths.names.push_back(hosts.name_of(member));
+    const auto door = p->open_door();
+    if (!door.ok()) return door.status();
+    p->fronts.push_back({"127.0.0.1", *door});
+  }
+  if (has_programs) {
+    if (absl::Status opened = p->open_to_programs(hosts); !opened.ok()) return opened;
   }
   p->thread = std::thread{[&loop = p->paths.loop] {
     loop.run();
@@ -92,10 +112,14 @@ const std::vector<net::address>& fault_network::fronts() const {
   return parts_->fronts;
 }
 
+const std::optional<run_addresses>& fault_network::computers() const {
+  return parts_->paths.computers;
+}
+
 void fault_network::lead_to(std::vector<net::address> members) {
   parts_->post([&p = *parts_, to = std::move(members)]() mutable {
     p.paths.members = std::move(to);
-    for (host i = 0; i < p.doors.size(); ++i)
+    for (host_id i = 0; i < p.doors.size(); ++i)
       p.accept(i);
   });
 }
@@ -131,12 +155,15 @@ void fault_network::reset(std::vector<host_pair> pairs) {
   });
 }
 
-void fault_network::lose_end(host member, lost_end which, std::chrono::milliseconds silence) {
-  parts_->post([&p = *parts_, member, which, silence] {
+bool fault_network::lose_end(host_id member, lost_end which, std::chrono::milliseconds silence) {
+  return parts_->ask([&p = *parts_, member, which, silence] {
+    bool has_hit = false;
     for (const auto& c : p.connections) {
-      for (host other = 0; other <= p.doors.size(); ++other)
-        if (other != member && c->joins(member, other)) c->lose_end(member, which, silence);
+      for (host_id other = 0; other < p.paths.all.size(); ++other)
+        has_hit |=
+            other != member && c->joins(member, other) && c->lose_end(member, which, silence);
     }
+    return has_hit;
   });
 }
 
@@ -144,7 +171,7 @@ void fault_network::heal() {
   parts_->post([&p = *parts_] {
     for (auto& row : p.paths.all) {
       for (network_path& each : row)
-        each = {};
+        each = {0, {}, each.effects};
     }
     for (const auto& c : p.connections)
       c->reset_if_half();
@@ -153,9 +180,18 @@ void fault_network::heal() {
 }
 
 network_counts fault_network::counts() const {
-  std::promise<network_counts> answer;
-  parts_->post([&p = *parts_, &answer] { answer.set_value(p.paths.counts); });
-  return answer.get_future().get();
+  return parts_->ask([&p = *parts_] { return p.paths.counts; });
+}
+
+path_effects fault_network::effects_on(const std::vector<host_pair>& pairs) const {
+  return parts_->ask([&p = *parts_, &pairs] {
+    path_effects sums;
+    for (const auto& [from, to] : pairs) {
+      sums.cut += p.paths.path(from, to).effects.cut;
+      sums.harmed += p.paths.path(from, to).effects.harmed;
+    }
+    return sums;
+  });
 }
 
 }  // namespace atomix::sim::real

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A network of loopback connections that fails on demand: in front of each member stands a
 /// proxy whose address all others dial. Who dials is known by its hello, so every direction
-/// between two hosts can be cut, slowed down or harmed by itself.
+/// between two hosts can be cut, slowed down or harmed by itself. A user's run has one more proxy
+/// for all connections of its programs, and a relay for their datagrams.
 #pragma once
+
+#include "sim/real/run_addresses.hpp"
 
 #include "net/address.hpp"
 
@@ -15,21 +18,29 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace atomix::sim::real {
 
-/// Members are the hosts from 0 on; the one after them is all clients.
-using host = std::size_t;
-using host_pair = std::pair<host, host>;  // from, to
+/// As in `host_counts`. Clients that do not say who they are count as the first client.
+using host_pair = std::pair<host_id, host_id>;  // from, to
 
 /// What happens to bytes in one direction. Chances are of each piece that is read.
 struct link_harm {
   std::chrono::milliseconds delay{0};
   std::uint32_t flipped_per_thousand = 0;  ///< a bit of it is wrong
   std::uint32_t broken_per_thousand = 0;   ///< the connection is reset instead
+  /// A datagram is lost. With the same chance it is late, and it is repeated.
+  std::uint32_t unreliable_per_thousand = 0;
+};
+
+/// How often faults have changed what happens to traffic.
+struct path_effects {
+  std::uint64_t cut = 0;
+  std::uint64_t harmed = 0;
 };
 
 /// Which end of its connections is closed, while the other is told nothing and hears nothing.
@@ -46,16 +57,18 @@ struct network_counts {
 /// connections are accepted and lead nowhere, until the cut ends or one side gives up.
 class fault_network {
  public:
-  /// Takes a free address of 127.0.0.1 for each member.
+  /// Takes a free address of 127.0.0.1 for each member, and one for users' programs.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<fault_network>> start(
-      const std::vector<std::string>& members, std::uint64_t seed);
+      const host_counts& hosts, bool has_programs, std::uint64_t seed);
   fault_network(const fault_network&) = delete;
   fault_network& operator=(const fault_network&) = delete;
   ~fault_network();
 
   /// Where each member is to be dialled.
   [[nodiscard]] const std::vector<net::address>& fronts() const;
-  /// Where each listens in truth. Connections wait until this is known.
+  /// Absent without `has_programs`.
+  [[nodiscard]] const std::optional<run_addresses>& computers() const;
+  /// Where each member listens in truth. Connections wait until this is known.
   void lead_to(std::vector<net::address> members);
 
   /// Blocks count: a direction is open when nobody blocks it any more.
@@ -64,11 +77,14 @@ class fault_network {
   void harm(std::vector<host_pair> pairs, link_harm how);
   /// Resets all connections between the two of each pair.
   void reset(std::vector<host_pair> pairs);
-  /// What the other end sends is swallowed for so long, then answered with a reset.
-  void lose_end(host member, lost_end which, std::chrono::milliseconds silence);
+  /// What the other end sends is swallowed for so long, then answered with a reset. Returns
+  /// whether there was a connection.
+  bool lose_end(host_id member, lost_end which, std::chrono::milliseconds silence);
   /// Nothing is cut or harmed any more; connections that lost an end are reset.
   void heal();
   [[nodiscard]] network_counts counts() const;
+  /// The sums since the start.
+  [[nodiscard]] path_effects effects_on(const std::vector<host_pair>& pairs) const;
 
  private:
   struct parts;

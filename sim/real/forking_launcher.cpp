@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/real/forking_launcher.hpp"
 
-#include "actors/run.hpp"
+#include "actors/run_hooks.hpp"
 #include "sim/real/process_events.hpp"
+#include "sim/real/routed_datagrams.hpp"
+#include "sim/real/routed_transport.hpp"
 
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
@@ -41,22 +43,52 @@ void exit_on_error(const absl::Status& result) {
   ::_exit(1);
 }
 
-void supervise(
-    const local_process& self, const process_program& program, const future<void>& stop) {
-  const event_writer events{self.directory, self.name, program.name};
+// One process of the run, for the programs in it.
+struct own_computer {
+  local_process self;
+  computer_routes routes;
+  std::vector<std::string> servers;
+  std::vector<node_address> hosts = {};
+};
+
+own_computer computer_of(const local_process& self, const host_counts& hosts) {
+  const run_addresses all{hosts, self.door};
+  std::vector<std::string> servers;
+  std::vector<net::address> fronts;
+  for (const absl::string_view member : absl::StrSplit(self.members, ',', absl::SkipEmpty{})) {
+    const auto front =
+        net::parse_address(servers.emplace_back(member.substr(member.find('=') + 1)));
+    exit_on_error(front.status());
+    fronts.push_back(*front);
+  }
+  return {self, {all, all.host_named(self.name).value_or(0), fronts}, servers};
+}
+
+void supervise(const own_computer& at, const placed_program& placed, const future<void>& stop) {
+  const local_process& self = at.self;
+  const process_program& program = placed.program;
+  const auto events = std::make_shared<event_writer>(self.directory, self.name, program.name);
   atomix::run_options options{
       .name = self.name,
       .directory = self.directory + "/files/" + self.name + "/" + program.name,
-      .log = [&events](std::string_view line) { events.on_log(line); },
+      .log = [&events](std::string_view line) { events->on_log(line); },
       .handle_signals = false,
-      .stop = stop};
-  for (const absl::string_view member : absl::StrSplit(self.members, ','))
-    options.client.servers.emplace_back(member.substr(member.find('=') + 1));
+      .stop = stop,
+      .without_cluster = at.servers.empty(),
+      .hosts = at.hosts};
+  options.client.servers = at.servers;
+  const actors::run_hooks hooks{
+      at.routes.all().of_program(placed.host, program.name, placed.position),
+      events,
+      [&at](net::transport& tcp) { return route_connections(tcp, at.routes); },
+      [&at](net::datagram_transport& udp) {
+        return route_datagrams(udp, at.routes);
+      }};
   const std::chrono::milliseconds pause{restart_after_error / millisecond};
   for (bool goes_on = true; goes_on;) {
-    events.on_start();
-    const absl::Status result = atomix::run(options, program.main);
-    events.on_result(result);
+    events->on_start();
+    const absl::Status result = actors::run_with_hooks(options, program.main, hooks);
+    events->on_result(result);
     goes_on = !result.ok() && !stop.get_for(pause);
   }
 }
@@ -74,7 +106,7 @@ replica start_member(const local_process& self, system_under_test& system) {
   return *std::move(started);
 }
 
-[[noreturn]] void live(const local_process& self, const topic& about) {
+[[noreturn]] void live(const local_process& self, const topic& about, const host_counts& hosts) {
   const int output = ::open(self.output().c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
   if (output < 0) ::_exit(1);
   ::dup2(output, STDOUT_FILENO);
@@ -91,10 +123,14 @@ replica start_member(const local_process& self, system_under_test& system) {
     }}.detach();
   }
   const promise<void> stop;
+  own_computer computer = computer_of(self, hosts);
+  const std::vector<placed_program> all = place_programs(*system, hosts);
+  for (const auto& [host, program, position] : all)
+    computer.hosts.push_back(computer.routes.all().of_program(host, program.name, position));
   std::vector<std::jthread> programs;
-  for (const process_program& each : system->processes()) {
-    if (each.embeds_replica == member.has_value())
-      programs.emplace_back(supervise, self, each, stop.get_future());
+  for (const placed_program& each : all) {
+    if (each.host == computer.routes.self())
+      programs.emplace_back(supervise, computer, each, stop.get_future());
   }
   const sigset_t awaited = awaited_signals();
   for (int signal = 0; signal != SIGTERM;) {
@@ -108,7 +144,7 @@ replica start_member(const local_process& self, system_under_test& system) {
 
 }  // namespace
 
-forking_launcher::forking_launcher(const topic& about) {
+forking_launcher::forking_launcher(const topic& about, const host_counts& hosts) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
   std::fflush(nullptr);
@@ -116,7 +152,7 @@ forking_launcher::forking_launcher(const topic& about) {
   socket_ = first_copy_ == 0 ? ends[1] : ends[0];
   ::close(first_copy_ == 0 ? ends[0] : ends[1]);
   try {
-    if (first_copy_ == 0) serve(about);
+    if (first_copy_ == 0) serve(about, hosts);
   } catch (...) {
     std::terminate();  // a copy must not go on with the tests
   }
@@ -128,7 +164,7 @@ forking_launcher::~forking_launcher() {
 }
 
 // A request is a process id to reap, or the fields of a `local_process`. -1 answers "none".
-void forking_launcher::serve(const topic& about) {
+void forking_launcher::serve(const topic& about, const host_counts& hosts) {
   const sigset_t blocked = awaited_signals();
   ::sigprocmask(SIG_BLOCK, &blocked, nullptr);
   ::signal(SIGCHLD, SIG_DFL);
@@ -137,11 +173,12 @@ void forking_launcher::serve(const topic& about) {
     const ssize_t size = TEMP_FAILURE_RETRY(::recv(socket_, request.data(), request.size(), 0));
     if (size <= 0) ::_exit(0);
     const std::vector<std::string> f = absl::StrSplit(
-        absl::string_view{request.data(), static_cast<std::size_t>(size)}, absl::MaxSplits(' ', 3));
+        absl::string_view{request.data(), static_cast<std::size_t>(size)}, absl::MaxSplits(' ', 4));
     const bool starts = f.size() > 1;
     const int answer =
         starts ? fork_dependent() : process_launcher::reap(std::stoi(f[0])).value_or(-1);
-    if (starts && answer == 0) live({f[0], f[1], f[2], f[3]}, about);
+    if (starts && answer == 0)
+      live({f[0], f[1], f[2], f[4], static_cast<std::uint16_t>(std::stoi(f[3]))}, about, hosts);
     ::send(socket_, &answer, sizeof answer, MSG_NOSIGNAL);
   }
 }
@@ -154,8 +191,9 @@ int forking_launcher::ask(const std::string& request) const {
 }
 
 absl::StatusOr<pid_t> forking_launcher::start(const local_process& what) {
+  const std::string door = std::to_string(what.door);
   const pid_t made =
-      ask(absl::StrJoin({what.name, what.members, what.listen, what.directory}, " "));
+      ask(absl::StrJoin({what.name, what.members, what.listen, door, what.directory}, " "));
   if (made < 0) return absl::ResourceExhaustedError("no process can be started for " + what.name);
   return made;
 }

@@ -17,14 +17,14 @@ inline constexpr int stop_programs_signal = SIGUSR1;
 class forking_launcher final : public process_launcher {
  public:
   /// Requires: no other thread of this process holds a lock that the programs need.
-  explicit forking_launcher(const topic& about);
+  forking_launcher(const topic& about, const host_counts& hosts);
   ~forking_launcher() override;
 
   [[nodiscard]] absl::StatusOr<pid_t> start(const local_process& what) override;
   [[nodiscard]] std::optional<int> reap(pid_t process) override;
 
  private:
-  [[noreturn]] void serve(const topic& about);
+  [[noreturn]] void serve(const topic& about, const host_counts& hosts);
   [[nodiscard]] int ask(const std::string& request) const;
 
   int socket_ = -1;

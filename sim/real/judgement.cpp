@@ -85,22 +85,30 @@ void judgement::check_log(
 }
 
 void judgement::check_calls(sim::run_record& out, const more_words& words) {
-  sim::record_calls(book_, places_, out, words);
+  out.calls = sim::record_calls(book_, places_, words);
   for (sim::call_bar& c : out.calls) {
-    const bool rests_on_clocks = c.model == "lock" || c.model == "election";
-    if (!has_all_calls_ || (rests_on_clocks && !clocks_trusted_)) c.model.clear();
+    const bool rests_on_clocks = c.op.model == "lock" || c.op.model == "election";
+    if (!has_all_calls_ || (rests_on_clocks && !clocks_trusted_)) c.op.model.clear();
   }
   const auto deadline = std::chrono::steady_clock::now() + check_time_max;
   checker::search_limits limits;
   limits.stop = [&] {
     return std::chrono::steady_clock::now() > deadline;
   };
-  report_.checked = sim::check_calls(out, limits);
+  report_.checked = sim::check_calls(out.calls, limits);
   for (const sim::call_bar& c : out.calls)
-    if (c.impossible) violated("linearizability", absl::StrCat(c.resource, ": ", c.why));
+    if (c.impossible) violated("linearizability", absl::StrCat(c.object(), ": ", c.why));
   if (report_.checked.answer == checker::verdict::unknown)
     report_.doubts.emplace_back("The history is too hard to check.");
-  sim::mark_calls(history_violations_, out);
+  sim::mark_calls(history_violations_, out.calls);
+}
+
+void judgement::add_own_calls(sim::run_record& out, system_under_test& system) {
+  own_calls own = system.own_history();
+  report_.checked.add(own.checked);
+  sim::add_own_calls(std::move(own.calls), out);
+  if (std::string doubt = system.doubt(); !doubt.empty())
+    report_.doubts.push_back(std::move(doubt));
 }
 
 // When entries were committed only the members know. A client was told of a later one by then.

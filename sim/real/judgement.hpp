@@ -6,6 +6,7 @@
 #include "sim/history/log_order_check.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/record.hpp"
+#include "sim/workload/system_under_test.hpp"
 
 #include "raft/core/entry.hpp"
 
@@ -35,6 +36,9 @@ class judgement {
   /// Each object by itself: is there an order that explains all answers? Fills in the calls of
   /// `record`, which has its lanes. Places of calls are known if the log was checked before.
   void check_calls(sim::run_record& out, const more_words& words = {});
+  /// Adds the calls that users' programs have recorded, and their verdict. Requires: `check_calls`
+  /// and `system.judge` have run.
+  void add_own_calls(sim::run_record& out, system_under_test& system);
   /// Users' processes make calls too. Then only the log can explain the answers in the book.
   void expect_other_callers() { has_all_calls_ = false; }
   /// What must not be taken for a violation, and what must not be taken for none.

@@ -86,14 +86,14 @@ absl::StatusOr<std::unique_ptr<local_cluster>> local_cluster::start(
   if (!addresses.ok()) return addresses.status();
   for (std::size_t i = 0; i < options.members; ++i)
     cluster->members_.push_back({absl::StrCat("n", i + 1), (*addresses)[i], 0, {}});
-  for (std::size_t i = 0; i < options.clients; ++i)
-    cluster->members_.push_back({absl::StrCat("c", i + 1), {}, 0, {}});
+  std::error_code ignored;
+  std::filesystem::create_directories(cluster->options_.directory, ignored);
   for (member& m : cluster->members_) {
-    std::error_code ignored;
     std::filesystem::remove_all(absl::StrCat(cluster->options_.directory, "/", m.name), ignored);
-    std::filesystem::create_directories(cluster->options_.directory, ignored);
     if (absl::Status started = cluster->launch(m); !started.ok()) return started;
   }
+  for (const std::string& name : options.others)
+    cluster->members_.push_back({name, {}, 0, {}});
   return cluster;
 }
 
@@ -120,7 +120,7 @@ absl::Status local_cluster::launch(member& m) {
     members.push_back(absl::StrCat(members_[i].name, "=", at));
   }
   const absl::StatusOr<pid_t> started = options_.launcher->start(
-      {m.name, absl::StrJoin(members, ","), m.address, options_.directory});
+      {m.name, absl::StrJoin(members, ","), m.address, options_.directory, options_.door});
   if (!started.ok()) return started.status();
   m.pid = *started;
   m.exit_code.reset();

@@ -23,8 +23,10 @@ struct local_cluster_options {
   std::size_t members = 3;
   std::string directory;  ///< for data and logs; empty: a temporary one below the current directory
   std::shared_ptr<process_launcher> launcher;
-  /// Processes for users' programs, c1, c2 and so on. Their places follow those of the members.
-  std::size_t clients = 0;
+  /// The names of processes for users' programs. Their places follow those of the members. They
+  /// do not run until `restart`.
+  std::vector<std::string> others;
+  std::uint16_t door = 0;  ///< for `local_process`
   /// Where the members are to be dialled, if not where they listen: "host:port" each.
   std::vector<std::string> fronts;
 };

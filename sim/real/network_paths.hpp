@@ -8,6 +8,7 @@
 
 #include <asio/io_context.hpp>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ namespace atomix::sim::real {
 struct network_path {
   int blocks = 0;
   link_harm harm;
+  path_effects effects;
 };
 
 /// Used by the network's thread only.
@@ -23,13 +25,14 @@ struct network_paths {
   network_paths(std::size_t hosts, std::uint64_t seed)
       : all(hosts, std::vector<network_path>(hosts)), chance(seed) {}
 
-  [[nodiscard]] network_path& path(host from, host to) { return all[from][to]; }
-  [[nodiscard]] bool is_open(host from, host to) const { return all[from][to].blocks == 0; }
+  [[nodiscard]] network_path& path(host_id from, host_id to) { return all[from][to]; }
+  [[nodiscard]] bool is_open(host_id from, host_id to) const { return all[from][to].blocks == 0; }
 
   asio::io_context loop{1};
   std::vector<std::vector<network_path>> all;  // [from][to]
   std::vector<net::address> members;           // empty until known
   std::vector<std::string> names;              // of the members
+  std::optional<run_addresses> computers;      // in a user's run
   prng chance;
   network_counts counts;
 };

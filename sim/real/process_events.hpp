@@ -3,38 +3,58 @@
 /// gives all events one order, and keeps those of a process that is killed.
 #pragma once
 
+#include "actors/program/program_observer.hpp"
+#include "sim/real/placed_programs.hpp"
+#include "sim/real/tag_changes.hpp"
 #include "sim/workload/process_health.hpp"
-#include "sim/workload/system_under_test.hpp"
 
 #include <fstream>
 #include <map>
+#include <set>
 #include <string>
 
 namespace atomix::sim::real {
 
-/// Of one program on one machine. Thread-safe.
-class event_writer {
+/// Of one program on one machine. Each event is in the file when its function returns.
+class event_writer final : public actors::program_observer {
  public:
   event_writer(
       const std::string& directory, const std::string& machine, const std::string& program);
-  event_writer(const event_writer&) = delete;
-  event_writer& operator=(const event_writer&) = delete;
-  ~event_writer();
+  ~event_writer() override;
 
-  void on_start() const { write("start", {}, {}); }
-  void on_log(std::string_view line) const { write("log", std::string{line}, {}); }
+  void on_start() const { write("start", {}); }
+  void on_log(std::string_view line) const { write("log", line); }
   void on_result(const absl::Status& result) const;
 
+  [[nodiscard]] observed begin_call(
+      std::string_view object, const std::string& f, const checker::value& argument) override;
+  void on_tag(const std::string& tag, bool is_set) override {
+    write(is_set ? "tag" : "untag", tag);
+  }
+  void on_sometimes(std::string_view claim, bool holds) override;
+  void on_warning(const std::string& sentence) override { write("warning", sentence); }
+
  private:
-  void write(const std::string& kind, const std::string& text, const std::string& claim) const;
+  void write(
+      const std::string& kind,
+      std::string_view text,
+      std::string_view name = {},
+      std::string_view f = {}) const;
 
   int file_;
   std::string prefix_;
+  std::uint64_t calls_ = 0;
+  std::set<std::string, std::less<>> claims_;  // of `sometimes`: written at least once
 };
 
 class event_reader {
  public:
-  event_reader(const std::string& directory, findings& f, system_under_test& system);
+  /// References are kept.
+  event_reader(
+      const std::string& directory,
+      const host_counts& hosts,
+      findings& f,
+      system_under_test& system);
 
   /// Judges what was written since the last call.
   void read();
@@ -42,21 +62,38 @@ class event_reader {
   void on_last_stop();
   /// As `user_processes::unsettled`.
   [[nodiscard]] std::string unsettled() const;
+  /// Whether a program of that computer has started, and has not returned.
+  [[nodiscard]] bool runs_program(host_id host) const;
+  [[nodiscard]] tag_changes& tags() { return tags_; }
 
  private:
+  struct event;
   struct known_process {
+    placed_program place;
     process_health health;
     process_id lane;
     bool is_running = false;
+    bool has_succeeded = false;
+    std::set<std::string> tags = {};
+    std::map<std::string, observed> open_calls = {};  // by number
   };
 
-  void on_event(const std::string& line);
+  void on_line(const std::string& line);
+  void on_event(known_process& p, const event& e);
+  void on_life(known_process& p, bool is_running);
+  void on_result(known_process& p, const event& e);
+  void on_tag(known_process& p, const std::string& tag, bool is_set);
+  void on_call(known_process& p, const event& e);
+  void note(const known_process& p, const std::string& words) const;
+  /// Null unless the program has a computer of its own.
+  [[nodiscard]] recorder* lane_of(const known_process& p) const;
 
   std::fstream file_;
   std::string partial_;  // a line without its end
   findings& findings_;
   system_under_test& system_;
   std::map<std::string, known_process> processes_;  // by machine and program
+  tag_changes tags_;
   bool is_stopped_ = false;
 };
 

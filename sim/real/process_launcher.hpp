@@ -5,6 +5,7 @@
 #include <absl/status/statusor.h>
 #include <sys/wait.h>
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -12,9 +13,10 @@ namespace atomix::sim::real {
 
 struct local_process {
   std::string name;
-  std::string members;    ///< "n1=host:port,..."
-  std::string listen;     ///< empty: it is no server
-  std::string directory;  ///< of the whole cluster
+  std::string members;     ///< "n1=host:port,..."
+  std::string listen;      ///< empty: it is no server
+  std::string directory;   ///< of the whole cluster
+  std::uint16_t door = 0;  ///< in a user's run: see `run_addresses`
 
   [[nodiscard]] std::string data() const { return directory + "/" + name; }
   [[nodiscard]] std::string output() const { return data() + ".log"; }

@@ -2,6 +2,7 @@
 #include "sim/real/proxied_connection.hpp"
 
 #include "actors/base/parse.hpp"
+#include "sim/real/routed_transport.hpp"
 
 #include "net/wire.pb.h"
 
@@ -18,16 +19,19 @@ namespace {
 
 // As much as a kernel would take in before the sender has to wait.
 constexpr std::size_t waiting_bytes_max = std::size_t{512} << 10U;
+constexpr std::chrono::seconds routed_dial_timeout{2};
 
 }  // namespace
 
-proxied_connection::proxied_connection(network_paths& paths, tcp::socket dialler, host member)
+proxied_connection::proxied_connection(
+    network_paths& paths, tcp::socket dialler, std::optional<host_id> member)
     : paths_(paths),
       near_(std::move(dialler)),
       far_(paths.loop),
       to_member_(paths.loop, near_, far_),
       to_dialler_(paths.loop, far_, near_),
-      member_(member),
+      is_routed_(!member),
+      member_(member.value_or(0)),
       silence_(paths.loop) {}
 
 void proxied_connection::start() {
@@ -36,7 +40,7 @@ void proxied_connection::start() {
   read(to_member_);
 }
 
-bool proxied_connection::joins(host one, host other) const {
+bool proxied_connection::joins(host_id one, host_id other) const {
   if (!dialler_) return false;
   return (*dialler_ == one && member_ == other) || (*dialler_ == other && member_ == one);
 }
@@ -71,9 +75,13 @@ void proxied_connection::arrived(lane& l, std::string_view bytes) {
   piece p{std::string{bytes}, clock::now()};
   if (dialler_) {
     const auto [from, to] = way(l);
-    const link_harm& harm = paths_.path(from, to).harm;
-    if (paths_.chance.chance(harm.broken_per_thousand, 1'000)) return reset();
-    if (paths_.chance.chance(harm.flipped_per_thousand, 1'000)) {
+    auto& [blocks, harm, effects] = paths_.path(from, to);
+    const bool breaks = paths_.chance.chance(harm.broken_per_thousand, 1'000);
+    const bool flips = !breaks && paths_.chance.chance(harm.flipped_per_thousand, 1'000);
+    if (blocks != 0) ++effects.cut;
+    if (breaks || flips || harm.delay.count() != 0) ++effects.harmed;
+    if (breaks) return reset();
+    if (flips) {
       ++paths_.counts.flips;
       char& hit = p.bytes[paths_.chance.below(p.bytes.size())];
       hit = static_cast<char>(hit ^ static_cast<char>(1U << paths_.chance.below(8)));
@@ -96,33 +104,68 @@ void proxied_connection::identify() {
   for (const piece& p : to_member_.waiting)
     if (parsed.ok()) parsed = parser.push(p.bytes, frames);
   if (frames.empty() && parsed.ok()) return;
+  if (is_routed_) return follow_route(frames);
   dialler_ = paths_.members.size();
   if (!frames.empty() && frames[0].type == net::frame_type::peer_hello) {
     if (const auto hello = actors::parse<wire::PeerHello>(frames[0])) {
       const auto found = std::find(paths_.names.begin(), paths_.names.end(), hello->name());
-      dialler_ = static_cast<host>(found - paths_.names.begin());
+      dialler_ = static_cast<host_id>(found - paths_.names.begin());
     }
   }
   ++paths_.counts.connections;
   dial();
 }
 
+// The dialler sends nothing after its route until it has the answer.
+void proxied_connection::follow_route(const std::vector<net::frame>& frames) {
+  const auto route = frames.empty() || !paths_.computers
+                         ? std::nullopt
+                         : route_in(frames.front(), paths_.computers->hosts());
+  if (!route) return close();
+  dialler_ = route->from;
+  member_ = route->to.host;
+  port_ = route->to.port;
+  to_member_.waiting.clear();
+  to_member_.waiting_bytes = 0;
+  silence_.expires_after(routed_dial_timeout);
+  silence_.async_wait([this, self = shared_from_this()](const std::error_code& error) {
+    if (!error && !joined_) close();
+  });
+  ++paths_.counts.connections;
+  dial();
+}
+
 // The handshake needs both ways.
 void proxied_connection::dial() {
-  if (over_ || dialling_ || !dialler_ || !is_open(to_member_) || !is_open(to_dialler_)) return;
+  if (over_ || dialling_ || !dialler_) return;
+  for (const lane* l : {&to_member_, &to_dialler_}) {
+    if (is_open(*l)) continue;
+    ++paths_.path(way(*l).first, way(*l).second).effects.cut;
+    return;
+  }
   dialling_ = true;
-  const net::address& at = paths_.members[member_];
+  const net::address at = port_ != 0 && paths_.computers
+                              ? paths_.computers->number_of({member_, port_})
+                              : paths_.members[member_];
   far_.async_connect(
       tcp::endpoint{asio::ip::make_address(at.host), at.port},
       [this, self = shared_from_this()](const std::error_code& error) {
         if (over_) return;
-        if (error) return close();
-        std::error_code ignored;
-        far_.set_option(tcp::no_delay{true}, ignored);
-        joined_ = true;
-        read(to_dialler_);
-        poke();
+        error ? close() : on_dialled();
       });
+}
+
+void proxied_connection::on_dialled() {
+  std::error_code ignored;
+  far_.set_option(tcp::no_delay{true}, ignored);
+  joined_ = true;
+  if (is_routed_) {
+    piece& answer = to_dialler_.waiting.emplace_back();
+    net::append_frame(answer.bytes, net::frame_type::user_message, {});
+    to_dialler_.waiting_bytes += answer.bytes.size();
+  }
+  read(to_dialler_);
+  poke();
 }
 
 void proxied_connection::poke() {
@@ -206,8 +249,9 @@ void proxied_connection::reset_if_half() {
   if (to_member_.forgotten || to_dialler_.forgotten) reset();
 }
 
-void proxied_connection::lose_end(host member, lost_end which, std::chrono::milliseconds silence) {
-  if (over_ || !joined_ || to_member_.forgotten || to_dialler_.forgotten) return;
+bool proxied_connection::lose_end(
+    host_id member, lost_end which, std::chrono::milliseconds silence) {
+  if (over_ || !joined_ || to_member_.forgotten || to_dialler_.forgotten) return false;
   const bool at_member = (which == lost_end::near_member) == (member == member_);
   tcp::socket& lost = at_member ? far_ : near_;
   lane& from_lost = at_member ? to_dialler_ : to_member_;
@@ -226,6 +270,7 @@ void proxied_connection::lose_end(host member, lost_end which, std::chrono::mill
     if (!error) reset();
   });
   read(to_lost);
+  return true;
 }
 
 }  // namespace atomix::sim::real

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file One connection through the proxy in front of a member: two sockets, a lane each way.
+/// \file One connection through a proxy, to a member or a user's program: two sockets, a lane each
+/// way.
 #pragma once
 
 #include "sim/real/network_paths.hpp"
@@ -23,16 +24,19 @@ namespace atomix::sim::real {
 ///   accepted --hello--> known --way open--> dialled --> joined --either end, drained--> over
 class proxied_connection : public std::enable_shared_from_this<proxied_connection> {
  public:
-  proxied_connection(network_paths& paths, asio::ip::tcp::socket dialler, host member);
+  /// Without a `member`, the first frame names both ends: see routed_transport.hpp.
+  proxied_connection(
+      network_paths& paths, asio::ip::tcp::socket dialler, std::optional<host_id> member);
 
   void start();
   /// The paths have changed.
   void poke();
   [[nodiscard]] bool is_over() const { return over_; }
   /// Whether it joins these two hosts.
-  [[nodiscard]] bool joins(host one, host other) const;
+  [[nodiscard]] bool joins(host_id one, host_id other) const;
   void reset();
-  void lose_end(host member, lost_end which, std::chrono::milliseconds silence);
+  /// Returns false if it has no two ends to begin with.
+  bool lose_end(host_id member, lost_end which, std::chrono::milliseconds silence);
   /// If one end was lost.
   void reset_if_half();
 
@@ -62,7 +66,9 @@ class proxied_connection : public std::enable_shared_from_this<proxied_connectio
   void read(lane& l);
   void arrived(lane& l, std::string_view bytes);
   void identify();
+  void follow_route(const std::vector<net::frame>& frames);
   void dial();
+  void on_dialled();
   void flush(lane& l);
   void written(lane& l);
   void failed(lane& l);
@@ -76,12 +82,14 @@ class proxied_connection : public std::enable_shared_from_this<proxied_connectio
   asio::ip::tcp::socket far_;   // the member
   lane to_member_;
   lane to_dialler_;
-  host member_;
-  std::optional<host> dialler_;  // once it has said who it is
+  const bool is_routed_;
+  host_id member_;                  // the host that is dialled
+  std::uint16_t port_ = 0;          // as in `host_port`
+  std::optional<host_id> dialler_;  // once it has said who it is
   bool dialling_ = false;
   bool joined_ = false;
   bool over_ = false;
-  asio::steady_timer silence_;  // of a lost end
+  asio::steady_timer silence_;  // of a lost end, or of a routed dial on a cut path
 };
 
 }  // namespace atomix::sim::real

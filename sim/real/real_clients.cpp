@@ -3,6 +3,7 @@
 
 #include "actors/runtime/reactor.hpp"
 #include "sim/engine/numbered_names.hpp"
+#include "sim/real/routed_transport.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -19,7 +20,7 @@ constexpr std::chrono::milliseconds beat{2};
 }  // namespace
 
 real_clients::real_clients(
-    std::vector<net::address> servers,
+    const fault_network& network,
     const torture_options& options,
     const std::vector<sim::planned_call>& calls,
     const std::string& directory,
@@ -27,10 +28,11 @@ real_clients::real_clients(
     : is_users_(options.about != nullptr),
       about_(is_users_ ? *options.about : catalog_topic()),
       zero_(zero),
-      servers_(std::move(servers)),
+      servers_(network.fronts()),
+      computers_(network.computers()),
       names_(numbered_names("c", options.clients)),
       world_(0),
-      events_(directory, findings_, *system_),
+      events_(directory, options.hosts(), findings_, *system_),
       book_([this] { return now(); }, names_),
       runtime_(std::make_unique<actors::runtime>()) {
   for (std::size_t i = 0; i < servers_.size(); ++i)
@@ -39,6 +41,8 @@ real_clients::real_clients(
     recorder_.add_lane(name, false);
     processes_.push_back(world_.add_process(name));
   }
+  for (const user_node& node : about_.nodes)
+    recorder_.add_node(node.name);
   world_.record(recorder_);
   workload_ = std::make_unique<sim::workload>(world_, *this, findings_, book_, calls);
 }
@@ -125,6 +129,19 @@ bool real_clients::found_something() {
   return found;
 }
 
+bool real_clients::runs_program(host_id host) {
+  bool runs = false;
+  on_thread([&] { runs = events_.runs_program(host); });
+  return runs;
+}
+
+void real_clients::on_node(host_id host, std::string_view state) {
+  on_thread([&] {
+    carry_on();
+    state == "down" ? recorder_.ended(host) : recorder_.paused(host, state == "paused");
+  });
+}
+
 // Calls that are under way hear that they come to nothing when their actors end, while the
 // programs that made them are still there.
 void real_clients::end() {
@@ -132,6 +149,7 @@ void real_clients::end() {
   ending_ = true;
   if (pump_.joinable()) pump_.join();
   on_thread([this] {
+    events_.read();
     book_.close();
     found_ = findings_.all();
     thread_local std::optional<muted_callbacks> until_its_end;
@@ -143,6 +161,18 @@ void real_clients::end() {
 void real_clients::write_down(sim::run_record& into) {
   world_.end_recording();
   recorder_.fill(into);
+}
+
+// An answer may show the effect of a process's call. The start of that call is in the file by then,
+// and must enter the history before the answer does.
+net::transport& real_clients::route_of(std::size_t client, net::transport& tcp) {
+  if (!computers_) return tcp;
+  net::transport*& known = routes_[client];
+  if (known != nullptr) return *known;
+  const computer_routes routes{*computers_, servers_.size() + client, servers_};
+  const auto made = route_connections(tcp, routes, [this] { events_.read(); });
+  runtime_->keep(made);
+  return *(known = made.get());
 }
 
 std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) {
@@ -157,7 +187,8 @@ std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) 
   options.reopen = reopens_sessions(client);
   options.has_one_thread = true;  // programs and checks are not thread-safe
   std::shared_ptr<actors::session> opened;
-  runtime_->call([&](caf::actor_system& system, const actors::world& outside) {
+  runtime_->call([&](caf::actor_system& system, actors::world outside) {
+    outside.network = &route_of(client, *outside.network);
     opened = actors::start_session(system, outside, options);
   });
   return opened;

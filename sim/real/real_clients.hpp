@@ -21,6 +21,7 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <thread>
@@ -36,7 +37,7 @@ class real_clients final : public sim::client_machines {
 
   /// `zero` is the start of the run. References are kept.
   real_clients(
-      std::vector<net::address> servers,
+      const fault_network& network,
       const torture_options& options,
       const std::vector<sim::planned_call>& calls,
       const std::string& directory,
@@ -53,6 +54,11 @@ class real_clients final : public sim::client_machines {
   [[nodiscard]] bool at_rest();
   [[nodiscard]] std::string not_at_rest();
   [[nodiscard]] bool found_something();
+  /// As `event_reader::runs_program`.
+  [[nodiscard]] bool runs_program(host_id host);
+  [[nodiscard]] tag_changes& tags() { return events_.tags(); }
+  /// For the report: a fault has made a user's node "serving", "paused" or "down".
+  void on_node(host_id host, std::string_view state);
   /// Nothing is written down any more, and the sessions are gone. After that `book`, `found` and
   /// `counts` may be read.
   void end();
@@ -99,6 +105,7 @@ class real_clients final : public sim::client_machines {
   [[nodiscard]] sim::sim_time now() const;
   void carry_on();
   void pump();
+  [[nodiscard]] net::transport& route_of(std::size_t client, net::transport& tcp);
   void on_thread(const std::function<void()>& task);
 
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
@@ -106,6 +113,8 @@ class real_clients final : public sim::client_machines {
   const topic& about_;
   const clock::time_point zero_;
   const std::vector<net::address> servers_;
+  const std::optional<run_addresses> computers_;
+  std::map<std::size_t, net::transport*> routes_;  // by client; kept by the runtime
   std::vector<std::string> names_;
   std::vector<sim::process_id> processes_;
   sim::world world_;

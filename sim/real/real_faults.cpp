@@ -1,22 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/real/real_faults.hpp"
 
+#include "sim/faults/fitted_plan.hpp"
+
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <csignal>
+#include <cstring>
 #include <utility>
 
 namespace atomix::sim::real {
+namespace {
 
-void real_faults::play(const sim::fault_plan& plan) {
+/// Added to the number of the signal that ended a process.
+constexpr int code_of_signals = 128;
+
+std::vector<host_id> concerned_by(const host_pairs& pairs) {
+  const auto one = common_host(pairs);
+  return one ? std::vector{*one} : std::vector<host_id>{};
+}
+
+}  // namespace
+
+real_faults::real_faults(
+    local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside)
+    : cluster_(c),
+      network_(n),
+      hosts_(hosts),
+      hooks_(std::move(outside)),
+      injector_(
+          tags_,
+          {[this] { return now_; },
+           std::bind_front(&real_faults::after, this),
+           std::bind_front(&real_faults::start_now, this)}) {
+  for (const pid_t process : c.pids())
+    members_.push_back({.exists = process != 0});
+}
+
+// --- When faults begin
+
+void real_faults::play(const fault_plan& plan) {
   for (const fault& f : plan.faults) {
-    calendar_.emplace(f.start, [this, f] {
-      if (healed_) return;
-      if (f.aim != fault_aim::role) return begin(f);
-      without_leader_.insert(f.start);
-      begin_at_leader(f);
-    });
+    if (f.aim != fault_aim::hosts && f.tags.awaited.empty())
+      calendar_.emplace(f.start, [this, f] { start_now(f); });
   }
+  injector_.play(plan);
+}
+
+void real_faults::start_now(const fault& f) {
+  if (healed_) return;
+  if (f.aim != fault_aim::role) return begin(f);
+  without_leader_.insert(f.start);
+  begin_at_leader(f);
 }
 
 // Behind the other faults of this moment, so that all of them see the same leader.
@@ -24,12 +60,16 @@ void real_faults::begin_at_leader(const fault& f) {
   if (healed_) return;
   if (const auto found = leader()) {
     without_leader_.erase(without_leader_.find(f.start));
-    return after(0, [this, placed = counted_from(*found, f, servers_)] { begin(placed); });
+    return after(0, [this, placed = counted_from(*found, f, hosts_.replicas)] { begin(placed); });
   }
   if (now_ < f.start + wait_for_leader) after(20 * millisecond, [this, f] { begin_at_leader(f); });
 }
 
-std::optional<sim::sim_time> real_faults::run(sim::sim_time now) {
+void real_faults::on_tag(const tag_change& change) {
+  if (!healed_ && !members_[change.host].down) tags_.set(change.host, change.tag, change.is_set);
+}
+
+std::optional<sim_time> real_faults::run(sim_time now) {
   now_ = now;
   while (!calendar_.empty() && calendar_.begin()->first <= now) {
     const auto due = calendar_.extract(calendar_.begin());
@@ -39,31 +79,27 @@ std::optional<sim::sim_time> real_faults::run(sim::sim_time now) {
   return calendar_.begin()->first;
 }
 
-void real_faults::after(sim::sim_duration wait, std::function<void()> what) {
+void real_faults::after(sim_duration wait, std::function<void()> what) {
   calendar_.emplace(now_ + wait, std::move(what));
 }
 
 void real_faults::begin(const fault& f) {
-  const std::size_t clients = members_.size() - servers_;
-  const std::size_t one =
-      aims_at_client(f.kind) && clients != 0 ? servers_ + f.target % clients : f.target % servers_;
   switch (f.kind) {
     case fault_kind::half_open:
-      took_effect(f, {one});
-      return network_.lose_end(
-          one,
-          f.detail % 2 == 0 ? lost_end::near_member : lost_end::far_from_member,
-          std::chrono::milliseconds{f.detail * 50});
+      return open_half(f);
+    case fault_kind::power_loss:  // only in a hunt for tags, where a kill stands in for it
+      return begin({fault_kind::killed, f.start, f.duration, 0, f.group, 0, false, f.aim});
     case fault_kind::killed:
-      return end_members(f, f.group, SIGKILL);
     case fault_kind::process_killed:
-      return end_members(f, std::uint64_t{1} << one, SIGKILL);
+      return end_members(f, SIGKILL);
     case fault_kind::stopped:
     case fault_kind::process_stopped:
-      return end_members(f, std::uint64_t{1} << one, SIGTERM);
+      return end_members(f, SIGTERM);
     case fault_kind::paused:
     case fault_kind::client_paused:
-      return pause(f, one);
+      for (const host_id one : hosts_in(group_of(f)))
+        pause(f, one);
+      return;
     case fault_kind::lossy:
     case fault_kind::corrupting:
     case fault_kind::slow_link:
@@ -73,14 +109,34 @@ void real_faults::begin(const fault& f) {
   }
 }
 
+std::uint64_t real_faults::group_of(const fault& f) const {
+  if (f.aim == fault_aim::hosts) return f.group;
+  if (f.kind == fault_kind::killed) return f.group & bits_of(0, hosts_.replicas);
+  return bit_of(
+      aims_at_client(f.kind) ? hosts_.replicas + f.target % hosts_.clients
+                             : f.target % hosts_.replicas);
+}
+
+// --- The network
+
+void real_faults::open_half(const fault& f) {
+  const lost_end which = f.detail % 2 == 0 ? lost_end::near_member : lost_end::far_from_member;
+  for (const host_id one : hosts_in(group_of(f))) {
+    if (network_.lose_end(one, which, std::chrono::milliseconds{f.detail * 50}) || !is_users())
+      took_effect(f, {{one}, {}});
+  }
+}
+
 void real_faults::partition(const fault& f) {
   const bool led = f.kind == fault_kind::isolated_leader || f.kind == fault_kind::leader_sees_few;
-  const auto pairs = f.kind == fault_kind::clogged
-                         ? sim::pairs_around(f.target % servers_, hosts())
-                         : sim::blocked_by(f, hosts(), led ? leader() : std::nullopt);
+  const auto pairs =
+      f.kind == fault_kind::clogged
+          ? pairs_of_group(group_of(f), hosts_)
+          : blocked_by(f, hosts_, led && f.aim != fault_aim::hosts ? leader() : std::nullopt);
   if (pairs.empty()) return;
-  const auto one = sim::common_host(pairs);
-  took_effect(f, one ? std::vector{*one} : std::vector<sim::host_id>{});
+  const told_fault told =
+      is_users() ? words_of_cut(f, pairs, hosts_) : told_fault{concerned_by(pairs), {}};
+  watch_links(f, told, {f.kind, pairs, &path_effects::cut});
   network_.block(pairs);
   after(f.duration, [this, pairs, f] {
     if (healed_) return;
@@ -92,85 +148,145 @@ void real_faults::partition(const fault& f) {
 
 void real_faults::harm_links(const fault& f) {
   const auto strength = static_cast<std::uint32_t>(f.detail % 4 + 1);
-  auto pairs = sim::all_pairs(hosts());
+  auto pairs = all_pairs(hosts_);
   link_harm how;
-  if (f.kind == fault_kind::lossy) how.broken_per_thousand = strength * 5;
+  if (f.kind == fault_kind::lossy) {
+    how.broken_per_thousand = strength * 5;
+    how.unreliable_per_thousand = strength * strength * 10;
+  }
   if (f.kind == fault_kind::corrupting) how.flipped_per_thousand = strength * 5;
   if (f.kind == fault_kind::slow_link) {
     how.delay = std::chrono::milliseconds{f.detail * 4};
-    pairs = sim::pairs_around(f.target % servers_, hosts());
+    pairs = pairs_of_group(group_of(f), hosts_);
   }
-  const auto one = sim::common_host(pairs);
-  took_effect(f, one ? std::vector{*one} : std::vector<sim::host_id>{});
+  watch_links(f, {concerned_by(pairs), {}}, {f.kind, pairs, &path_effects::harmed});
   network_.harm(pairs, how);
   // Of two that overlap the first to end ends both.
   after(f.duration, [this, pairs] { network_.harm(pairs, {}); });
 }
 
-void real_faults::end_members(const fault& f, std::uint64_t group, int signal) {
-  std::vector<sim::host_id> ended;
-  for (std::size_t i = 0; i < members_.size(); ++i) {
-    if (((group >> i) & 1U) == 0 || members_[i].down) continue;
-    // One that stands still hears of no signal but this.
-    if (members_[i].paused && signal != SIGKILL) continue;
-    ended.push_back(i);
-    is_now(i, "down");
-    members_[i].down = true;
-    cluster_.signal(i, signal);
-    after(f.duration, [this, i] { start(i); });
-  }
-  if (!ended.empty()) took_effect(f, ended);
+void real_faults::watch_links(const fault& f, const told_fault& told, link_fault watched) {
+  if (!is_users()) return took_effect(f, told);
+  hooks_.on_fault(now_, f, told);
+  watched.before = network_.effects_on(watched.pairs).*watched.effect;
+  link_faults_.emplace(++link_fault_count_, std::move(watched));
+  after(f.duration, [this, number = link_fault_count_] { count_link_fault(number); });
 }
 
-void real_faults::pause(const fault& f, std::size_t one) {
-  if (members_[one].down || members_[one].paused) return;
-  took_effect(f, {one});
-  is_now(one, "paused");
+void real_faults::count_link_fault(std::uint64_t number) {
+  const auto ended = link_faults_.extract(number);
+  if (!ended) return;
+  const auto& [kind, pairs, effect, before] = ended.mapped();
+  if (network_.effects_on(pairs).*effect != before) ++fired_[kind];
+}
+
+// --- Processes
+
+void real_faults::launch(host_id host) {
+  if (std::exchange(members_[host].exists, true)) return;
+  if (const absl::Status started = cluster_.restart(host); !started.ok())
+    troubles_.push_back({std::string{started.message()}, cluster_.name_of(host)});
+}
+
+void real_faults::end_members(const fault& f, int signal) {
+  std::vector<host_id> ended;
+  for (const host_id i : hosts_in(group_of(f))) {
+    member& m = members_[i];
+    // One that stands still hears of no signal but this.
+    if (!m.exists || (m.paused && signal != SIGKILL)) continue;
+    if (m.down && f.aim != fault_aim::hosts) continue;
+    m.down_until = std::max(m.down_until, now_ + f.duration);
+    after(f.duration, [this, i] { start(i); });
+    if (std::exchange(m.down, true)) continue;
+    ended.push_back(i);
+    cluster_.signal(i, signal);
+    tags_.clear(i);
+    hooks_.on_state(now_, i, "down");
+  }
+  if (!ended.empty()) took_effect(f, {ended, {}});
+}
+
+void real_faults::pause(const fault& f, host_id one) {
+  if (!members_[one].exists || members_[one].down || members_[one].paused) return;
+  if (one >= hosts_.replicas && !hooks_.runs_program(one)) return;
   members_[one].paused = true;
   cluster_.signal(one, SIGSTOP);
+  took_effect(f, {{one}, {}});
+  hooks_.on_state(now_, one, "paused");
   after(f.duration, [this, one] {
     members_[one].paused = false;
     if (members_[one].down) return;
-    is_now(one, "serving");
+    hooks_.on_state(now_, one, "serving");
     cluster_.signal(one, SIGCONT);
   });
 }
 
-void real_faults::start(std::size_t place) {
-  if (!members_[place].down) return;
-  members_[place].down = members_[place].paused = false;
-  is_now(place, "serving");
+// A user's program may take seconds to stop, and other faults must not wait for that.
+void real_faults::start(host_id place) {
+  member& m = members_[place];
+  if (!m.exists || !m.down || (now_ < m.down_until && !healed_)) return;
+  if (place >= hosts_.replicas) {
+    const std::optional<int> code = cluster_.exit_code(place);
+    if (!code) return after(10 * millisecond, [this, place] { start(place); });
+    if (*code != 0 && *code != code_of_signals + SIGKILL) return on_crash(place, *code);
+  }
+  m.down = m.paused = false;
+  hooks_.on_state(now_, place, "serving");
   if (const absl::Status started = cluster_.restart(place); !started.ok())
-    troubles_.push_back(std::string{started.message()});
+    troubles_.push_back({std::string{started.message()}, "cluster"});
+}
+
+void real_faults::on_crash(host_id place, int code) {
+  const std::string& name = cluster_.name_of(place);
+  std::string sentence = absl::StrCat(name, " exited unexpectedly, with ", code);
+  members_[place].down = true;
+  if (place < hosts_.replicas) return troubles_.push_back({std::move(sentence), "cluster"});
+  members_[place].exists = false;
+  hooks_.on_state(now_, place, "down");
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread of the library calls it.
+  if (code > code_of_signals)
+    absl::StrAppend(&sentence, " (", ::strsignal(code - code_of_signals), ")");
+  troubles_.push_back({sentence + "; its output is in " + cluster_.data_of(place) + ".log", name});
 }
 
 void real_faults::heal() {
   healed_ = true;
   network_.heal();
-  for (std::size_t i = 0; i < members_.size(); ++i) {
+  while (!link_faults_.empty())
+    count_link_fault(link_faults_.begin()->first);
+  for (host_id i = 0; i < members_.size(); ++i) {
     if (std::exchange(members_[i].paused, false) && !members_[i].down) {
-      is_now(i, "serving");
+      hooks_.on_state(now_, i, "serving");
       cluster_.signal(i, SIGCONT);
     }
     start(i);
   }
 }
 
-std::vector<std::string> real_faults::troubles() {
-  for (std::size_t i = 0; i < members_.size(); ++i) {
-    if (members_[i].down) continue;
-    const auto code = cluster_.exit_code(i);
-    if (!code) continue;
-    members_[i].down = true;
-    troubles_.push_back(absl::StrCat(cluster_.name_of(i), " exited unexpectedly, with ", *code));
+// --- What has happened
+
+std::string real_faults::one_down() const {
+  for (host_id i = 0; i < members_.size(); ++i)
+    if (members_[i].down) return cluster_.name_of(i);
+  return {};
+}
+
+std::vector<real_faults::trouble> real_faults::troubles() {
+  for (host_id i = 0; i < members_.size(); ++i) {
+    const auto code = members_[i].down ? std::nullopt : cluster_.exit_code(i);
+    if (code) on_crash(i, *code);
   }
   return std::exchange(troubles_, {});
 }
 
-std::optional<sim::host_id> real_faults::leader() const {
-  std::optional<sim::host_id> found;
+std::string real_faults::missed_step() const {
+  return without_leader_.empty() ? injector_.missed_step() : missed_steps_text(without_leader_);
+}
+
+std::optional<host_id> real_faults::leader() const {
+  std::optional<host_id> found;
   std::uint64_t term = 0;
-  for (std::size_t i = 0; i < servers_; ++i) {
+  for (host_id i = 0; i < hosts_.replicas; ++i) {
     if (members_[i].down || members_[i].paused) continue;
     const auto answer = client::status_of(cluster_.address_of(i), std::chrono::milliseconds{100});
     if (!answer.ok() || answer->role != "leader" || answer->term < term) continue;
@@ -180,13 +296,9 @@ std::optional<sim::host_id> real_faults::leader() const {
   return found;
 }
 
-void real_faults::took_effect(const fault& f, const std::vector<sim::host_id>& hosts) {
+void real_faults::took_effect(const fault& f, const told_fault& told) {
   ++fired_[f.kind];
-  if (tell) tell(now_, f, hosts);
-}
-
-void real_faults::is_now(std::size_t place, const char* state) {
-  if (tell_member && place < servers_) tell_member(now_, place, state);
+  hooks_.on_fault(now_, f, told);
 }
 
 }  // namespace atomix::sim::real

@@ -4,9 +4,11 @@
 
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/partition_shapes.hpp"
+#include "sim/faults/fault_words.hpp"
+#include "sim/nodes/node_injector.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/real/local_cluster.hpp"
+#include "sim/real/tag_changes.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -18,56 +20,89 @@
 
 namespace atomix::sim::real {
 
-/// Used by one thread, the one that started the cluster. Times are those of the run.
+/// Used by one thread, the one that started the cluster. Times are those of the run. The place of a
+/// process in the cluster is its host.
 class real_faults {
  public:
-  real_faults(local_cluster& c, fault_network& n, std::size_t members)
-      : cluster_(c), network_(n), servers_(members), members_(c.pids().size()) {}
+  struct hooks {
+    /// Gets each fault that begins, and the hosts that it concerns; none: all.
+    std::function<void(sim_time, const fault&, const told_fault&)> on_fault;
+    /// The process is "serving", "paused" or "down" from now on.
+    std::function<void(sim_time, host_id, const char* state)> on_state;
+    std::function<bool(host_id)> runs_program;
+  };
+  struct trouble {
+    std::string sentence;
+    std::string where;
+  };
 
-  void play(const sim::fault_plan& plan);
+  real_faults(local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside);
+
+  /// Starts the process of a user's computer, unless it has been started before.
+  void launch(host_id host);
+  void play(const fault_plan& plan);
   /// Does what is due, and says when something will be next.
-  std::optional<sim::sim_time> run(sim::sim_time now);
-  /// The calm: all members run and reach each other.
+  std::optional<sim_time> run(sim_time now);
+  void on_tag(const tag_change& change);
+  /// The calm: all processes run and reach each other. One that is still stopping starts later.
   void heal();
-  /// Members that ended though nobody told them to, each with its exit code, or could not be
+  /// The name of a process that is down; empty if there is none.
+  [[nodiscard]] std::string one_down() const;
+  /// Processes that ended though nobody told them to, each with its exit code, or could not be
   /// started.
-  [[nodiscard]] std::vector<std::string> troubles();
-  [[nodiscard]] const std::map<sim::fault_kind, std::uint64_t>& fired() const { return fired_; }
-  /// The planned starts of the faults that found no leader.
-  [[nodiscard]] const std::multiset<sim_time>& missed() const { return without_leader_; }
-  /// Called with each fault that takes effect, and the hosts that it concerns; none: all.
-  std::function<void(sim::sim_time, const sim::fault&, const std::vector<sim::host_id>&)> tell;
-  /// Called when a member is "serving", "paused" or "down" from now on.
-  std::function<void(sim::sim_time, std::size_t member, const char* state)> tell_member;
+  [[nodiscard]] std::vector<trouble> troubles();
+  /// In a user's run, a fault of the network counts at its end, if it has hit any traffic.
+  [[nodiscard]] const std::map<fault_kind, std::uint64_t>& fired() const { return fired_; }
+  /// Why the run says little: a step has hit nobody. Empty if there is none.
+  [[nodiscard]] std::string missed_step() const;
 
  private:
   struct member {
+    bool exists = false;
     bool down = false;
     bool paused = false;
+    sim_time down_until = 0;
   };
-  void begin(const sim::fault& f);
-  void partition(const sim::fault& f);
-  void harm_links(const sim::fault& f);
-  void end_members(const sim::fault& f, std::uint64_t group, int signal);
-  void pause(const sim::fault& f, std::size_t one);
-  void begin_at_leader(const sim::fault& f);
-  void start(std::size_t place);
-  void took_effect(const sim::fault& f, const std::vector<sim::host_id>& hosts);
-  void is_now(std::size_t place, const char* state);
-  void after(sim::sim_duration wait, std::function<void()> what);
-  [[nodiscard]] std::optional<sim::host_id> leader() const;
-  [[nodiscard]] sim::host_counts hosts() const { return {servers_, 1}; }
+  struct link_fault {
+    fault_kind kind;
+    host_pairs pairs;
+    std::uint64_t path_effects::*effect;
+    std::uint64_t before = 0;
+  };
+
+  void start_now(const fault& f);
+  void begin_at_leader(const fault& f);
+  void begin(const fault& f);
+  [[nodiscard]] std::uint64_t group_of(const fault& f) const;
+  void open_half(const fault& f);
+  void partition(const fault& f);
+  void harm_links(const fault& f);
+  void watch_links(const fault& f, const told_fault& told, link_fault watched);
+  void count_link_fault(std::uint64_t number);
+  void end_members(const fault& f, int signal);
+  void pause(const fault& f, host_id one);
+  void start(host_id place);
+  void on_crash(host_id place, int code);
+  void took_effect(const fault& f, const told_fault& told);
+  void after(sim_duration wait, std::function<void()> what);
+  [[nodiscard]] std::optional<host_id> leader() const;
+  [[nodiscard]] bool is_users() const { return network_.computers().has_value(); }
 
   local_cluster& cluster_;
   fault_network& network_;
-  std::size_t servers_;
+  host_counts hosts_;
+  hooks hooks_;
   std::vector<member> members_;  // the servers, then users' processes
   std::multiset<sim_time> without_leader_;
-  std::multimap<sim::sim_time, std::function<void()>> calendar_;
-  sim::sim_time now_ = 0;
+  std::multimap<sim_time, std::function<void()>> calendar_;
+  node_tags tags_;
+  node_injector injector_;
+  sim_time now_ = 0;
   bool healed_ = false;
-  std::map<sim::fault_kind, std::uint64_t> fired_;
-  std::vector<std::string> troubles_;
+  std::map<std::uint64_t, link_fault> link_faults_;  // that last, by number
+  std::uint64_t link_fault_count_ = 0;
+  std::map<fault_kind, std::uint64_t> fired_;
+  std::vector<trouble> troubles_;
 };
 
 }  // namespace atomix::sim::real

@@ -6,11 +6,8 @@
 
 namespace atomix::sim::real {
 
-void torture_record::fault(
-    sim::sim_time at, const sim::fault& f, const std::vector<sim::host_id>& hosts) {
-  faults_.push_back({{std::string{sim::to_string(f.kind)}, at, at + f.duration, {}, {}}, hosts});
-  if (needs_processes(f.kind) || f.kind == fault_kind::client_paused)
-    faults_.back().band.lanes = std::exchange(faults_.back().hosts, {});
+void torture_record::fault(sim::sim_time at, const sim::fault& f, const told_fault& told) {
+  faults_.push_back({std::string{to_string(f.kind)}, at, at + f.duration, told.who, told.words});
 }
 
 void torture_record::member(sim::sim_time at, std::size_t which, const std::string& state) {
@@ -23,16 +20,15 @@ void torture_record::member(sim::sim_time at, std::size_t which, const std::stri
 void torture_record::fill(sim::run_record& out, sim::sim_time end) {
   for (std::size_t i = 0; i < states_.size(); ++i)
     member(end, i, "over");
-  out.roles = std::move(roles_);
-  for (told_fault& f : faults_) {
-    f.band.to = std::min(f.band.to, end);
-    for (const sim::host_id first : f.hosts) {
-      // All clients are one host of this network.
-      const std::size_t last = first < states_.size() ? first + 1 : out.lanes.size();
-      for (std::size_t lane = first; lane < last; ++lane)
-        f.band.lanes.push_back(lane);
-    }
-    out.faults.push_back(std::move(f.band));
+  std::erase_if(out.roles, [this](const role_span& span) { return span.lane < states_.size(); });
+  out.roles.insert(out.roles.begin(), roles_.begin(), roles_.end());
+  for (fault_band& f : faults_) {
+    f.to = std::min(f.to, end);
+    const bool has_all_clients =
+        are_clients_one_host_ && !f.lanes.empty() && f.lanes.back() == states_.size();
+    while (has_all_clients && f.lanes.back() + 1 < out.lanes.size())
+      f.lanes.push_back(f.lanes.back() + 1);
+    out.faults.push_back(std::move(f));
   }
 }
 

@@ -5,7 +5,7 @@
 
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/partition_shapes.hpp"
+#include "sim/faults/fault_words.hpp"
 #include "sim/report/record.hpp"
 
 #include <cstddef>
@@ -17,10 +17,11 @@ namespace atomix::sim::real {
 /// Used by one thread.
 class torture_record {
  public:
-  explicit torture_record(std::size_t members) : states_(members, {0, "serving"}) {}
+  /// `are_clients_one_host`: a fault that concerns the first client concerns all of them.
+  torture_record(std::size_t members, bool are_clients_one_host)
+      : states_(members, {0, "serving"}), are_clients_one_host_(are_clients_one_host) {}
 
-  /// `hosts`: those that it concerns; none: all.
-  void fault(sim::sim_time at, const sim::fault& f, const std::vector<sim::host_id>& hosts);
+  void fault(sim::sim_time at, const sim::fault& f, const told_fault& told);
   /// From now on the member is "serving", "paused" or "down".
   void member(sim::sim_time at, std::size_t which, const std::string& state);
 
@@ -32,13 +33,10 @@ class torture_record {
     sim::sim_time since = 0;
     std::string name;
   };
-  struct told_fault {
-    sim::fault_band band;
-    std::vector<sim::host_id> hosts;
-  };
   std::vector<span_so_far> states_;
   std::vector<sim::role_span> roles_;
-  std::vector<told_fault> faults_;
+  std::vector<sim::fault_band> faults_;
+  bool are_clients_one_host_;
 };
 
 }  // namespace atomix::sim::real

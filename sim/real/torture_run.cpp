@@ -2,7 +2,7 @@
 #include "sim/real/torture_run.hpp"
 
 #include "actors/client.hpp"
-#include "sim/engine/numbered_names.hpp"
+#include "sim/faults/plan_text.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/judgement.hpp"
@@ -33,20 +33,19 @@ constexpr milliseconds start_patience{30'000};
 constexpr milliseconds calm_patience{30'000};
 /// How late the end of something may be noticed.
 constexpr milliseconds glance{20};
-
-bool has_processes(const torture_options& options) {
-  return options.about != nullptr && options.about->has_processes;
-}
+/// Users' nodes go on without faults for so long, so that their last calls show what was lost.
+constexpr sim_duration last_calls_of_nodes = 3 * second;
 
 class one_run {
  public:
-  explicit one_run(const torture_options& options) : options_(options), record_(options.members) {}
+  explicit one_run(const torture_options& options)
+      : options_(options), record_(options.members, options.about == nullptr) {}
 
   torture_report carry_out() {
     if (!prepare()) return std::move(report_);
     const auto calls = planned_calls();
     clients_ = std::make_unique<real_clients>(
-        network_->fronts(), options_, calls, cluster_->directory(), zero_ = torture_clock::now());
+        *network_, options_, calls, cluster_->directory(), zero_ = torture_clock::now());
     if (options_.trace) clients_->read_trace(options_.trace);
     clients_->start();
     suffer();
@@ -57,19 +56,27 @@ class one_run {
 
  private:
   bool prepare() {
-    auto network = fault_network::start(numbered_names("n", options_.members), options_.seed);
+    auto network = fault_network::start(hosts_, options_.about != nullptr, options_.seed);
     if (!network.ok()) return doubt(network.status());
     network_ = *std::move(network);
     local_cluster_options local;
     local.members = options_.members;
     local.directory = options_.directory;
     local.launcher = options_.launcher;
-    if (has_processes(options_)) local.clients = options_.clients;
+    if (const auto& computers = network_->computers()) {
+      local.door = computers->door().port;
+      for (host_id each = hosts_.replicas; each < hosts_.all(); ++each)
+        local.others.push_back(hosts_.name_of(each));
+    }
     for (const net::address& front : network_->fronts())
       local.fronts.push_back(front.to_string());
     auto cluster = local_cluster::start(local);
     if (!cluster.ok()) return doubt(cluster.status());
     cluster_ = *std::move(cluster);
+    if (options_.members == 0) {
+      network_->lead_to({});
+      return true;
+    }
     auto listening = net::parse_addresses(cluster_->servers());
     if (!listening.ok()) return doubt(listening.status());
     network_->lead_to(*std::move(listening));
@@ -84,6 +91,7 @@ class one_run {
   }
 
   [[nodiscard]] std::vector<sim::planned_call> planned_calls() const {
+    if (options_.members == 0 || (options_.about && !options_.about->has_calls)) return {};
     sim::scenario_limits limits;
     limits.seed = options_.seed;
     limits.time = duration();
@@ -93,54 +101,56 @@ class one_run {
     if (options_.about != nullptr) limits.programs = options_.about->programs.size();
     return sim::draw_scenario(limits).calls;
   }
-  // All clients are one host of this network.
-  [[nodiscard]] sim::fault_plan planned_faults() const {
-    const world seeded{options_.seed};
-    if (options_.plan) return options_.plan->faults(seeded.chance_for("faults"));
-    plan_limits limits{duration(), options_.members, 1, options_.faults};
-    fault_plan drawn = draw_fault_plan(seeded.chance_for("faults"), limits);
-    limits.clients = options_.clients;
-    add_process_faults(seeded.chance_for("process faults"), limits, drawn);
-    return drawn;
-  }
-  [[nodiscard]] sim::sim_duration duration() const {
-    return static_cast<sim::sim_duration>(options_.time.count()) * sim::millisecond;
-  }
+  [[nodiscard]] sim::sim_duration duration() const { return options_.duration(); }
   [[nodiscard]] sim::sim_time now() const {
     return static_cast<sim::sim_time>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(torture_clock::now() - zero_).count());
   }
 
+  real_faults::hooks fault_hooks() {
+    const auto on_fault = [this](sim_time at, const fault& f, const told_fault& told) {
+      record_.fault(at, f, told);
+      if (!options_.trace) return;
+      options_.trace(absl::StrFormat(
+          "%s fault %s for %s target=%d group=%d detail=%d",
+          sim::show_time(at),
+          std::string{sim::to_string(f.kind)},
+          sim::show_time(f.duration),
+          f.target,
+          f.group,
+          f.detail));
+    };
+    const auto on_state = [this](sim_time at, host_id which, const char* state) {
+      if (which < hosts_.replicas) record_.member(at, which, state);
+      if (which >= hosts_.first_node()) clients_->on_node(which, state);
+    };
+    return {on_fault, on_state, std::bind_front(&real_clients::runs_program, clients_.get())};
+  }
+
+  void launch_programs(bool are_faults_over) {
+    for (const placed_program& each : place_programs(clients_->system(), hosts_))
+      if (each.program.after_faults == are_faults_over) faults_->launch(each.host);
+  }
+
   void suffer() {
-    faults_ = std::make_unique<real_faults>(*cluster_, *network_, options_.members);
-    faults_->tell = [this](auto at, const sim::fault& f, const auto& hosts) {
-      record_.fault(at, f, hosts);
-      if (options_.trace) {
-        options_.trace(absl::StrFormat(
-            "%s fault %s for %s target=%d group=%d detail=%d",
-            sim::show_time(at),
-            std::string{sim::to_string(f.kind)},
-            sim::show_time(f.duration),
-            f.target,
-            f.group,
-            f.detail));
-      }
-    };
-    faults_->tell_member = [this](auto at, std::size_t member, const char* state) {
-      record_.member(at, member, state);
-    };
-    faults_->play(planned_faults());
+    faults_ = std::make_unique<real_faults>(*cluster_, *network_, hosts_, fault_hooks());
+    faults_->play(options_.planned_faults());
+    launch_programs(false);
     while (now() < duration() && !is_over()) {
       const auto next = faults_->run(now());
       const sim::sim_time wake = std::min(next.value_or(duration()), duration());
-      const auto wait = std::chrono::nanoseconds{wake > now() ? wake - now() : 0};
-      std::this_thread::sleep_for(std::min<std::chrono::nanoseconds>(wait, glance));
+      const auto wait = std::chrono::nanoseconds{wake - std::min(wake, now())};
+      const auto changes = clients_->tags().take(std::min<std::chrono::nanoseconds>(wait, glance));
+      for (const tag_change& change : changes) {
+        faults_->run(now());
+        faults_->on_tag(change);
+      }
     }
   }
 
   bool is_over() {
-    for (std::string& trouble : faults_->troubles())
-      violated("processes", std::move(trouble));
+    for (auto& [sentence, where] : faults_->troubles())
+      report_.violations.push_back({"processes", std::move(sentence), now(), std::move(where)});
     if (options_.interrupted && options_.interrupted()) {
       doubt(absl::CancelledError("It was interrupted."));
       return true;
@@ -157,7 +167,12 @@ class one_run {
     calm_from_ = now();
     if (is_over()) return;
     clients_->stop();
-    if (!come_to_rest("the pending calls")) return;
+    launch_programs(true);
+    const sim_time last_calls = hosts_.nodes.empty() ? 0 : calm_from_ + last_calls_of_nodes;
+    const bool has_cluster = options_.members != 0;
+    if (!come_to_rest(
+            has_cluster ? "the pending calls" : "the programs after the faults", last_calls))
+      return;
     clients_->check_outcome();
     if (!come_to_rest("the last reads") || options_.about == nullptr) return;
     clients_->expect_last_stop();
@@ -166,9 +181,9 @@ class one_run {
     come_to_rest("the processes");
   }
 
-  bool come_to_rest(const char* what) {
+  bool come_to_rest(const char* what, sim_time not_before = 0) {
     const auto deadline = torture_clock::now() + calm_patience;
-    while (!clients_->at_rest()) {
+    while (now() < not_before || !faults_->one_down().empty() || !clients_->at_rest()) {
       if (is_over()) return false;
       if (torture_clock::now() > deadline) {
         violated(
@@ -178,13 +193,13 @@ class one_run {
                 " have not ended ",
                 calm_patience.count() / 1000,
                 " s after the last fault; waiting: ",
-                clients_->not_at_rest()));
+                faults_->one_down().empty() ? clients_->not_at_rest() : faults_->one_down()));
         return false;
       }
       faults_->run(now());
       std::this_thread::sleep_for(glance);
     }
-    return true;
+    return !is_over();
   }
 
   void finish() {
@@ -196,7 +211,8 @@ class one_run {
     report_.counts = clients_->counts();
     report_.longest_stall = clients_->longest_stall();
     cluster_->stop();
-    if (!faults_->missed().empty()) report_.doubts.push_back(missed_steps_text(faults_->missed()));
+    if (std::string missed = faults_->missed_step(); !missed.empty())
+      report_.doubts.push_back(std::move(missed));
     system_under_test& system = clients_->system();
     judgement judge{clients_->book(), clients_->clocks_trusted(), report_};
     if (!system.processes().empty()) judge.expect_other_callers();
@@ -209,6 +225,7 @@ class one_run {
     clients_->write_down(record);
     record_.fill(record, now());
     judge.check_calls(record, system.words());
+    judge.add_own_calls(record, system);
     judge.weigh();
     const bool good = report_.answer() == checker::verdict::valid;
     if (!good) {
@@ -221,19 +238,22 @@ class one_run {
 
   void write_page(sim::run_record record, const std::string& place) {
     record.seed = options_.seed;
-    record.title = absl::StrFormat(
-        "%d real servers, %d clients, %d s",
-        options_.members,
-        options_.clients,
-        options_.time.count() / 1'000);
+    record.title = absl::StrCat(
+        options_.members == 0
+            ? ""
+            : absl::StrFormat("%d real servers, %d clients, ", options_.members, options_.clients),
+        hosts_.nodes.empty() ? "" : absl::StrCat(hosts_.nodes.size(), " real nodes, "),
+        options_.time.count() / 1'000,
+        " s");
     record.command = options_.command;
     if (calm_from_ >= duration()) record.calm_from = calm_from_;
     record.valid = report_.answer() == checker::verdict::valid;
     record.duration = now();
-    record.plan = planned_faults().to_string();
+    record.plan =
+        plan_text(options_.planned_faults(), {options_.members, options_.clients, hosts_.nodes});
     record.statistics["history"] = report_.checked.to_string();
     for (const sim::violation& v : report_.violations)
-      record.findings.push_back({v.property, v.sentence, v.where, v.at});
+      record.findings.push_back({v.property, v.sentence, v.where, v.moment()});
     for (const std::string& d : report_.doubts)
       record.findings.push_back({"doubt", d, "this process", record.duration});
     const sim::report_place at{place, options_.name, {}};
@@ -246,6 +266,7 @@ class one_run {
 
   // What is certainly committed when all have the same.
   std::optional<std::uint64_t> settle() {
+    if (options_.members == 0) return std::nullopt;
     // After a finding, users' processes go on writing.
     if (options_.about != nullptr && !clients_->found().empty()) return std::nullopt;
     if (!report_.violations.empty() || !report_.doubts.empty()) return std::nullopt;
@@ -271,6 +292,7 @@ class one_run {
   }
 
   const torture_options& options_;
+  const host_counts hosts_ = options_.hosts();
   torture_report report_;
   torture_record record_;
   torture_clock::time_point zero_;
@@ -282,28 +304,6 @@ class one_run {
 };
 
 }  // namespace
-
-absl::Status torture_options::choose_faults(const std::string& names) {
-  faults = real_fault_kinds();
-  if (!has_processes(*this)) std::erase_if(faults, aims_at_client);
-  if (names == "all") return absl::OkStatus();
-  const auto kinds = parse_fault_kinds(names);
-  if (!kinds.ok()) return kinds.status();
-  for (const fault_kind kind : *kinds) {
-    if (faults.contains(kind)) continue;
-    return absl::InvalidArgumentError(
-        "only the simulator can inject " + std::string{to_string(kind)});
-  }
-  faults = *kinds;
-  return absl::OkStatus();
-}
-
-void torture_options::follow(std::shared_ptr<const fitted_plan> fitted) {
-  plan = std::move(fitted);
-  members = plan->world().servers;
-  clients = plan->world().clients;
-  time = milliseconds{plan->world().time / millisecond};
-}
 
 torture_report torture(const torture_options& options) {
   return one_run{options}.carry_out();

@@ -25,7 +25,7 @@ namespace atomix::sim::real {
 struct torture_options {
   std::uint64_t seed = 1;
   std::chrono::milliseconds time{20'000};  ///< with faults and calls; a calm end follows
-  std::size_t members = 3;
+  std::size_t members = 3;                 ///< 0, like `clients`: a user's run without a cluster
   std::size_t clients = 4;
   std::set<sim::fault_kind> faults;
   std::string directory;  ///< for data, logs, histories; empty: a temporary one
@@ -33,11 +33,21 @@ struct torture_options {
   std::shared_ptr<process_launcher> launcher;
   std::shared_ptr<const topic> about;             ///< null: the catalog
   std::shared_ptr<const fitted_plan> plan;        ///< null: faults are drawn from `faults`
+  std::shared_ptr<const fitted_plan> steps;       ///< of a user's test, beside the other faults
   std::string name = "atomix-torture";            ///< of its reports
   std::string command;                            ///< repeats the run
   std::function<void(const std::string&)> trace;  ///< called from several threads, one at a time
   std::function<bool()> interrupted;
 
+  /// In a user's run each client is a host. Otherwise all clients together are one.
+  [[nodiscard]] host_counts hosts() const;
+  /// The kinds that real processes allow, with these programs.
+  [[nodiscard]] std::set<fault_kind> possible_faults() const;
+  /// The faults that the seed gives.
+  [[nodiscard]] fault_plan planned_faults() const;
+  [[nodiscard]] sim_duration duration() const {
+    return static_cast<sim_duration>(time.count()) * millisecond;
+  }
   /// Sets `faults`. Errors: invalid_argument – a name is unknown, or only the simulator has it.
   [[nodiscard]] absl::Status choose_faults(const std::string& names);
   /// Sets `plan`, and takes the sizes and the time from it.

@@ -3,6 +3,8 @@
 
 #include "sim/recording/wire_words.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -10,9 +12,16 @@
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+/// The number of a message that is not kept.
+constexpr std::uint64_t unkept_message = ~std::uint64_t{0};
+
+}  // namespace
 
 recorder::recorder(const world& w, const recorder_limits& limits)
     : world_(w),
+      until_(limits.until),
       roles_(limits.roles),
       messages_(limits.messages),
       disk_(limits.disk),
@@ -21,8 +30,13 @@ recorder::recorder(const world& w, const recorder_limits& limits)
 
 void recorder::add_lane(const std::string& name, bool replica) {
   by_name_[name] = lanes_.size();
+  states_.emplace_back().shown = {lanes_.size(), 0, 0, "down"};
   lanes_.push_back({name, replica});
-  states_.emplace_back();
+}
+
+void recorder::add_node(const std::string& name) {
+  add_lane(name, false);
+  lanes_.back().node = true;
 }
 
 void recorder::role(std::size_t lane, std::string_view role, std::uint64_t term) {
@@ -32,7 +46,13 @@ void recorder::role(std::size_t lane, std::string_view role, std::uint64_t term)
   show_role(lane);
 }
 
+void recorder::tagged(std::size_t lane, const std::string& tags) {
+  states_[lane].tags = visible(tags);
+  show_role(lane);
+}
+
 void recorder::ended(std::size_t lane) {
+  states_[lane].tags.clear();
   states_[lane].is_down = true;
   states_[lane].is_paused = false;
   states_[lane].role = "follower";  // what it will be when it comes back
@@ -41,7 +61,7 @@ void recorder::ended(std::size_t lane) {
 
 void recorder::started(std::size_t lane) {
   states_[lane].is_down = false;
-  states_[lane].role = "follower";
+  states_[lane].role = lanes_[lane].node ? "up" : "follower";
   show_role(lane);
 }
 
@@ -53,18 +73,24 @@ void recorder::paused(std::size_t lane, bool is_paused) {
 void recorder::show_role(std::size_t lane) {
   lane_state& s = states_[lane];
   const std::string now = s.is_down ? "down" : s.is_paused ? "paused" : s.role;
-  if (now == s.shown && s.term == s.shown_term) return;
-  if (world_.now() > s.since)
-    roles_.add({lane, s.since, world_.now(), std::exchange(s.shown, now), s.shown_term});
-  s.shown = now;
-  s.shown_term = s.term;
-  s.since = world_.now();
+  if (now == s.shown.role && s.term == s.shown.term && s.tags == s.shown.tags) return;
+  s.shown.to = world_.now();
+  if (s.shown.to > s.shown.from) roles_.add(s.shown);
+  s.shown = {lane, world_.now(), world_.now(), now, s.term, s.tags};
 }
 
 std::uint64_t recorder::sent(
     std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes) {
-  return messages_.add(
-      {from, to, world_.now(), arrives, message_fate::unread, write_words(bytes, more_)});
+  if (is_over()) return unkept_message;
+  std::string words = write_words(bytes, more_, user_words_);
+  return messages_.add({from, to, world_.now(), arrives, message_fate::unread, std::move(words)});
+}
+
+std::uint64_t recorder::sent_datagram(
+    std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes) {
+  if (is_over()) return unkept_message;
+  std::string words = user_message_words(bytes, user_words_);
+  return messages_.add({from, to, world_.now(), arrives, message_fate::unread, std::move(words)});
 }
 
 void recorder::met(std::uint64_t message, message_fate fate) {
@@ -75,6 +101,7 @@ void recorder::met(std::uint64_t message, message_fate fate) {
 }
 
 void recorder::disk_worked(const std::string& name, disk_mark mark) {
+  if (is_over()) return;
   mark.lane = by_name_.at(name);
   disk_.add(std::move(mark));
 }
@@ -112,7 +139,7 @@ void recorder::clock_point_of(std::size_t lane) {
 
 void recorder::line(trace_kind kind, process_id who, std::string text) {
   // Arrows say more about what arrived.
-  if (kind == trace_kind::frames) return;
+  if (kind == trace_kind::frames || is_over()) return;
   const auto at = who.is_none() ? by_name_.end() : by_name_.find(world_.name_of(who));
   const std::size_t lane = at == by_name_.end() ? ~std::size_t{0} : at->second;
   lines_.add({lane, world_.now(), std::string(to_string(kind)), std::move(text)});
@@ -129,7 +156,8 @@ void recorder::fill(run_record& record) {
   record.lanes = lanes_;
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     lane_state& s = states_[i];
-    if (lanes_[i].replica) roles_.add({i, s.since, world_.now(), s.shown, s.shown_term});
+    s.shown.to = world_.now();
+    if (lanes_[i].replica || lanes_[i].node) roles_.add(s.shown);
     if (s.has_clock) clock_point_of(i);
   }
   move_to(roles_, record.roles);
@@ -150,6 +178,8 @@ void recorder::fill(run_record& record) {
   left_out(disk_.dropped(), "disk operations");
   left_out(lines_.dropped(), "lines of the trace");
   left_out(log_.dropped(), "entries of the log");
+  if (is_over())
+    record.left_out.push_back("messages, lines and disk operations after " + show_time(until_));
   log_.fill(record);
 }
 

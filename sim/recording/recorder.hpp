@@ -7,6 +7,7 @@
 #include "sim/engine/local_clock.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/recording/recorder_log.hpp"
+#include "sim/recording/user_messages.hpp"
 #include "sim/report/record.hpp"
 
 #include <cstdint>
@@ -15,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace atomix::sim {
@@ -26,23 +28,32 @@ struct recorder_limits {
   std::size_t lines = 60'000;
   std::size_t entries = 20'000;  ///< places of the log
   std::size_t roles = 20'000;
+  /// Later messages, lines and disk operations are not kept.
+  sim_time until = ~sim_time{0};
 };
 
-/// Lanes are hosts, in the order in which they were added: replicas first, then clients.
+/// Lanes are hosts, in the order in which they were added: replicas, clients, users' nodes.
 class recorder {
  public:
   recorder(const world& w, const recorder_limits& limits);
 
   void add_lane(const std::string& name, bool replica);
+  /// Adds the lane of a user's node, which is down until it has `started`.
+  void add_node(const std::string& name);
 
   /// From now on the core is this; a process that is down or paused keeps it for later.
   void role(std::size_t lane, std::string_view role, std::uint64_t term);
+  /// The node has these tags from now on, separated by commas. They end with it.
+  void tagged(std::size_t lane, const std::string& tags);
   void ended(std::size_t lane);
   void started(std::size_t lane);
   void paused(std::size_t lane, bool is_paused);
 
   /// `bytes` left; what comes of them is told by `met`, or nobody was there to read them.
   [[nodiscard]] std::uint64_t sent(
+      std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
+  /// As `sent`, for bytes without frames.
+  [[nodiscard]] std::uint64_t sent_datagram(
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);
 
@@ -64,6 +75,9 @@ class recorder {
     log_.speak_also(more);
   }
 
+  /// Messages of users' programs have these words from now on.
+  void describe_messages(message_describer words) { user_words_ = std::move(words); }
+
   /// Everything so far, and what was left out. May be called once.
   void fill(run_record& record);
 
@@ -71,20 +85,21 @@ class recorder {
   struct lane_state {
     std::string role = "down";
     std::uint64_t term = 0;
+    std::string tags;
     bool is_down = true;
     bool is_paused = false;
-    sim_time since = 0;
-    std::string shown = "down";
-    std::uint64_t shown_term = 0;
+    role_span shown;  // its end is not known yet
     local_clock clock;
     std::int64_t clock_at_start = 0;
     bool has_clock = false;
   };
   void show_role(std::size_t lane);
+  [[nodiscard]] bool is_over() const { return world_.now() > until_; }
   void clock_point_of(std::size_t lane);
   [[nodiscard]] static std::int64_t distance(const local_clock& c, sim_time at);
 
   const world& world_;
+  sim_time until_;
   std::vector<lane> lanes_;
   std::vector<lane_state> states_;
   std::map<std::string, std::size_t> by_name_;
@@ -97,6 +112,7 @@ class recorder {
   std::vector<clock_point> clocks_;
   recorder_log log_;
   more_words more_;
+  message_describer user_words_;
 };
 
 }  // namespace atomix::sim

@@ -192,7 +192,8 @@ std::string batch_words(const net::frame& f, Batch batch, Words words) {
   return all.text();
 }
 
-std::string frame_words(const net::frame& f, const more_words& more) {
+std::string frame_words(
+    const net::frame& f, const more_words& more, const message_describer& describe) {
   switch (f.type) {
     case net::frame_type::peer_hello:
     case net::frame_type::client_hello:
@@ -222,7 +223,8 @@ std::string frame_words(const net::frame& f, const more_words& more) {
     case net::frame_type::direct_reply:
       return "answer of another client";
     case net::frame_type::user_message:
-      return "message of a program";
+      // A channel begins with an empty frame, which is no message of the user's.
+      return user_message_words(f.payload.view(), f.payload.size() == 0 ? nullptr : describe);
     case net::frame_type::requests:
       return batch_words(
           f, wire::RequestBatch{}, [&](const wire::Request& r) { return request_words(r, more); });
@@ -265,13 +267,14 @@ std::string message_words(const raft::message& m, const more_words& more) {
       "]");
 }
 
-std::string write_words(std::string_view bytes, const more_words& more) {
+std::string write_words(
+    std::string_view bytes, const more_words& more, const message_describer& describe) {
   net::frame_parser parser;
   std::vector<net::frame> frames;
   const absl::Status parsed = parser.push(bytes, frames);
   part_list all;
   for (const net::frame& f : frames)
-    all.add(frame_words(f, more));
+    all.add(frame_words(f, more, describe));
   if (!parsed.ok() || frames.empty()) all.add(absl::StrCat(bytes.size(), " bytes"));
   return all.text();
 }

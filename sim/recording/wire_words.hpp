@@ -2,6 +2,7 @@
 /// \file What travels and what is logged, as one line of text each: for traces and reports.
 #pragma once
 
+#include "sim/recording/user_messages.hpp"
 #include "sim/resources/operation_words.hpp"
 
 #include "raft/core/entry.hpp"
@@ -21,6 +22,7 @@ namespace atomix::sim {
 /// As `raft::describe`, with commands in words.
 [[nodiscard]] std::string message_words(const raft::message& m, const more_words& more = {});
 /// The frames of one write to a connection. Bytes that are no frames are counted.
-[[nodiscard]] std::string write_words(std::string_view bytes, const more_words& more = {});
+[[nodiscard]] std::string write_words(
+    std::string_view bytes, const more_words& more = {}, const message_describer& describe = {});
 
 }  // namespace atomix::sim

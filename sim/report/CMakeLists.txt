@@ -27,4 +27,4 @@ add_custom_command(
 atomix_simulation_library(
   atomix_report
   SOURCES check_names.cpp escape.cpp history.cpp record_json.cpp store.cpp text_sink.cpp timeline.cpp "${page_code}"
-  DEPENDS absl::status)
+  DEPENDS atomix_history absl::status)

@@ -22,16 +22,8 @@ struct placed_line {
 
 std::string_view type_of(const history_line& l, const call_bar& call) {
   if (!l.completion) return ":invoke";
-  switch (call.outcome) {
-    case call_outcome::ok:
-      return ":ok";
-    case call_outcome::fail:
-      return ":fail";
-    case call_outcome::info:
-    case call_outcome::open:
-      break;
-  }
-  return ":info";
+  if (call.op.known == checker::certainty::unknown) return ":info";
+  return call.is_ok() ? ":ok" : ":fail";
 }
 
 /// The start or end of a fault, in the format of Jepsen's nemesis.
@@ -63,16 +55,22 @@ std::string nemesis_text(const run_record& record, const nemesis_line& l, std::u
          + ", :index " + edn_integer(index) + "}\n";
 }
 
+// The reader turns these lone surrogates back into bytes.
+std::string edn_of(const checker::value& v) {
+  return escape_invalid_utf8(checker::to_text(v), "\\udc");
+}
+
 std::string call_text(const history_line& l, const call_bar& call, std::uint64_t index) {
-  std::string text = "{:process " + edn_integer(call.process) + ", :type ";
+  const checker::operation& op = call.op;
+  std::string text = "{:process " + edn_of(op.process) + ", :type ";
   text += type_of(l, call);
-  text += ", :f " + edn_keyword(call.f);
-  // The reader turns these lone surrogates back into bytes.
-  text += ", :value " + escape_invalid_utf8(value_of(l, call), "\\udc");
+  text += ", :f " + edn_keyword(op.f);
+  text += ", :value " + edn_of(l.completion && call.is_ok() ? op.result : op.argument);
   text += ", :time " + edn_integer(l.at) + ", :index " + edn_integer(index);
-  text += ", :key " + edn_string(call.resource);
-  if (!call.model.empty()) text += ", :model " + edn_keyword(call.model);
-  if (l.completion && call.log_index != 0) text += ", :log-index " + edn_integer(call.log_index);
+  text += ", :key " + edn_of(*op.key);
+  if (!op.model.empty()) text += ", :model " + edn_keyword(op.model);
+  if (!l.completion && call.initial) text += ", :init " + edn_of(*call.initial);
+  if (l.completion && op.index != 0) text += ", :log-index " + edn_integer(op.index);
   if (l.completion && !call.error.empty()) text += ", :error " + edn_string(call.error);
   return text + "}\n";
 }
@@ -114,22 +112,21 @@ void write_history(const run_record& record, text_sink& out) {
     for (; fault != faults.end() && fault->at <= at; ++fault)
       out.write(nemesis_text(record, *fault, index++));
   };
-  for (const history_line& l : history_lines(record)) {
+  for (const history_line& l : history_lines(record.calls)) {
     faults_until(l.at);
     out.write(call_text(l, record.calls[l.call], index++));
   }
   faults_until(~sim_time{0});
 }
 
-std::vector<history_line> history_lines(const run_record& record) {
+std::vector<history_line> history_lines(const std::vector<call_bar>& calls) {
   std::vector<placed_line> placed;
-  placed.reserve(2 * record.calls.size());
-  for (std::size_t i = 0; i < record.calls.size(); ++i) {
-    const call_bar& call = record.calls[i];
-    placed.push_back({{call.call, i, false}, call.call_position, true});
-    if (call.outcome == call_outcome::open) continue;
-    const sim_time ret = std::max(call.call, call.ret);
-    placed.push_back({{ret, i, true}, call.ret_position, ret == call.call});
+  placed.reserve(2 * calls.size());
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    const call_bar& call = calls[i];
+    placed.push_back({{call.began(), i, false}, call.op.call, true});
+    if (!call.is_open())
+      placed.push_back({{call.ended(), i, true}, call.op.ret, call.ended() == call.began()});
   }
   std::sort(placed.begin(), placed.end(), [](const placed_line& a, const placed_line& b) {
     return a.order() < b.order();
@@ -139,13 +136,6 @@ std::vector<history_line> history_lines(const run_record& record) {
   for (const placed_line& p : placed)
     lines.push_back(p.line);
   return lines;
-}
-
-const std::string& value_of(const history_line& line, const call_bar& call) {
-  static const std::string nothing = "nil";
-  const bool answered = line.completion && call.outcome == call_outcome::ok && !call.result.empty();
-  const std::string& text = answered ? call.result : call.arguments;
-  return text.empty() ? nothing : text;
 }
 
 void write_results(const run_record& record, text_sink& out) {

@@ -3,8 +3,10 @@
 /// runs, the report is a function of it. Nothing here knows how it will be drawn.
 #pragma once
 
+#include "sim/checker/history/history.hpp"
 #include "sim/engine/time.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -23,27 +25,21 @@ enum class message_fate : std::uint8_t {
   unread,     ///< the receiver was gone
 };
 
-/// What the caller may conclude.
-enum class call_outcome : std::uint8_t {
-  ok,
-  fail,  ///< had no effect
-  info,  ///< ended without an answer: may have had an effect, or may still have it
-  open,  ///< never returned
-};
-
-/// A replica or a client. Others refer to it by its position in `run_record::lanes`.
+/// A replica, a client or a user's node. Others refer to it by its position in `run_record::lanes`.
 struct lane {
-  std::string name;  ///< "n1", "c2"
+  std::string name;  ///< "n1", "c2", "server3"
   bool replica = true;
+  bool node = false;
 };
 
-/// What a replica was during [from, to).
+/// What a replica or a node was during [from, to).
 struct role_span {
   std::size_t lane = 0;
   sim_time from = 0;
   sim_time to = 0;
-  std::string role;  ///< leader, candidate, pre-candidate, follower, down or paused
+  std::string role;  ///< leader, candidate, pre-candidate, follower, up (a node), down or paused
   std::uint64_t term = 0;
+  std::string tags = {};  ///< of a node
 };
 
 struct message_arrow {
@@ -78,27 +74,36 @@ struct clock_point {
   std::int64_t offset_ns = 0;
 };
 
-/// One operation of a client, from call to return.
+/// One call: the operation that models check, and what the report adds to it.
 struct call_bar {
-  std::size_t lane = 0;
-  std::uint64_t process = 0;  ///< logical thread: has one call at a time
-  std::string resource;       ///< the object: "register 1", "map key 2/0"
-  std::string f;
-  std::string arguments;  ///< EDN; empty: none
-  std::string result;     ///< EDN; empty: nothing but that it happened
-  sim_time call = 0;
-  sim_time ret = 0;  ///< means nothing for `open`
-  call_outcome outcome = call_outcome::open;
-  std::optional<std::uint64_t> order = {};  ///< place in the linearization of its resource
-  bool impossible = false;                  ///< no order of calls explains this one
-  std::string why = {};                     ///< one sentence about that
-  std::string error = {};                   ///< what the caller was told if not ok
-  std::string model = {};  ///< by which `resource` is checked; empty: says nothing about it
-  std::uint64_t call_position = 0;  ///< among all calls and returns; 0: as the times say
-  std::uint64_t ret_position = 0;
-  std::uint64_t log_index = 0;  ///< as the caller was told; 0: was not
+  /// `process` is a number, and `key` is a text that names the object: "register 1". `call` and
+  /// `ret` order only what happens at one moment. A call that ended with an unknown outcome has a
+  /// `return_time_ns`; one that is still open has none.
+  checker::operation op;
+  std::string caller;       ///< the name of its lane
+  bool has_result = false;  ///< false: the answer says only that the call took effect
+  std::string error = {};   ///< what the caller was told if not ok
+  std::optional<checker::value> initial = {};  ///< of the object, if not that of its model
+  std::optional<std::uint64_t> order = {};     ///< place in the linearization of its object
+  bool impossible = false;                     ///< no order of calls explains this one
+  std::string why = {};                        ///< one sentence about that
+  std::optional<std::size_t> proof = {};       ///< if impossible: the call that it contradicts
   bool implied = false;  ///< nobody called: what the end of a session does. In the history only
-  std::optional<std::size_t> proof = {};  ///< if impossible: the call that it contradicts
+
+  [[nodiscard]] const std::string& object() const { return *op.key->as<std::string>(); }
+  [[nodiscard]] bool is_ok() const { return op.known == checker::certainty::ok; }
+  [[nodiscard]] bool is_open() const { return op.return_time_ns == checker::operation::no_time; }
+  [[nodiscard]] sim_time began() const { return static_cast<sim_time>(op.call_time_ns); }
+  /// When the call ended; if it is open, when it began.
+  [[nodiscard]] sim_time ended() const {
+    return static_cast<sim_time>(std::max(op.call_time_ns, op.return_time_ns));
+  }
+  /// Ends the call. `position` orders the ends and calls of one moment.
+  void end(checker::certainty known, sim_time at, std::size_t position) {
+    op.known = known;
+    op.return_time_ns = static_cast<std::int64_t>(std::max(at, began()));
+    op.ret = known == checker::certainty::unknown ? checker::operation::never : position;
+  }
 };
 
 struct log_line {
@@ -150,9 +155,11 @@ struct run_record {
   std::string planted;                            ///< the bug that was planted, in a sentence
   std::string repro;                              ///< JSON, may be empty
   std::string repro_size;                         ///< "3 replicas, 1 client, 2 faults"
-  std::string repro_report;               ///< relative path of the report of the repro, if any
-  std::vector<std::string> left_out;      ///< what was too much to keep: "the first 90 messages"
-  std::size_t calls_in_history_only = 0;  ///< so many of the first calls are not in the picture
+  std::string repro_report;           ///< relative path of the report of the repro, if any
+  std::vector<std::string> left_out;  ///< what was too much to keep: "the first 90 messages"
+  /// Calls that begin before this moment, or after the next one, are in the history only.
+  sim_time calls_shown_from = 0;
+  sim_time calls_shown_until = ~sim_time{0};
 };
 
 }  // namespace atomix::sim

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <unordered_map>
@@ -18,7 +19,7 @@ class text_table {
  public:
   std::string number(const std::string& text) {
     const auto [place, is_new] = numbers_.try_emplace(text, texts_.size());
-    if (is_new) texts_.emplace_back(text);
+    if (is_new) texts_.emplace_back(place->first);
     return std::to_string(place->second);
   }
   void write(text_sink& out) const {
@@ -30,9 +31,8 @@ class text_table {
   }
 
  private:
-  // Views of texts of the record, which outlives the table. Looked up only, never walked.
-  std::unordered_map<std::string_view, std::size_t> numbers_;
-  std::deque<std::string_view> texts_;
+  std::unordered_map<std::string, std::size_t> numbers_;  // looked up only, never walked
+  std::deque<std::string_view> texts_;                    // the keys of `numbers_`
 };
 
 /// `"name":[[...],[...]]`, a row for each item.
@@ -77,13 +77,19 @@ void write_head(const run_record& r, text_sink& out) {
   });
   write_rows(out, "leftOut", r.left_out, [](const std::string& what) { return json_string(what); });
   write_rows(out, "lanes", r.lanes, [](const lane& l) {
-    return row_of(json_string(l.name), std::string(l.replica ? "1" : "0"));
+    return row_of(json_string(l.name), show(l.replica ? 1 : 0), show(l.node ? 1 : 0));
   });
 }
 
 void write_world(const run_record& r, text_table& texts, text_sink& out) {
   write_rows(out, "roles", r.roles, [&](const role_span& s) {
-    return row_of(show(s.lane), show(s.from), show(s.to), texts.number(s.role), show(s.term));
+    return row_of(
+        show(s.lane),
+        show(s.from),
+        show(s.to),
+        texts.number(s.role),
+        show(s.term),
+        texts.number(s.tags));
   });
   write_rows(out, "messages", r.messages, [&](const message_arrow& m) {
     const auto fate = static_cast<std::uint64_t>(m.fate);
@@ -106,17 +112,29 @@ void write_world(const run_record& r, text_table& texts, text_sink& out) {
   });
 }
 
-std::string call_row(const call_bar& c, text_table& texts) {
+// A read of a large set would fill the page; the history has all of it.
+std::string shown_value(const checker::value& v) {
+  constexpr std::size_t bytes_max = 1'000;
+  const std::string text = checker::to_text(v);
+  return text.size() <= bytes_max ? text : text.substr(0, bytes_max) + "...";
+}
+
+/// The position in `OUTCOMES` of page/words.js.
+std::uint64_t outcome_number(const call_bar& c) {
+  return c.is_open() ? 3 : static_cast<std::uint64_t>(c.op.known);
+}
+
+std::string call_row(const call_bar& c, std::size_t lane, text_table& texts) {
   return row_of(
-      show(c.lane),
-      show(c.process),
-      texts.number(c.resource),
-      texts.number(c.f),
-      texts.number(c.arguments),
-      texts.number(c.result),
-      show(c.call),
-      show(c.ret),
-      show(static_cast<std::uint64_t>(c.outcome)),
+      show(lane),
+      checker::to_text(c.op.process),
+      texts.number(c.object()),
+      texts.number(c.op.f),
+      texts.number(c.op.argument.is_nil() ? "" : shown_value(c.op.argument)),
+      texts.number(c.has_result ? shown_value(c.op.result) : ""),
+      show(c.began()),
+      show(c.ended()),
+      show(outcome_number(c)),
       c.order ? show(*c.order) : std::string("null"),
       std::string(c.impossible ? "1" : "0"),
       texts.number(c.why),
@@ -126,20 +144,26 @@ std::string call_row(const call_bar& c, text_table& texts) {
 /// Positions in the record, of those that are in the page.
 std::vector<std::size_t> shown_calls(const run_record& record) {
   std::vector<std::size_t> shown;
-  for (std::size_t i = record.calls_in_history_only; i < record.calls.size(); ++i) {
-    if (!record.calls[i].implied) shown.push_back(i);
+  for (std::size_t i = 0; i < record.calls.size(); ++i) {
+    const call_bar& c = record.calls[i];
+    const bool is_inside =
+        c.began() >= record.calls_shown_from && c.began() <= record.calls_shown_until;
+    if (!c.implied && (is_inside || c.impossible)) shown.push_back(i);
   }
   return shown;
 }
 
 void write_calls(const run_record& record, text_table& texts, text_sink& out) {
+  std::map<std::string_view, std::size_t> lanes;
+  for (std::size_t i = 0; i < record.lanes.size(); ++i)
+    lanes[record.lanes[i].name] = i;
   const std::vector<std::size_t> shown = shown_calls(record);
   write_rows(out, "calls", shown, [&](std::size_t position) {
     const call_bar& c = record.calls[position];
     const auto proof = std::lower_bound(shown.begin(), shown.end(), c.proof.value_or(~0ULL));
     const bool is_shown = proof != shown.end() && *proof == c.proof;
     const auto row = static_cast<std::uint64_t>(proof - shown.begin());
-    return row_of(call_row(c, texts), is_shown ? show(row) : "null");
+    return row_of(call_row(c, lanes.at(c.caller), texts), is_shown ? show(row) : "null");
   });
 }
 

@@ -2,7 +2,7 @@
 /// \file Values in the words of histories, which are EDN.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/checker/history/history.hpp"
 
 #include <cstdint>
 #include <string>
@@ -11,17 +11,17 @@
 namespace atomix::sim {
 
 /// Decimal numbers as numbers, everything else as text: different bytes stay different.
-[[nodiscard]] std::string edn_of_bytes(std::string_view bytes);
+[[nodiscard]] checker::value edn_of_bytes(std::string_view bytes);
 
 /// The field `value` of a message, or nil.
 template <class Message>
-[[nodiscard]] std::string edn_value(const Message& m) {
-  return m.has_value() ? edn_of_bytes(m.value()) : "nil";
+[[nodiscard]] checker::value edn_value(const Message& m) {
+  return m.has_value() ? edn_of_bytes(m.value()) : checker::value{};
 }
 
 /// A refusal in the answer, not an error: a history tells it as a call without effect.
-[[nodiscard]] inline call_outcome done_if(bool yes) {
-  return yes ? call_outcome::ok : call_outcome::fail;
+[[nodiscard]] inline checker::certainty done_if(bool yes) {
+  return yes ? checker::certainty::ok : checker::certainty::failed;
 }
 
 /// An answer, which is empty if it is malformed.

@@ -105,7 +105,7 @@ class specification_of : public specification {
     const auto reply = context.take();
     if (!known || reply == nullptr) return {};
     if (!reply->ParseFromArray(answer.data(), static_cast<int>(answer.size()))) return {};
-    return {call_outcome::ok, checker::to_text(checker::value_of(*reply))};
+    return {checker::certainty::ok, checker::value_of(*reply)};
   }
 
   [[nodiscard]] std::string show_event(std::string_view event) const override {
@@ -138,8 +138,7 @@ class specification_of : public specification {
 
   template <class Message>
   static void describe_fields(described_call& said, const Message& message) {
-    const checker::value argument = checker::value_of(message);
-    if (!argument.is_nil()) said.argument = checker::to_text(argument);
+    said.argument = checker::value_of(message);
     // Listeners change nothing that a history shows; what ends by itself it does not show.
     constexpr bool listens = requires {
       message.listener();

@@ -3,7 +3,7 @@
 /// Each type of the catalog says its own, see `specification.hpp`.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/checker/history/history.hpp"
 
 #include "resources/handle/invoker.hpp"
 
@@ -15,19 +15,20 @@
 
 namespace atomix::sim {
 
-/// Values are EDN; an empty one means that there is none.
 struct described_call {
   std::string object;  ///< what it works on: "register 1", "map key 1/0"
   std::string model;   ///< of `sim/checker`; empty: none knows this operation
   std::string f;
-  std::string argument;
-  [[nodiscard]] std::string text() const { return argument.empty() ? f : f + " " + argument; }
+  checker::value argument;  ///< nil: none
+  [[nodiscard]] std::string text() const {
+    return argument.is_nil() ? f : f + " " + checker::to_text(argument);
+  }
 };
 
 /// What the answer says, to a call that was answered.
 struct described_answer {
-  call_outcome outcome = call_outcome::ok;
-  std::string result;
+  checker::certainty outcome = checker::certainty::ok;
+  std::optional<checker::value> result;  ///< none: only that the call took effect
   /// Not 0: the call waits, and ends with the event that names this number.
   std::uint64_t waits_for = 0;
 };
@@ -35,8 +36,8 @@ struct described_answer {
 /// How an event ends a call that waits.
 struct described_event {
   std::uint64_t ends = 0;  ///< `waits_for` of that call; 0: none
-  call_outcome outcome = call_outcome::ok;
-  std::string result;
+  checker::certainty outcome = checker::certainty::ok;
+  std::optional<checker::value> result;  ///< none: only that the call took effect
 };
 
 /// Knows types of resource that are not of the catalog; none for all others.

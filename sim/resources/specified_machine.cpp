@@ -189,7 +189,8 @@ void specified_machine::compare_answer(
   const auto in_words = [&](const specified_answer& a) -> std::string {
     if (a.code != absl::StatusCode::kOk) return absl::StatusCodeToString(a.code);
     const described_answer described = describe_answer(resource_, is_query, operation, a.result);
-    return described.outcome == call_outcome::fail ? "no" : described.result;
+    if (described.outcome == checker::certainty::failed) return "no";
+    return described.result ? checker::to_text(*described.result) : "";
   };
   const bool tells_apart = in_words(seen) != in_words(wanted);
   const auto show = [&](const specified_answer& a) {

@@ -14,12 +14,16 @@ scenario scenario_of(const run_options& options) {
       options.disks_lie};
   limits.focus = options.focus;
   limits.plan = options.plan;
+  limits.steps = options.steps;
   if (const topic* const about = options.about.get()) {
     limits.programs = about->programs.size();
     limits.has_versions = about->has_versions;
     limits.has_upgrade = about->has_upgrade;
     limits.has_processes = about->has_processes;
     limits.embeds_replicas = about->embeds_replicas;
+    limits.has_cluster = about->has_cluster;
+    limits.has_calls = about->has_calls;
+    limits.user_nodes = about->nodes;
   }
   return draw_scenario(limits);
 }

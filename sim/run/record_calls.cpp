@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/record_calls.hpp"
 
-#include <absl/strings/str_cat.h>
+#include "sim/checker/formats/dialects.hpp"
 
 #include <algorithm>
 #include <map>
@@ -16,18 +16,16 @@ namespace {
 
 /// What a session holds of one resource: the token, once it was told.
 struct held_period {
-  std::string token;
+  checker::value token;
   std::size_t call = 0;  // that got it
 };
 
 class writer {
  public:
-  writer(const history& book, const call_places& places, run_record& record, const more_words& more)
-      : book_(book), places_(places), record_(record), more_(more) {}
+  writer(const history& book, const call_places& places, const more_words& more)
+      : book_(book), places_(places), more_(more) {}
 
-  void carry_out() {
-    for (std::size_t i = 0; i < record_.lanes.size(); ++i)
-      lanes_[record_.lanes[i].name] = i;
+  std::vector<call_bar> carry_out() && {
     for (const recorded_call& c : book_.calls())
       add(c);
     for (const recorded_session& s : book_.sessions())
@@ -36,8 +34,10 @@ class writer {
       settle_holding(i);
     give_back();
     forget_models();
+    fill_results();
     number_processes();
     number_orders();
+    return std::move(calls_);
   }
 
  private:
@@ -47,40 +47,45 @@ class writer {
   };
 
   void add(const recorded_call& c) {
-    const described_call said = describe_call(c.resource, c.is_query, c.operation, more_);
+    described_call said = describe_call(c.resource, c.is_query, c.operation, more_);
     call_bar bar;
-    bar.lane = lanes_.at(book_.client_of(c));
-    bar.resource = said.object;
-    bar.model = said.model;
-    bar.f = said.f;
-    bar.arguments = said.argument;
+    bar.caller = book_.client_of(c);
+    bar.op.key = std::move(said.object);
+    bar.op.model = std::move(said.model);
+    bar.op.f = std::move(said.f);
+    bar.op.argument = std::move(said.argument);
     if (c.is_query && c.level != consistency::atomic) {
-      bar.f = absl::StrCat(c.level == consistency::sequential ? "sequential-" : "local-", said.f);
-      bar.model.clear();
+      bar.op.f.insert(0, c.level == consistency::sequential ? "sequential-" : "local-");
+      bar.op.model.clear();
     }
-    bar.call = c.called;
-    bar.call_position = c.call_order;
-    bar.ret = c.returned_at;
-    bar.ret_position = c.return_order;
-    bar.log_index = c.index.value();
-    const std::size_t position = record_.calls.size();
+    bar.op.call_time_ns = static_cast<std::int64_t>(c.called);
+    bar.op.call = c.call_order;
+    const std::size_t position = calls_.size();
     const index_t place = position < places_.calls.size() ? places_.calls[position] : index_t{};
     moments_.push_back({place, c.is_query ? 2U : 0U});
     waits_.push_back(0);
     if (c.returned) tell_answer(c, bar, waits_.back());
-    record_.calls.push_back(std::move(bar));
+    clients_.push_back(book_.sessions()[c.session].client);
+    calls_.push_back(std::move(bar));
   }
 
   static void tell_answer(const recorded_call& c, call_bar& bar, std::uint64_t& waits) {
-    bar.error = c.error;
-    if (c.outcome == certainty::not_done) bar.outcome = call_outcome::fail;
-    if (c.outcome == certainty::unknown) bar.outcome = call_outcome::info;
-    if (c.outcome != certainty::done) return;
-    const described_answer answer = describe_answer(c.resource, c.is_query, c.operation, c.result);
-    bar.outcome = answer.outcome;
-    bar.result = answer.result;
+    described_answer answer{checker::certainty::unknown, {}};
+    if (c.outcome == certainty::not_done) answer.outcome = checker::certainty::failed;
+    if (c.outcome == certainty::done)
+      answer = describe_answer(c.resource, c.is_query, c.operation, c.result);
     waits = answer.waits_for;
-    if (waits != 0) bar.outcome = call_outcome::open;
+    if (waits != 0) return;
+    bar.error = c.error;
+    bar.end(answer.outcome, c.returned_at, c.return_order);
+    tell_result(bar, answer.result, c.index);
+  }
+
+  static void tell_result(
+      call_bar& bar, const std::optional<checker::value>& result, index_t index) {
+    bar.has_result = result.has_value();
+    bar.op.result = result.value_or(checker::value{});
+    bar.op.index = index.value();
   }
 
   void end_waiting(const recorded_session& s) {
@@ -93,12 +98,9 @@ class writer {
       const described_event end = describe_event(type, e.event);
       const auto found = waiting.find({e.resource, end.ends});
       if (end.ends == 0 || found == waiting.end()) continue;
-      call_bar& bar = record_.calls[found->second];
-      bar.outcome = end.outcome;
-      bar.result = end.result;
-      bar.ret = e.at;
-      bar.ret_position = e.order;
-      bar.log_index = e.index.value();
+      call_bar& bar = calls_[found->second];
+      bar.end(end.outcome, e.at, e.order);
+      tell_result(bar, end.result, e.index);
       moments_[found->second] = {e.index, 1};
       waiting.erase(found);
     }
@@ -107,11 +109,10 @@ class writer {
     // Whose session ended was told so, and does not know what became of it.
     const bool over = s.state == session_state::expired || s.state == session_state::closed;
     for (const auto& [what, i] : waiting) {
-      call_bar& bar = record_.calls[i];
+      call_bar& bar = calls_[i];
       if (!over) continue;
-      bar.outcome = call_outcome::info;
-      bar.ret = std::max(bar.call, s.state_since);
-      bar.ret_position = 0;
+      bar.end(checker::certainty::unknown, s.state_since, 0);
+      bar.op.index = book_.calls()[i].index.value();
       bar.error = "The session ended while this call waited.";
     }
   }
@@ -119,14 +120,13 @@ class writer {
   // A candidate that resigns runs no more, and hears of it by the answer only.
   void withdraw(
       std::size_t resign, std::map<std::pair<std::string, std::uint64_t>, std::size_t>& waiting) {
-    const call_bar& by = record_.calls[resign];
-    if (by.f != "resign" || by.outcome != call_outcome::ok) return;
+    const call_bar& by = calls_[resign];
+    if (by.op.f != "resign" || !by.is_ok()) return;
     std::erase_if(waiting, [&](const auto& one) {
-      call_bar& bar = record_.calls[one.second];
-      if (bar.f != "run" || bar.resource != by.resource || one.second > resign) return false;
-      bar.outcome = call_outcome::fail;
-      bar.ret = by.ret;
-      bar.ret_position = by.ret_position;
+      call_bar& bar = calls_[one.second];
+      if (bar.op.f != "run" || bar.op.key != by.op.key || one.second > resign) return false;
+      bar.end(checker::certainty::failed, by.ended(), by.op.ret);
+      bar.op.index = book_.calls()[one.second].index.value();
       bar.error = "The client resigned while it waited.";
       return true;
     });
@@ -141,40 +141,41 @@ class writer {
 
   // Calls come in the order in which they were made, and a session asks once at a time.
   void settle_holding(std::size_t i) {
-    call_bar& bar = record_.calls[i];
-    const std::pair<std::size_t, std::string> mine{book_.calls()[i].session, bar.resource};
-    const bool exclusive = bar.model == "lock" || bar.model == "election";
-    if (exclusive && (bar.f == "acquire" || bar.f == "run")) {
-      if (bar.outcome == call_outcome::ok) holdings_[mine] = {bar.result, i};
+    call_bar& bar = calls_[i];
+    const std::pair<std::size_t, std::string> mine{book_.calls()[i].session, bar.object()};
+    const bool exclusive = bar.op.model == "lock" || bar.op.model == "election";
+    if (exclusive && (bar.op.f == "acquire" || bar.op.f == "run")) {
+      if (bar.is_ok()) holdings_[mine] = {bar.op.result, i};
       return;
     }
     const auto held = holdings_.find(mine);
-    const bool gives_back = bar.f == "resign" || bar.f == "release";
+    const bool gives_back = bar.op.f == "resign" || bar.op.f == "release";
     // Whatever is held is meant.
-    if (gives_back && bar.arguments.empty() && held != holdings_.end()) {
-      bar.model = bar.f == "resign" ? "election" : "lock";
-      bar.arguments = held->second.token;
+    if (gives_back && bar.op.argument.is_nil() && held != holdings_.end()) {
+      bar.op.model = bar.op.f == "resign" ? "election" : "lock";
+      bar.op.argument = held->second.token;
     }
-    if (gives_back && bar.outcome == call_outcome::ok) holdings_.erase(mine);
+    if (gives_back && bar.is_ok()) holdings_.erase(mine);
   }
 
   void give_back() {
     for (const auto& [who, held] : holdings_) {
       const recorded_session& s = book_.sessions()[who.first];
       if (!places_.ended.contains(s.id)) continue;
-      const call_bar& got = record_.calls[held.call];
+      const call_bar& got = calls_[held.call];
       call_bar back;
-      back.lane = got.lane;
-      back.resource = got.resource;
-      back.model = got.model;
-      back.f = got.model == "lock" ? "release" : "resign";
-      back.arguments = held.token;
+      back.caller = got.caller;
+      back.op.key = got.op.key;
+      back.op.model = got.op.model;
+      back.op.f = got.op.model == "lock" ? "release" : "resign";
+      back.op.argument = held.token;
       // The client may hear that it got something after it has lost it already.
-      back.call = got.call;
-      back.call_position = got.call_position;
+      back.op.call_time_ns = got.op.call_time_ns;
+      back.op.call = got.op.call;
       back.implied = true;
-      record_.calls.push_back(std::move(back));
+      calls_.push_back(std::move(back));
       moments_.push_back({});
+      clients_.push_back(s.client);
     }
   }
 
@@ -183,56 +184,59 @@ class writer {
     std::set<std::string> strange;
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
       const recorded_call& c = book_.calls()[i];
-      const bool listens = record_.calls[i].f == "listen" || record_.calls[i].f == "unlisten";
-      const bool gave_up = record_.calls[i].f == "resign";  // a candidacy, and no office
-      if (!c.is_query && record_.calls[i].model.empty() && !listens && !gave_up)
+      const bool listens = calls_[i].op.f == "listen" || calls_[i].op.f == "unlisten";
+      const bool gave_up = calls_[i].op.f == "resign";  // a candidacy, and no office
+      if (!c.is_query && calls_[i].op.model.empty() && !listens && !gave_up)
         strange.insert(c.resource.name);
     }
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
-      if (strange.contains(book_.calls()[i].resource.name)) record_.calls[i].model.clear();
+      if (strange.contains(book_.calls()[i].resource.name)) calls_[i].op.model.clear();
+    }
+  }
+
+  // As in Jepsen's histories, an end without a result repeats the argument.
+  void fill_results() {
+    for (call_bar& bar : calls_) {
+      if (bar.is_ok() && !bar.has_result) bar.op.result = bar.op.argument;
+      if (bar.op.known == checker::certainty::failed)
+        bar.op.result = checker::told_by_failure(bar.op.argument, !bar.error.empty());
     }
   }
 
   // As Jepsen has it: one call at a time each, and never again after an unknown end.
   void number_processes() {
-    struct ending {
-      sim_time at;
-      std::uint64_t position;
-      auto operator<=>(const ending&) const = default;
+    using ending = std::pair<sim_time, std::size_t>;
+    const auto start_of = [this](std::size_t i) {
+      return ending{calls_[i].began(), calls_[i].op.call};
     };
-    std::vector<std::size_t> order(record_.calls.size());
+    std::vector<std::size_t> order(calls_.size());
     for (std::size_t i = 0; i < order.size(); ++i)
       order[i] = i;
     std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-      const call_bar& one = record_.calls[a];
-      const call_bar& other = record_.calls[b];
-      return std::tie(one.call, one.call_position) < std::tie(other.call, other.call_position);
+      return start_of(a) < start_of(b);
     });
-    // Programs that embed a replica make their calls on its lane.
-    auto first = static_cast<std::size_t>(std::ranges::count(record_.lanes, true, &lane::replica));
-    for (const call_bar& bar : record_.calls)
-      first = std::min(first, bar.lane);
-    const std::size_t clients = record_.lanes.size() - first;
-    std::map<std::size_t, std::vector<std::optional<ending>>> busy;  // by lane, by process
+    const std::size_t clients = clients_.empty() ? 0 : std::ranges::max(clients_) + 1;
+    std::vector<std::vector<std::optional<ending>>> busy(clients);  // by client, by process
     for (const std::size_t i : order) {
-      call_bar& bar = record_.calls[i];
-      auto& own = busy[bar.lane];
+      call_bar& bar = calls_[i];
+      auto& own = busy[clients_[i]];
       std::size_t free = 0;
-      while (free < own.size() && (!own[free] || *own[free] >= ending{bar.call, bar.call_position}))
+      while (free < own.size() && (!own[free] || *own[free] >= start_of(i)))
         ++free;
       if (free == own.size()) own.emplace_back();
-      const bool returns = bar.outcome == call_outcome::ok || bar.outcome == call_outcome::fail;
-      own[free] = returns ? std::optional<ending>{{bar.ret, bar.ret_position}} : std::nullopt;
-      bar.process = bar.lane - first + clients * free;
+      const bool returns = bar.op.known != checker::certainty::unknown;
+      own[free] = returns ? std::optional<ending>{{bar.ended(), bar.op.ret}} : std::nullopt;
+      bar.op.process = clients_[i] + clients * free;
     }
   }
 
   void number_orders() {
     std::map<std::string, std::vector<std::size_t>> placed;
-    for (std::size_t i = 0; i < record_.calls.size(); ++i) {
-      const call_bar& bar = record_.calls[i];
-      if (!bar.model.empty() && !moments_[i].index.is_none() && bar.outcome != call_outcome::fail)
-        placed[bar.resource].push_back(i);
+    for (std::size_t i = 0; i < calls_.size(); ++i) {
+      const call_bar& bar = calls_[i];
+      if (!bar.op.model.empty() && !moments_[i].index.is_none()
+          && bar.op.known != checker::certainty::failed)
+        placed[bar.object()].push_back(i);
     }
     for (auto& [object, calls] : placed) {
       std::stable_sort(calls.begin(), calls.end(), [&](std::size_t a, std::size_t b) {
@@ -240,15 +244,15 @@ class writer {
                < std::tie(moments_[b].index, moments_[b].rank);
       });
       for (std::size_t k = 0; k < calls.size(); ++k)
-        record_.calls[calls[k]].order = k + 1;
+        calls_[calls[k]].order = k + 1;
     }
   }
 
   const history& book_;
   const call_places& places_;
-  run_record& record_;
   const more_words& more_;
-  std::map<std::string, std::size_t> lanes_;
+  std::vector<call_bar> calls_;
+  std::vector<std::size_t> clients_;  // by call
   std::vector<moment> moments_;       // by call
   std::vector<std::uint64_t> waits_;  // by call: what it waits for
   std::map<std::pair<std::size_t, std::string>, held_period> holdings_;  // by session and resource
@@ -256,19 +260,38 @@ class writer {
 
 }  // namespace
 
-void record_calls(
-    const history& book, const call_places& places, run_record& record, const more_words& more) {
-  writer{book, places, record, more}.carry_out();
+std::vector<call_bar> record_calls(
+    const history& book, const call_places& places, const more_words& more) {
+  return writer{book, places, more}.carry_out();
 }
 
-void mark_calls(const std::vector<history_violation>& history_violations, run_record& record) {
+void mark_calls(
+    const std::vector<history_violation>& history_violations, std::vector<call_bar>& calls) {
   for (const history_violation& o : history_violations) {
     if (!o.call) continue;
-    call_bar& bar = record.calls[*o.call];
+    call_bar& bar = calls[*o.call];
     bar.impossible = true;
     bar.order.reset();
     bar.why = o.sentence;
     bar.proof = o.proof;
+  }
+}
+
+void add_own_calls(std::vector<call_bar> own, run_record& record) {
+  std::set<std::string> resources;
+  std::int64_t first_process = 0;
+  for (const call_bar& bar : record.calls) {
+    resources.insert(bar.object());
+    first_process = std::max(first_process, *bar.op.process.as<std::int64_t>() + 1);
+  }
+  const std::size_t first_call = record.calls.size();
+  for (call_bar& bar : own) {
+    *bar.op.process.as<std::int64_t>() += first_process;
+    if (resources.contains(bar.object())) bar.op.key = bar.object() + " (own)";
+    if (bar.proof) *bar.proof += first_call;
+    if (std::ranges::count(record.lanes, bar.caller, &lane::name) == 0)
+      record.lanes.push_back({bar.caller, false});
+    record.calls.push_back(std::move(bar));
   }
 }
 

@@ -12,17 +12,19 @@
 
 namespace atomix::sim {
 
-/// Fills `record.calls`. Requires: its lanes are there, replicas first, then the clients of `book`.
+/// The calls of `book`, at the same positions.
 /// `places`: where each call of `book` took effect, and which sessions ended, as `judge` found.
 /// A call that waited (for a lock, for an office) lasts until the event that ended its waiting.
 /// What a session held when it ended is given back by calls that nobody made: `call_bar::implied`.
-void record_calls(
-    const history& book,
-    const call_places& places,
-    run_record& record,
-    const more_words& more = {});
+[[nodiscard]] std::vector<call_bar> record_calls(
+    const history& book, const call_places& places, const more_words& more = {});
 
-/// Marks calls as impossible. Requires: `record.calls` are those of the history that was judged.
-void mark_calls(const std::vector<history_violation>& history_violations, run_record& record);
+/// Marks calls as impossible. Requires: `calls` are those of the history that was judged.
+void mark_calls(
+    const std::vector<history_violation>& history_violations, std::vector<call_bar>& calls);
+
+/// Adds the calls that users' programs have recorded to those of resources. They get processes of
+/// their own. An object that has the name of a resource is called "NAME (own)".
+void add_own_calls(std::vector<call_bar> own, run_record& record);
 
 }  // namespace atomix::sim

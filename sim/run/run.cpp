@@ -2,20 +2,19 @@
 #include "sim/run/run.hpp"
 
 #include "sim/cluster/cluster.hpp"
-#include "sim/cluster/core_drill.hpp"
-#include "sim/disk/storage_drill.hpp"
 #include "sim/engine/numbered_names.hpp"
 #include "sim/faults/fault_injector.hpp"
 #include "sim/history/history.hpp"
 #include "sim/history/log_order_check.hpp"
+#include "sim/nodes/node_faults.hpp"
+#include "sim/nodes/node_injector.hpp"
 #include "sim/operator/cluster_operator.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/run/callback_check.hpp"
-#include "sim/run/check_calls.hpp"
+#include "sim/run/final_drills.hpp"
 #include "sim/run/invariant_check.hpp"
-#include "sim/run/record_calls.hpp"
+#include "sim/run/judge_calls.hpp"
 #include "sim/run/run_record.hpp"
-#include "sim/workload/user_processes.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -27,13 +26,13 @@
 namespace atomix::sim {
 namespace {
 
-/// That a run's histories may cost, all objects together. No clock decides here.
-constexpr std::size_t configurations_max = 20'000;
-
 /// A connection that is gone at one end may be one on which nothing is said: then only the other
 /// kernel finds out, by its keep-alive, and replicas connect again. Only runs of half a minute and
 /// more are quiet for so long.
 constexpr sim_duration time_to_miss_others = 15 * second;
+
+/// Users' nodes go on without faults for so long, so that their last calls show what was lost.
+constexpr sim_duration calm_time_of_nodes = 3 * second;
 
 /// Users' handles go on in the next session, as they do by default in production.
 cluster_options cluster_for(const scenario& what, const run_options& options) {
@@ -61,15 +60,18 @@ class simulation {
             cluster_for(what, options),
             {system_->machines(), system_->older_machines()}),
         workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
-        faults_(world_, network_, cluster_),
+        faults_(world_, network_, cluster_, what.nodes),
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
         injector_(world_, cluster_, faults_, operator_),
-        processes_({world_, network_, cluster_, findings_, book_, *system_}, faults_) {
+        processes_({world_, network_, cluster_, findings_, book_, *system_}, what.nodes),
+        node_faults_(faults_, processes_),
+        node_injector_(processes_.tags(), injector_hooks()) {
     injector_.share_with([this](const fault& f) { on_fault(f); });
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     world_.set_visit_time(what.cluster.step / 5);
     if (recorder_ != nullptr) recorder_->speak_also(system_->words());
+    if (recorder_ != nullptr) recorder_->describe_messages(system_->message_words());
     if (options.trace) world_.trace().read(options.trace);
     if (options.checkpoints) world_.trace().keep_checkpoints();
     if (options.mark_after) world_.trace().mark_after(*options.mark_after);
@@ -91,6 +93,7 @@ class simulation {
     report.played = scenario_;
     faults_.set_core(scenario_.core);
     injector_.play(scenario_.faults);
+    node_injector_.play(scenario_.faults);
     if (options_.about == nullptr) operator_.monitor();
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
@@ -114,8 +117,20 @@ class simulation {
     }
   }
 
+  node_injector::hooks injector_hooks() {
+    const auto begin = [this](const fault& f) {
+      if (f.aim != fault_aim::hosts) return injector_.start_now(f);
+      world_.mix(trace_kind::fault, process_id{}, f.group ^ static_cast<std::uint64_t>(f.kind));
+      node_faults_.begin(f);
+    };
+    return {
+        [this] { return world_.now(); },
+        std::bind_front(&fault_actions::schedule, &faults_),
+        begin};
+  }
+
   void on_fault(const fault& f) {
-    processes_.on_fault(f);
+    node_faults_.on_cluster_fault(f);
     if (f.kind != fault_kind::client_stalled) return;
     const sim_duration timeout = scenario_.cluster.session_timeout_ms * millisecond;
     workload_.on_stall(f.target % cluster_.clients(), timeout);
@@ -124,7 +139,7 @@ class simulation {
   // Before there is anything that would tell it something.
   std::unique_ptr<recorder> recorder_if_asked() {
     if (!options_.record) return nullptr;
-    auto made = std::make_unique<recorder>(world_, recorder_limits{});
+    auto made = std::make_unique<recorder>(world_, recorder_limits{.until = options_.record_until});
     world_.record(*made);
     return made;
   }
@@ -136,7 +151,9 @@ class simulation {
         cluster_.properties().log(),
         around(),
         cluster_.machines(),
-        system_->words()};
+        system_->words(),
+        system_->own_history(),
+        options_.record_until};
     auto record = std::make_shared<run_record>(write_down(traces, report));
     world_.end_recording();  // what is heard while everything is taken down is no part of the run
     return record;
@@ -170,46 +187,20 @@ class simulation {
     std::vector<std::string> names = numbered_names("c", scenario_.cluster.clients);
     for (std::size_t i = 0; about_.embeds_replicas && i < scenario_.cluster.replicas; ++i)
       names.push_back(absl::StrCat("n", i + 1));
+    for (const user_node& node : scenario_.nodes)
+      names.push_back(node.name);
     return names;
   }
 
   // What comes after another violation explains nothing.
   void judge_histories() {
-    if (!findings_.empty()) return;
+    if (!findings_.empty() || !scenario_.has_cluster()) return;
     const raft_properties& seen = cluster_.properties();
     const replicas_seen replicas{cluster_.machines(), &seen.states()};
-    judgement all = judge_and_place(book_, seen.log(), around(), replicas);
-    for (history_violation& o : all.history_violations)
-      findings_.add(std::move(o.check), std::move(o.sentence), o.client, moment_of(o));
-    if (options_.models && findings_.empty()) ask_models(all.places);
-  }
-
-  // When the client saw what was wrong.
-  [[nodiscard]] std::optional<sim_time> moment_of(const history_violation& o) const {
-    if (!o.call) return std::nullopt;
-    const recorded_call& call = book_.calls()[*o.call];
-    return call.returned ? call.returned_at : call.called;
-  }
-
-  // They share nothing with the machines, nor with the order of the log.
-  void ask_models(const call_places& places) {
-    run_record calls;
-    for (std::size_t i = 0; i < cluster_.replicas(); ++i)
-      calls.lanes.push_back({absl::StrCat("n", i + 1), true});
-    for (std::string& name : numbered_names("c", scenario_.cluster.clients))
-      calls.lanes.push_back({std::move(name), false});
-    record_calls(book_, places, calls, system_->words());
-    checker::search_limits limits;
-    limits.configurations = configurations_max;
-    static_cast<void>(check_calls(calls, limits));
-    const auto wrong = std::find_if(
-        calls.calls.begin(), calls.calls.end(), [](const call_bar& c) { return c.impossible; });
-    if (wrong == calls.calls.end()) return;
-    findings_.add(
-        "linearizability",
-        absl::StrCat(wrong->resource, ": ", wrong->why),
-        calls.lanes[wrong->lane].name,
-        wrong->outcome == call_outcome::open ? wrong->call : wrong->ret);
+    const judgement all = judge_and_place(book_, seen.log(), around(), replicas);
+    add_violations(book_, all, findings_);
+    if (options_.models && findings_.empty())
+      ask_models(book_, all.places, system_->words(), findings_);
   }
 
   // In slices, so that a run with a violation ends soon after it.
@@ -253,7 +244,7 @@ class simulation {
             " s after the last fault; waiting: ",
             workload_.at_rest() ? processes_.unsettled() : workload_.not_at_rest(),
             oldest_pending_call(),
-            cluster_.leader() ? "" : "; there is no leader"),
+            cluster_.leader() || !scenario_.has_cluster() ? "" : "; there is no leader"),
         "clients");
   }
   [[nodiscard]] std::string oldest_pending_call() const {
@@ -276,33 +267,18 @@ class simulation {
     processes_.heal();
     workload_.stop();
     operator_.after_faults();
-    run_to_rest("the pending calls");
+    if (!scenario_.nodes.empty()) run_checked(world_.now() + calm_time_of_nodes);
+    run_to_rest(scenario_.has_cluster() ? "the pending calls" : "the programs after the faults");
     if (world_.halted()) return;
     workload_.check_outcome();
     run_to_rest("the last reads");
     processes_.stop();
     run_to_rest("the processes");
+    if (!scenario_.has_cluster()) return;
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
-    drill_storage();
-    drill_cores();
-  }
-
-  void drill_storage() {
-    const std::uint64_t steps = scenario_.cluster.storage_steps;
-    if (steps == 0 || world_.halted()) return;
-    std::string problem = run_storage_drill(world_.chance_for("storage drill"), steps);
-    if (!problem.empty()) findings_.add("storage drill", std::move(problem), "disk");
-  }
-
-  // Its trace is long, so only a drill that fails is played again to be shown.
-  void drill_cores() {
-    const std::uint64_t rounds = scenario_.cluster.core_rounds;
-    if (rounds == 0 || world_.halted()) return;
-    const prng chance = world_.chance_for("core drill");
-    if (run_core_drill(chance, rounds).empty()) return;
-    findings_.add("core drill", run_core_drill(chance, rounds, options_.trace), "cores");
+    run_final_drills(findings_, scenario_.cluster, options_);
   }
 
   // Every replica applies everything in the end; their states were compared on the way.
@@ -332,10 +308,13 @@ class simulation {
     report.violations = findings_.all();
     report.judged = !report.ok() || !world_.halted();
     report.doubt = missed_steps_text(injector_.missed());
+    if (report.doubt.empty()) report.doubt = node_injector_.missed_step();
+    if (report.doubt.empty()) report.doubt = system_->doubt();
     if (report.doubt.empty()) report.doubt = book_.lack_of_successes(scenario_.time);
     faults_.effects().close_all();
     report.fired = faults_.effects().fired();
     report.mattered = faults_.effects().mattered();
+    report.effective = faults_.effects().effective();
     report.points = injector_.points();
     report.probed = take_probes();
     report.clients = workload_.counts();
@@ -374,13 +353,22 @@ class simulation {
   cluster_operator operator_;
   fault_injector injector_;
   user_processes processes_;
+  node_faults node_faults_;
+  node_injector node_injector_;
 };
 
 }  // namespace
 
 run_report run(const scenario& what, const run_options& options) {
-  simulation one{what, options};
-  return one.carry_out();
+  run_report report = simulation{what, options}.carry_out();
+  const auto until = options.about == nullptr ? std::nullopt : better_end_of_record(report);
+  if (!until) return report;
+  run_options again = options;
+  again.trace = nullptr;
+  again.record_until = *until;
+  const run_report repeated = simulation{what, again}.carry_out();
+  if (repeated.trace_hash == report.trace_hash) report.record = repeated.record;
+  return report;
 }
 
 }  // namespace atomix::sim

@@ -53,15 +53,19 @@ struct run_options {
   std::optional<std::uint64_t> mark_after;
   /// Writes the run down for a report: costs time and memory, and changes nothing.
   bool record = false;
-  std::shared_ptr<const fitted_plan> plan = nullptr;  ///< see `scenario_limits`
+  /// The record leaves out the details of what happens later. `run` chooses this itself.
+  sim_time record_until = ~sim_time{0};
+  std::shared_ptr<const fitted_plan> plan = nullptr;   ///< see `scenario_limits`
+  std::shared_ptr<const fitted_plan> steps = nullptr;  ///< likewise
 };
 
 struct run_report {
   std::vector<violation> violations;
   scenario played;
   std::map<fault_kind, std::uint64_t> fired;
-  std::map<fault_kind, std::uint64_t> mattered;  ///< so many of them changed something
-  std::map<std::string, std::uint64_t> points;   ///< fault points, and how often they were reached
+  std::map<fault_kind, std::uint64_t> mattered;   ///< so many of them changed something
+  std::map<fault_kind, std::uint64_t> effective;  ///< see `fault_effects::effective`
+  std::map<std::string, std::uint64_t> points;    ///< fault points, and how often they were reached
   probe_counts probed{};
   workload_counts clients;
   network_counts network;

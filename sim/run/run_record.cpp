@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 namespace atomix::sim {
 namespace {
@@ -30,19 +31,41 @@ void tell_figures(const run_report& report, run_record& record) {
   const auto put = [&figures](const char* name, std::uint64_t value) {
     figures[name] = std::to_string(value);
   };
+  put("events", report.events);
+  if (!report.played.has_cluster()) return;
   put("elections", report.elections);
   put("ends of replicas", report.restarts);
   put("entries committed", report.committed);
-  put("events", report.events);
   put("steps of actors", report.actor_steps);
   put("sessions", report.clients.sessions);
 }
 
-void leave_out_calls(run_record& record) {
+// The page shows the newest calls up to `until`.
+void leave_out_calls(run_record& record, sim_time until) {
   if (record.calls.size() <= calls_shown) return;
-  record.calls_in_history_only = record.calls.size() - calls_shown;
-  record.left_out.push_back(
-      absl::StrCat("the first ", record.calls_in_history_only, " calls (they are in history.edn)"));
+  std::vector<sim_time> starts;
+  for (const call_bar& c : record.calls)
+    if (c.began() <= until) starts.push_back(c.began());
+  std::ranges::sort(starts);
+  const auto leave_out = [&record](const char* which, std::size_t count) {
+    if (count == 0) return;
+    record.left_out.push_back(absl::StrCat(which, count, " calls (they are in history.edn)"));
+  };
+  if (starts.size() > calls_shown) record.calls_shown_from = starts[starts.size() - calls_shown];
+  record.calls_shown_until = until;
+  const auto first = std::ranges::lower_bound(starts, record.calls_shown_from);
+  leave_out("the first ", static_cast<std::size_t>(first - starts.begin()));
+  leave_out("the last ", record.calls.size() - starts.size());
+}
+
+checked_calls write_resource_calls(const run_traces& traces, run_record& record) {
+  const judgement all =
+      judge_and_place(traces.book, traces.log, traces.around, {.machines = traces.machines});
+  record.calls = record_calls(traces.book, all.places, traces.words);
+  mark_calls(all.history_violations, record.calls);
+  checker::search_limits limits;
+  limits.configurations = report_configurations_max;
+  return check_calls(record.calls, limits);
 }
 
 }  // namespace
@@ -55,7 +78,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   record.trace_hash = report.trace_hash;
   record.valid = report.ok();
   record.duration = report.simulated;
-  record.plan = report.played.faults.to_string();
+  record.plan = report.played.faults_text();
   for (const violation& v : report.violations)
     record.findings.push_back({v.property, v.sentence, v.where, v.moment()});
   if (report.ok() && !report.doubt.empty()) {
@@ -65,16 +88,20 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   tell_figures(report, record);
   traces.recorded.fill(record);
 
-  const judgement all =
-      judge_and_place(traces.book, traces.log, traces.around, {.machines = traces.machines});
-  record_calls(traces.book, all.places, record, traces.words);
-  mark_calls(all.history_violations, record);
-  checker::search_limits limits;
-  limits.configurations = report_configurations_max;
-  const checked_calls checked = check_calls(record, limits);
-  record.statistics["history"] = checked.to_string();
-  leave_out_calls(record);
+  const bool has_cluster = report.played.has_cluster();
+  checked_calls checked = traces.own.checked;
+  if (has_cluster) checked.add(write_resource_calls(traces, record));
+  add_own_calls(traces.own.calls, record);
+  if (has_cluster || !record.calls.empty()) record.statistics["history"] = checked.to_string();
+  leave_out_calls(record, traces.until);
   return record;
+}
+
+std::optional<sim_time> better_end_of_record(const run_report& report) {
+  if (report.record == nullptr || report.ok() || report.record->left_out.empty())
+    return std::nullopt;
+  const sim_time until = report.violations.front().moment() + 50 * millisecond;
+  return until < report.simulated ? std::optional{until} : std::nullopt;
 }
 
 }  // namespace atomix::sim

@@ -59,7 +59,8 @@ class shrinker {
     smaller |= remove_from([](scenario & s) -> auto& { return s.calls; });
     smaller |= leave_one_call();
     smaller |= calm_down();
-    smaller |= turn_back_knobs();
+    smaller |= take_steps(more_usual);
+    smaller |= take_steps(with_fewer_victims);
     shorten_faults();
     begin_earlier();
     // Milliseconds alone are not worth another round: with yet other noise there are always some.
@@ -120,9 +121,10 @@ class shrinker {
     ++result_.tries;
     // Where it was found while faults were on, the calm end is not waited for.
     options_.calm_end = result_.found.at >= best().time || candidate.time < best().time;
-    run_report report = run(candidate, options_);
-    if (report.ok() || !same(report.violations.front())) return false;
-    result_.found = std::move(report.violations.front());
+    std::vector<violation> found =
+        limits_.play ? limits_.play(candidate, options_) : run(candidate, options_).violations;
+    if (found.empty() || !same(found.front())) return false;
+    result_.found = std::move(found.front());
     result_.smallest = candidate;
     if (limits_.progress) limits_.progress(result_.smallest, result_.tries);
     return true;
@@ -245,14 +247,15 @@ class shrinker {
     return smaller;
   }
 
-  bool turn_back_knobs() {
-    const auto turn_back_one = [&] {
-      auto usual = more_usual(best());
+  // For as long as one of the scenarios that `steps_from` offers still fails.
+  bool take_steps(std::vector<scenario> (*steps_from)(const scenario&)) {
+    const auto take_one = [&] {
+      auto next = steps_from(best());
       return std::any_of(
-          usual.begin(), usual.end(), [&](scenario& each) { return attempt(std::move(each)); });
+          next.begin(), next.end(), [&](scenario& each) { return attempt(std::move(each)); });
     };
     bool smaller = false;
-    while (turn_back_one())
+    while (take_one())
       smaller = true;
     return smaller;
   }

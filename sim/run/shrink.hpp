@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -18,6 +19,8 @@ struct shrink_limits {
   /// Told of each scenario that fails, if set. One in a row may be larger than the one before: what
   /// is made small then is a part of the whole.
   std::function<void(const scenario& failing, std::size_t tries)> progress;
+  /// Takes the place of `run`, if set, and gives the violations.
+  std::function<std::vector<violation>(const scenario&, const run_options&)> play;
 };
 
 struct shrunk {

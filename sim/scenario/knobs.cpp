@@ -117,6 +117,12 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 4)) drawn.member_readers = chance.below(512) | 1U;
 }
 
+void draw_slices(prng chance, cluster_options& drawn) {
+  if (!chance.chance(1, 4)) return;
+  drawn.slice_bytes = draw_step(chance, 4, 4, 3);
+  drawn.snapshot_bytes = std::min<std::uint64_t>(drawn.snapshot_bytes, 4U << 10U);
+}
+
 void draw_comparison(prng chance, cluster_options& drawn) {
   if (!chance.chance(1, 4)) return;
   drawn.compare_ms = draw_step(chance, 50, 3, 2);

@@ -78,6 +78,8 @@ void draw_session_limits(prng chance, cluster_options& drawn);
 /// What takes much data or time to reach with usual settings: snapshots in many slices and parts,
 /// large containers, the limits of resources, sessions that end at any delay, the drills.
 void draw_extremes(prng chance, cluster_options& drawn);
+/// For users' machines, which get no other extremes: snapshots in many slices.
+void draw_slices(prng chance, cluster_options& drawn);
 /// How often replicas compare their states, and in how small slices.
 void draw_comparison(prng chance, cluster_options& drawn);
 /// How fast the older programs are replaced in a run of this length, and which come back.

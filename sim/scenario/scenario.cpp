@@ -2,6 +2,7 @@
 #include "sim/scenario/scenario.hpp"
 
 #include "sim/engine/random_delay.hpp"
+#include "sim/faults/node_fault_plan.hpp"
 #include "sim/scenario/knobs.hpp"
 #include "sim/workload/system_under_test.hpp"
 
@@ -216,7 +217,7 @@ void complete(scenario_limits& limits, prng size) {
   const std::uint64_t clients = size.between(1, 6);
   // Five are as often as all others together: that is what most clusters have.
   if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
-  if (limits.clients == 0) limits.clients = clients;
+  if (limits.clients == 0) limits.clients = limits.has_calls || limits.has_processes ? clients : 1;
   if (limits.programs == 0) {
     limits.programs = catalog_topic().programs.size();
   } else if (limits.kinds.size() == all_fault_kinds().size()) {
@@ -239,11 +240,44 @@ void follow_plan(scenario_limits& limits) {
 
 fault_plan draw_faults(
     const world& w, const scenario_limits& limits, run_focus focus, sim_duration time) {
-  if (limits.plan) return limits.plan->faults(w.chance_for("faults"));
   const plan_limits plan{time, limits.nodes, limits.clients, limits.kinds};
-  fault_plan drawn = draw_fault_plan(w.chance_for("faults"), plan);
-  if (limits.has_processes) add_process_faults(w.chance_for("process faults"), plan, drawn);
-  return draw_focus_faults(w.chance_for("focus faults"), focus, plan, std::move(drawn));
+  fault_plan drawn;
+  if (limits.plan) {
+    drawn = limits.plan->faults(w.chance_for("faults"));
+  } else if (limits.has_cluster) {
+    drawn = draw_fault_plan(w.chance_for("faults"), plan);
+    if (limits.has_processes) add_process_faults(w.chance_for("process faults"), plan, drawn);
+    drawn = draw_focus_faults(w.chance_for("focus faults"), focus, plan, std::move(drawn));
+  }
+  if (limits.steps) {
+    for (const fault& f : limits.steps->faults(w.chance_for("steps")).faults)
+      drawn.faults.push_back(f);
+  }
+  if (limits.has_processes || !limits.user_nodes.empty() || limits.steps) {
+    const fault_pools pools{
+        {limits.nodes, limits.clients, limits.user_nodes}, limits.has_processes};
+    pools.add_faults(w.chance_for("node faults"), plan, drawn);
+  }
+  return drawn;
+}
+
+/// Only the kinds of faults that are allowed make datagrams go missing, or clocks drift much.
+scenario draw_without_cluster(const world& w, scenario_limits limits) {
+  scenario drawn;
+  drawn.seed = limits.seed;
+  drawn.time = limits.time;
+  drawn.nodes = limits.user_nodes;
+  drawn.cluster.replicas = drawn.cluster.clients = limits.nodes = limits.clients = 0;
+  drawn.network = draw_network(w.chance_for("network"));
+  if (!limits.kinds.contains(fault_kind::lossy))
+    drawn.network = {drawn.network.base, drawn.network.tail};
+  prng knobs = w.chance_for("knobs");
+  const std::uint64_t drift_ppm = std::uint64_t{100} << knobs.below(7);
+  drawn.cluster.drift_ppm = limits.kinds.contains(fault_kind::clock_rate) ? drift_ppm : 100;
+  if (knobs.chance(1, 4)) drawn.cluster.grain = (100 * microsecond) << knobs.below(4);
+  if (knobs.chance(1, 4)) drawn.cluster.step = (5 * microsecond) << knobs.below(4);
+  drawn.faults = draw_faults(w, limits, run_focus::none, limits.time);
+  return drawn;
 }
 
 std::string counted_noun(std::size_t n, std::string_view one) {
@@ -253,7 +287,10 @@ std::string counted_noun(std::size_t n, std::string_view one) {
 }  // namespace
 
 std::string scenario::size_text() const {
+  const std::string own = nodes.empty() ? "" : counted_noun(nodes.size(), "node") + ", ";
+  if (!has_cluster()) return own + counted_noun(faults.faults.size(), "fault");
   return absl::StrCat(
+      own,
       counted_noun(cluster.replicas, "replica"),
       ", ",
       counted_noun(cluster.clients, "client"),
@@ -290,11 +327,16 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
 scenario draw_scenario(scenario_limits limits) {
   const world w{limits.seed};
   if (limits.plan) follow_plan(limits);
+  if (!limits.has_cluster) return draw_without_cluster(w, std::move(limits));
+  if (limits.steps) limits.nodes = limits.steps->world().servers;
+  if (limits.steps) limits.clients = limits.steps->world().clients;
   const bool own_programs = limits.programs != 0;
   // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
   prng lulls = w.chance_for("quiet");
-  const bool may_be_quiet = lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan;
+  const bool may_be_quiet =
+      lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan && !limits.steps;
   scenario drawn;
+  drawn.nodes = limits.user_nodes;
   limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
   draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
   complete(limits, w.chance_for("size"));
@@ -314,6 +356,7 @@ scenario draw_scenario(scenario_limits limits) {
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
   if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
+  if (own_programs) draw_slices(w.chance_for("slices"), drawn.cluster);
   if (!own_programs || limits.has_upgrade)
     draw_comparison(w.chance_for("comparison"), drawn.cluster);
   draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
@@ -331,11 +374,11 @@ scenario draw_scenario(scenario_limits limits) {
   if (std::any_of(
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
-  if (limits.plan || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
+  if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
-  drawn.calls = draw_calls(w, limits);
+  if (limits.has_calls) drawn.calls = draw_calls(w, limits);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
   if (!own_programs && has_long_values(drawn.calls)) drawn.cluster.part_bytes = 0;

@@ -9,6 +9,7 @@
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fitted_plan.hpp"
+#include "sim/faults/plan_text.hpp"
 #include "sim/history/fault_free_window.hpp"
 #include "sim/network/links.hpp"
 #include "sim/scenario/focus.hpp"
@@ -32,11 +33,17 @@ struct scenario {
   /// Bits: who is healed in the end; bit 32 + i: who of the others is down for ever instead of cut
   /// off. A majority.
   std::uint64_t core = ~std::uint64_t{0};
+  std::vector<user_node> nodes = {};  ///< of a user's system
   fault_plan faults;
   std::vector<planned_call> calls;  ///< by time
   /// What it was drawn with. For summaries only: a run does not need it, and files lack it.
   run_focus focus = run_focus::none;
 
+  /// Without a cluster there are neither replicas nor clients.
+  [[nodiscard]] bool has_cluster() const { return cluster.replicas != 0; }
+  [[nodiscard]] host_counts hosts() const { return {cluster.replicas, cluster.clients, nodes}; }
+  /// One line for each fault.
+  [[nodiscard]] std::string faults_text() const { return plan_text(faults, hosts()); }
   /// "5 replicas, 1 client, 3 faults, 40 calls"
   [[nodiscard]] std::string size_text() const;
   /// Whether every connection is like one of TCP: whole and in order until it ends, unless a
@@ -58,12 +65,17 @@ struct scenario_limits {
   std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
   /// Empty: drawn, if all kinds of faults are allowed.
   std::optional<run_focus> focus = run_focus::none;
-  bool has_versions = false;  ///< these four as in `topic`
+  bool has_versions = false;  ///< these seven as in `topic`
   bool has_upgrade = false;
   bool has_processes = false;
   bool embeds_replicas = false;
+  bool has_cluster = true;
+  bool has_calls = true;
+  std::vector<user_node> user_nodes = {};
   /// Gives the faults, the time and the sizes. Null: they are drawn.
   std::shared_ptr<const fitted_plan> plan = nullptr;
+  /// Adds faults to the others, and gives the sizes.
+  std::shared_ptr<const fitted_plan> steps = nullptr;
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

@@ -4,6 +4,7 @@
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/utf8.hpp"
 #include "sim/engine/time.hpp"
+#include "sim/faults/run_hosts.hpp"
 #include "sim/scenario/knobs.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -24,6 +25,7 @@ constexpr std::uint64_t no_limit = ~std::uint64_t{0};
 constexpr std::uint64_t ppm_max = 1'000'000;
 constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
 constexpr std::uint64_t machines_max = 9;                  // of each kind
+constexpr std::uint64_t all_hosts = bits_of(0, 2 * machines_max + user_nodes_max);
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
@@ -87,8 +89,8 @@ constexpr number_field number_fields[] = {
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
     {"target", 0, machines_max*(machines_max + 1) - 1, needed},
-    {"group", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, needed},
-    {"others", 0, (std::uint64_t{1} << (2 * machines_max)) - 1, may_be_absent},
+    {"group", 0, all_hosts, needed},
+    {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
     // Of its trigger.
     {"skip", 0, no_limit, needed},

@@ -31,9 +31,14 @@ template <class Scenario, class Visit>
 void each_number(Scenario& s, Visit visit) {
   visit("seed", s.seed);
   visit("time_ns", s.time);
-  visit("replicas", s.cluster.replicas);
-  visit("clients", s.cluster.clients);
-  each_knob(s.cluster, visit);
+  if (s.has_cluster()) {
+    visit("replicas", s.cluster.replicas);
+    visit("clients", s.cluster.clients);
+    each_knob(s.cluster, visit);
+  } else {
+    visit("grain_ns", s.cluster.grain);
+    visit("step_ns", s.cluster.step);
+  }
   visit("drift_ppm", s.cluster.drift_ppm);
   visit("disks_lie", s.cluster.disks_lie);
   visit("delay_ns", s.network.base);
@@ -51,7 +56,8 @@ std::string json_list(const char* name, const List& list, Write write) {
   std::string text = absl::StrCat("  \"", name, "\": [");
   const char* before = "\n    ";
   for (const auto& each : list) {
-    absl::StrAppend(&text, before, write(each).dump());
+    absl::StrAppend(
+        &text, before, write(each).dump(-1, ' ', false, json::error_handler_t::replace));
     before = ",\n    ";
   }
   return text + (list.empty() ? "]" : "\n  ]");
@@ -68,8 +74,11 @@ ordered_json json_of(const fault& f) {
   if (f.others != 0) j["others"] = f.others;
   if (f.lasting) j["lasting"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
+  if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
+  if (!f.tags.of_others.empty()) j["others_tag"] = f.tags.of_others;
   if (!f.trigger) return j;
-  j["probe"] = probe_name(static_cast<std::size_t>(f.trigger->at));
+  if (f.tags.awaited.empty()) j["probe"] = probe_name(static_cast<std::size_t>(f.trigger->at));
+  if (!f.tags.awaited.empty()) j["when"] = f.tags.awaited;
   j["skip"] = f.trigger->skip;
   j["after_ns"] = f.trigger->delay;
   j["length_ns"] = f.trigger->length;
@@ -97,20 +106,35 @@ fault_aim read_aim(scenario_fields& fields) {
   return static_cast<fault_aim>(found - names.begin());
 }
 
-fault_trigger read_trigger(scenario_fields& fields) {
+probe read_probe(scenario_fields& fields) {
   const std::string name = fields.text("probe");
   std::size_t index = 0;
   while (index < probes && probe_name(index) != name)
     ++index;
   if (index == probes) fields.refuse("probe", name, "a name that atomix sim --probes prints");
-  fault_trigger trigger{.at = static_cast<probe>(index)};
+  return static_cast<probe>(index);
+}
+
+fault_trigger read_trigger(scenario_fields& fields, probe at) {
+  fault_trigger trigger{.at = at};
   fields.read("skip", trigger.skip);
   fields.read("after_ns", trigger.delay);
   fields.read("length_ns", trigger.length);
   return trigger;
 }
 
-fault read_fault(const json& j, std::string place) {
+void expect_own_hosts(const fault& f, const host_counts& hosts, const scenario_fields& fields) {
+  if (f.aim != fault_aim::hosts) {
+    if (hosts.replicas == 0) fields.refuse("aim", "not hosts", "hosts, as there is no cluster");
+    return;
+  }
+  const std::string expected = absl::StrCat("a set of the ", hosts.all(), " hosts, as bits");
+  if ((f.group >> hosts.all()) != 0) fields.refuse("group", f.group, expected);
+  if ((f.others >> hosts.all()) != 0 || (f.kind == fault_kind::bridge && f.others == 0))
+    fields.refuse("others", f.others, expected);
+}
+
+fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   scenario_fields fields{j, std::move(place)};
   fault f;
   const std::string kind = fields.text("kind");
@@ -130,7 +154,12 @@ fault read_fault(const json& j, std::string place) {
   fields.read("lasting", f.lasting, presence::optional);
   if (fields.has("others")) fields.read("others", f.others);
   if (fields.has("aim")) f.aim = read_aim(fields);
-  if (fields.has("probe")) f.trigger = read_trigger(fields);
+  if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");
+  if (fields.has("others_tag")) f.tags.of_others = fields.text("others_tag");
+  if (fields.has("when")) f.tags.awaited = fields.text("when");
+  if (fields.has("when")) f.trigger = read_trigger(fields, {});
+  if (fields.has("probe")) f.trigger = read_trigger(fields, read_probe(fields));
+  expect_own_hosts(f, hosts, fields);
   fields.expect_no_others();
   return f;
 }
@@ -155,6 +184,7 @@ planned_call read_call(const json& j, std::string place, std::size_t clients, co
 
 // What single numbers cannot tell.
 void expect_sound(const scenario& s, const scenario_fields& fields) {
+  if (!s.has_cluster()) return;
   const auto& timing = s.cluster.timing;
   if (timing.election_ticks < 2 * timing.heartbeat_ticks) {
     fields.refuse(
@@ -172,12 +202,26 @@ void expect_sound(const scenario& s, const scenario_fields& fields) {
   }
 }
 
+json names_of_nodes(const std::vector<user_node>& nodes) {
+  json names = json::array();
+  for (const user_node& each : nodes)
+    names.push_back(each.name);
+  return names;
+}
+
 repro read_repro(const json& j, const topic& about) {
   scenario_fields fields{j, ""};
   int written = 0;
   fields.read("format", written);
   if (written != format) fields.refuse("format", written, "1: another version wrote the file");
   repro r;
+  r.what.nodes = about.nodes;
+  if (!about.has_cluster) r.what.cluster.replicas = r.what.cluster.clients = 0;
+  if (fields.has("nodes") || !about.nodes.empty()) {
+    const json& named = fields.list("nodes");
+    const json own = names_of_nodes(about.nodes);
+    if (named != own) fields.refuse("nodes", named, "those of the experiment, " + own.dump());
+  }
   each_number(r.what, [&](const char* name, auto& number) { fields.read(name, number); });
   expect_sound(r.what, fields);
   const auto place_in = [](const char* list, std::size_t i) {
@@ -185,7 +229,7 @@ repro read_repro(const json& j, const topic& about) {
   };
   const json& faults = fields.list("faults");
   for (std::size_t i = 0; i < faults.size(); ++i)
-    r.what.faults.faults.push_back(read_fault(faults[i], place_in("faults", i)));
+    r.what.faults.faults.push_back(read_fault(faults[i], place_in("faults", i), r.what.hosts()));
   const json& calls = fields.list("calls");
   for (std::size_t i = 0; i < calls.size(); ++i) {
     r.what.calls.push_back(
@@ -207,6 +251,7 @@ std::string to_json(const repro& r, const topic& about) {
   head["check"] = r.check;
   head["sentence"] = r.sentence;
   head["bug"] = r.bug;
+  if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
   each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
   std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));

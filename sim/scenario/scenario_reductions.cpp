@@ -143,6 +143,9 @@ scenario without_client(scenario s, std::size_t client) {
     f.target %= s.cluster.clients;
     if (f.target > client) --f.target;
   }
+  std::erase_if(s.faults.faults, [](const fault& f) {
+    return f.aim == fault_aim::hosts && (f.kind == fault_kind::bridge ? f.others : f.group) == 0;
+  });
   --s.cluster.clients;
   std::erase_if(s.calls, [&](const planned_call& c) { return c.client == client; });
   for (planned_call& c : s.calls)
@@ -159,6 +162,19 @@ scenario without_last_replica(scenario s) {
   --s.cluster.replicas;
   s.core = ~std::uint64_t{0};
   return s;
+}
+
+std::vector<scenario> with_fewer_victims(const scenario& s) {
+  std::vector<scenario> all;
+  for (std::size_t i = 0; i < s.faults.faults.size(); ++i) {
+    const fault& f = s.faults.faults[i];
+    const bool crashes = f.kind == fault_kind::killed || f.kind == fault_kind::power_loss
+                         || f.kind == fault_kind::blackout;
+    if (f.aim != fault_aim::hosts || !crashes || !f.tags.of_group.empty()) continue;
+    for (const host_id spared : hosts_in(f.group))
+      if (f.group != bit_of(spared)) all.emplace_back(s).faults.faults[i].group &= ~bit_of(spared);
+  }
+  return all;
 }
 
 scenario calmed(scenario s) {
@@ -230,6 +246,8 @@ std::vector<scenario> smaller_ones(const scenario& s) {
   if (!s.calm_noise) smaller.push_back(calmed(s));
   for (scenario& usual : more_usual(s))
     smaller.push_back(std::move(usual));
+  for (scenario& narrower : with_fewer_victims(s))
+    smaller.push_back(std::move(narrower));
   for (std::size_t i = 0; i < s.faults.faults.size(); ++i) {
     if (s.faults.faults[i].duration <= 2 * millisecond) continue;
     smaller.push_back(s);

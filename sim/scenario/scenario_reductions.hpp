@@ -34,6 +34,8 @@ namespace atomix::sim {
 [[nodiscard]] scenario without_client(scenario s, std::size_t client);
 /// Requires: it is not the only one.
 [[nodiscard]] scenario without_last_replica(scenario s);
+/// Each of them spares one more of the users' nodes that crash together.
+[[nodiscard]] std::vector<scenario> with_fewer_victims(const scenario& s);
 /// On a network where everything takes equally long, with clocks that agree.
 [[nodiscard]] scenario calmed(scenario s);
 /// With what clusters usually have: all knobs, then each by itself. Those of `s` that are usual

@@ -1,65 +1,76 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/call_book.hpp"
 
-#include "sim/checker/check.hpp"
-#include "sim/checker/drawing.hpp"
+#include "sim/checker/history/brief.hpp"
+
+#include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
 
-#include <utility>
-
 namespace atomix::testing {
 
+/// A call may outlive its run, and its `observed` may be copied.
+class call_book::pending_call {
+ public:
+  pending_call(std::weak_ptr<call_book*> book, std::size_t number)
+      : book_(std::move(book)), number_(number) {}
+  pending_call(const pending_call&) = delete;
+  pending_call& operator=(const pending_call&) = delete;
+  // The history does not depend on this moment: only the report shows it.
+  ~pending_call() {
+    const auto open = book_.lock();
+    if (open) (*open)->calls_[number_].end(checker::certainty::unknown, (*open)->now(), 0);
+  }
+
+  void end(checker::certainty known, checker::value result) {
+    if (const auto open = std::exchange(book_, {}).lock())
+      (*open)->end(number_, known, std::move(result));
+  }
+
+ private:
+  std::weak_ptr<call_book*> book_;
+  std::size_t number_;
+};
+
 observed call_book::begin(
-    std::size_t client, std::string_view object, std::string f, checker::value argument) {
-  auto found = pages_.find(object);
-  if (found == pages_.end())
-    found = pages_.emplace(std::string(object), std::make_shared<page>()).first;
-  const std::shared_ptr<page>& at = found->second;
-  // A process does one thing at a time, and nothing more after an unknown end.
-  std::set<std::int64_t>& idle = at->idle[client];
-  const std::int64_t process = idle.empty() ? at->processes++ : *idle.begin();
-  idle.erase(process);
-  checker::operation op;
-  op.process = process;
-  op.f = std::move(f);
-  op.argument = std::move(argument);
-  op.call_time_ns = static_cast<std::int64_t>(now());
-  const std::size_t number = at->calls.begin(std::move(op));
-  return observed{[this, client, process, number, weak = std::weak_ptr<page>(at)](
-                      bool happened, checker::value result) {
-    const std::shared_ptr<page> open = weak.lock();
-    if (open == nullptr) return;
-    const auto known = happened ? checker::certainty::ok : checker::certainty::failed;
-    open->calls.end(number, known, std::move(result)).return_time_ns =
-        static_cast<std::int64_t>(now());
-    open->idle[client].insert(process);
+    const std::string& caller, std::string_view object, std::string f, checker::value argument) {
+  if (while_open_ == nullptr) return observed{nullptr};
+  sim::call_bar& call = calls_.emplace_back();
+  std::set<std::int64_t>& idle = idle_[{caller, std::string(object)}];
+  call.caller = caller;
+  call.op.process = idle.empty() ? processes_++ : idle.extract(idle.begin()).value();
+  call.op.key = std::string(object);
+  call.op.f = std::move(f);
+  call.op.argument = std::move(argument);
+  call.op.call = position_++;
+  call.op.call_time_ns = static_cast<std::int64_t>(now());
+  const std::uint64_t names = (std::uint64_t{crc32c(object)} << 32U) | crc32c(call.op.f);
+  const checker::operation& op = call.op;
+  world_.note(sim::trace_kind::workload, world_.running(), names ^ hash_of(op.argument), [&] {
+    const std::string more = op.argument.is_nil() ? "" : " " + checker::brief(op.argument);
+    return absl::StrCat(
+        "calls ", checker::brief_text(object), " ", checker::brief_text(op.f), more);
+  });
+  const auto pending = std::make_shared<pending_call>(while_open_, calls_.size() - 1);
+  return observed{[pending](bool happened, checker::value result) {
+    pending->end(happened ? checker::certainty::ok : checker::certainty::failed, std::move(result));
   }};
 }
 
-void call_book::judge(const std::map<std::string, experiment::model_maker>& models) {
-  for (const auto& [object, make] : models) {
-    const auto found = pages_.find(object);
-    if (found == pages_.end()) continue;
-    const auto model = make();
-    judge(object, *found->second, *model);
-  }
+void call_book::end(std::size_t number, checker::certainty known, checker::value result) {
+  sim::call_bar& call = calls_[number];
+  call.end(known, now(), position_++);
+  call.op.result = std::move(result);
+  idle_[{call.caller, call.object()}].insert(*call.op.process.as<std::int64_t>());
+  const std::uint64_t fingerprint = hash_of(call.op.result) + 2 * number + (call.is_ok() ? 1U : 0U);
+  world_.note(sim::trace_kind::workload, world_.running(), fingerprint, [&] {
+    return "ends " + checker::short_text(call.op);
+  });
 }
 
-void call_book::judge(const std::string& object, page& p, checker::model& m) {
-  checker::history& h = p.calls.present();
-  h.source = object;
-  const auto report = checker::check(h, m);
-  const std::string property = absl::StrCat("linearizability of ", object);
-  if (!report.ok()) return found_.add(property, std::string(report.status().message()), "clients");
-  if (report->answer == checker::verdict::valid) return;
-  if (report->answer == checker::verdict::unknown)
-    return found_.add(property, "not decided: too many calls overlap", "clients");
-  const checker::part_report* const bad = report->first(checker::verdict::invalid);
-  found_.add(
-      property,
-      absl::StrCat(bad->explanation, "\n", bad->failing ? checker::draw(h, *bad) : ""),
-      "clients");
+std::vector<sim::call_bar> call_book::close() {
+  while_open_.reset();
+  return std::exchange(calls_, {});
 }
 
 }  // namespace atomix::testing

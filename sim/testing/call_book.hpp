@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The calls that client programs write down for models, by object.
+/// \file The history of the calls that users' nodes, processes and client programs record.
 #pragma once
 
-#include "sim/checker/history/history.hpp"
-#include "sim/engine/violations.hpp"
-#include "sim/testing/client.hpp"
-#include "sim/testing/experiment.hpp"
+#include "actors/history/observed.hpp"
+#include "sim/engine/world.hpp"
+#include "sim/report/record.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -15,31 +14,38 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace atomix::testing {
 
-/// Of one run.
+/// The calls of one run, in the order in which they began. Calls and returns enter its trace.
 class call_book {
  public:
-  explicit call_book(sim::findings& f) : found_(f) {}
+  explicit call_book(sim::world& w) : world_(w) {}
+  call_book(const call_book&) = delete;
+  call_book& operator=(const call_book&) = delete;
 
+  /// The outcome of the call is unknown if the result is destroyed before it was told one.
   [[nodiscard]] observed begin(
-      std::size_t client, std::string_view object, std::string f, checker::value argument);
-  /// Adds a finding for each object that its model cannot explain.
-  void judge(const std::map<std::string, experiment::model_maker>& models);
-  [[nodiscard]] sim::sim_time now() const { return found_.where().now(); }
+      const std::string& caller, std::string_view object, std::string f, checker::value argument);
+  /// Returns the calls. The book records nothing afterwards.
+  [[nodiscard]] std::vector<sim::call_bar> close();
+  /// The number of calls so far, which is the position of the next one.
+  [[nodiscard]] std::size_t size() const { return calls_.size(); }
+  [[nodiscard]] sim::sim_time now() const { return world_.now(); }
 
  private:
-  // Calls may end after the run has: the end is then nobody's any more.
-  struct page {
-    checker::recorder calls;
-    std::map<std::size_t, std::set<std::int64_t>> idle;  // processes, by client
-    std::int64_t processes = 0;
-  };
-  void judge(const std::string& object, page& p, checker::model& m);
+  class pending_call;
+  void end(std::size_t number, checker::certainty known, checker::value result);
 
-  sim::findings& found_;
-  std::map<std::string, std::shared_ptr<page>, std::less<>> pages_;
+  sim::world& world_;
+  std::vector<sim::call_bar> calls_;
+  std::size_t position_ = 0;  // among all calls and returns
+  // A process makes one call at a time, and none after an unknown outcome. It stays with one caller
+  // and one object, because some models ask who releases what was acquired.
+  std::map<std::pair<std::string, std::string>, std::set<std::int64_t>> idle_;
+  std::int64_t processes_ = 0;
+  std::shared_ptr<call_book*> while_open_ = std::make_shared<call_book*>(this);
 };
 
 }  // namespace atomix::testing

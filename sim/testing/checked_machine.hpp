@@ -2,18 +2,17 @@
 /// \file A machine of the user's whose state is looked at while it runs. For `experiment`.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 #include "sim/checker/models/machine_words.hpp"
 
 #include "resources/host/machine_registry.hpp"
+#include "resources/host/typed_machine_host.hpp"
 #include "resources/machine/machine.hpp"
 
 #include "raft/base/ids.hpp"
 
-#include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,6 +27,7 @@ using claim_listener = std::function<void(const std::string& claim, index_t inde
 struct told_operation {
   std::string f;  ///< empty: it is malformed
   std::string argument;
+  checker::value value = {};  ///< the argument, which the field above has as text
 };
 
 /// One type of resource of an experiment.
@@ -52,64 +52,36 @@ struct claim_on {
   std::function<bool(const M&)> holds;
 };
 
+/// The host of a server, which also asks the claims after each batch.
 template <class M>
-class checked_machine_host final : public resources::machine_host {
+class checked_machine_host final : public resources::typed_machine_host<M> {
+  using plain_host = resources::typed_machine_host<M>;
+
  public:
   checked_machine_host(std::vector<claim_on<M>> claims, claim_listener broken)
       : claims_(std::move(claims)), broken_(std::move(broken)) {}
 
-  [[nodiscard]] std::string_view type_name() const override { return host_.type_name(); }
   [[nodiscard]] resources::batch_results run(const resources::batch& work) override {
-    resources::batch_results results = host_.run(work);
+    resources::batch_results results = plain_host::run(work);
     for (const resources::task& each : work.tasks)
       if (each.kind == resources::task_kind::upgraded) in_force_ = each.version;
     // Before its own version, an earlier class holds the state, or added fields have no meaning.
-    if (work.clock->empty() || in_force_ < own_version() || stayed_at()) return results;
+    if (work.clock->empty() || in_force_ < this->own_version() || this->stayed_at()) return results;
     for (const claim_on<M>& each : claims_) {
-      if (!each.holds(host_.machine())) broken_(each.claim, work.clock->back().index);
+      if (!each.holds(this->machine())) broken_(each.claim, work.clock->back().index);
     }
     return results;
   }
-  [[nodiscard]] resources::query_result query(
-      session_id session, log_time now, std::string_view operation) const override {
-    return host_.query(session, now, operation);
-  }
-  [[nodiscard]] resources::query_result query_again(
-      session_id session,
-      log_time now,
-      std::string_view operation,
-      std::optional<std::uint64_t> first_touch) const override {
-    return host_.query_again(session, now, operation, first_touch);
-  }
-  [[nodiscard]] bool follows_restores() const override { return host_.follows_restores(); }
-  [[nodiscard]] bool hears_time_of_day() const override { return host_.hears_time_of_day(); }
-  [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const override {
-    return host_.awaited_time_of_day();
-  }
-  [[nodiscard]] bool undoes(std::string_view operation) const override {
-    return host_.undoes(operation);
-  }
-  [[nodiscard]] std::uint64_t state_hash() const override { return host_.state_hash(); }
-  void walk_slice(resources::state_slice& slice) const override { host_.walk_slice(slice); }
-  [[nodiscard]] resources::type_version own_version() const override { return host_.own_version(); }
-  [[nodiscard]] resources::type_version version_with(
-      resources::operation_kind kind, std::string_view operation) const override {
-    return host_.version_with(kind, operation);
-  }
   void begin_at(resources::type_version version) override {
     in_force_ = version;
-    host_.begin_at(version);
+    plain_host::begin_at(version);
   }
-  [[nodiscard]] std::optional<resources::type_version> stayed_at() const override {
-    return host_.stayed_at();
+  /// A dormant host wakes up as a plain one, which would not ask the claims.
+  [[nodiscard]] std::shared_ptr<resources::machine_host> dormant() const override {
+    return claims_.empty() ? plain_host::dormant() : nullptr;
   }
-  void stay_at(resources::type_version version) override { host_.stay_at(version); }
-  [[nodiscard]] std::optional<std::string> save() const override { return host_.save(); }
-  [[nodiscard]] std::string state_shape() const override { return host_.state_shape(); }
-  [[nodiscard]] bool load(std::string_view saved) override { return host_.load(saved); }
 
  private:
-  resources::typed_machine_host<M> host_;
   std::vector<claim_on<M>> claims_;
   claim_listener broken_;
   resources::type_version in_force_ = resources::newest_version;
@@ -131,6 +103,7 @@ class machine_type_of final : public machine_type {
     const auto tell_one = [&](const auto& message) {
       const checker::value argument = checker::value_of(message);
       told.f = checker::word_of(message);
+      told.value = argument;
       if (!argument.is_nil()) told.argument = checker::to_text(argument);
     };
     static_cast<void>(

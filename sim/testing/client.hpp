@@ -2,7 +2,7 @@
 /// \file What a client program is given: its client, in the simulated world.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/observed.hpp"
 
 #include "resources/handle/future.hpp"
 #include "resources/handle/invoker.hpp"
@@ -21,30 +21,7 @@
 
 namespace atomix::testing {
 
-/// One call, as it is written down for a model; see `client::call`. Tell how it ended, or let it
-/// go: then it may have happened, or may yet, or never will.
-class observed {
- public:
-  /// For the simulator. `tell` gets the outcome at most once. Programs use `client::call`.
-  explicit observed(std::function<void(bool happened, checker::value)> tell)
-      : tell_(std::move(tell)) {}
-
-  /// Records that the call took effect with this result. Only the first outcome counts.
-  void returned(checker::value result = {}) { end(true, std::move(result)); }
-  /// It did not happen.
-  void failed() { end(false, {}); }
-  /// Whichever of all three `certainty_of(status)` says.
-  void ended(const absl::Status& status, checker::value result = {}) {
-    if (status.ok()) return returned(std::move(result));
-    if (certainty_of(status) == certainty::not_done) failed();
-  }
-
- private:
-  void end(bool happened, checker::value result) {
-    if (const auto tell = std::exchange(tell_, nullptr)) tell(happened, std::move(result));
-  }
-  std::function<void(bool, checker::value)> tell_;
-};
+using atomix::observed;  // NOLINT(misc-unused-using-decls)
 
 /// A client of a run: a machine of its own, with a session. Its program takes time, chance and
 /// resources from here and from nowhere else; then equal seeds give equal runs.

@@ -10,15 +10,32 @@
 
 namespace atomix::testing {
 
+/// Of a campaign's runs, a shard plays every `count`th, beginning with the `number`th.
+struct shard {
+  std::uint64_t number = 1;
+  std::uint64_t count = 1;
+
+  /// Where its run `index` is among all runs. Both count from 0.
+  [[nodiscard]] std::uint64_t position_of(std::uint64_t index) const {
+    return index * count + number - 1;
+  }
+  [[nodiscard]] std::uint64_t share_of(std::uint64_t runs) const {
+    return runs < number ? 0 : (runs - number) / count + 1;
+  }
+};
+
 struct environment {
-  std::optional<std::uint64_t> seed;  ///< ATOMIX_SEED
-  std::optional<std::uint64_t> runs;  ///< ATOMIX_RUNS
-  std::optional<std::string> repro;   ///< what is in the file that ATOMIX_REPLAY names
-  std::string replay;                 ///< that name
-  std::string trace;                  ///< ATOMIX_TRACE: a file to write
-  std::string report;                 ///< ATOMIX_REPORT: a directory for what to look at
-  std::string plan;                   ///< ATOMIX_PLAN: a file
-  bool is_real = false;               ///< ATOMIX_WORLD
+  std::optional<std::uint64_t> seed;     ///< ATOMIX_SEED
+  std::optional<std::uint64_t> runs;     ///< ATOMIX_RUNS
+  std::optional<std::string> repro;      ///< what is in the file that ATOMIX_REPLAY names
+  std::string replay;                    ///< that name
+  std::string trace;                     ///< ATOMIX_TRACE: a file to write
+  std::string report;                    ///< ATOMIX_REPORT: a directory for what to look at
+  std::string plan;                      ///< ATOMIX_PLAN: a file
+  bool is_real = false;                  ///< ATOMIX_WORLD
+  std::optional<std::uint64_t> jobs;     ///< ATOMIX_JOBS
+  std::optional<std::uint64_t> hang_ms;  ///< ATOMIX_HANG_MS
+  shard part;                            ///< ATOMIX_SHARD
 };
 
 /// Errors: invalid_argument, with the variable and what it should be.

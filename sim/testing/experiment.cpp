@@ -1,12 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/experiment.hpp"
 
+#include "sim/faults/plan_file.hpp"
+#include "sim/faults/run_hosts.hpp"
+#include "sim/testing/call_models.hpp"
+#include "sim/testing/standard_library/standard_library.hpp"
+
 #include "raft/base/check.hpp"
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/ascii.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace atomix::testing {
+namespace {
+
+// The names of nodes are host names, and plans tell them from their roles by the number.
+std::string mistake_in_role(const experiment::named_role& role) {
+  const std::string& name = role.name;
+  const std::string subject = "the role '" + visible(name) + "' ";
+  const auto is_allowed = [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_';
+  };
+  const auto is_letter = [](char c) {
+    return absl::ascii_isalpha(static_cast<unsigned char>(c));
+  };
+  if (name.empty() || !std::ranges::all_of(name, is_allowed) || !is_letter(name.front())
+      || absl::ascii_isdigit(static_cast<unsigned char>(name.back())))
+    return subject + "must begin with a letter, have only letters, digits, '-' and '_', and not end with a digit";
+  if (name == "n" || name == "c") return subject + "gives names that replicas and clients have";
+  if (role.count == 0) return subject + "has no nodes";
+  return role.main ? "" : subject + "has no program";
+}
+
+std::string mistake_in_roles(const std::vector<experiment::named_role>& roles) {
+  std::set<std::string> names;
+  std::size_t count = 0;
+  for (const experiment::named_role& role : roles) {
+    if (std::string wrong = mistake_in_role(role); !wrong.empty()) return wrong;
+    if (!names.insert(sim::spelled(role.name)).second)
+      return "the role '" + role.name + "' is there twice";
+    count += std::min(role.count, sim::user_nodes_max + 1);
+  }
+  return count > sim::user_nodes_max ? "an experiment has at most 40 nodes" : "";
+}
+
+}  // namespace
 
 experiment& experiment::program(std::string name, body each_call) {
   programs_.push_back({std::move(name), nullptr, std::move(each_call)});
@@ -28,6 +70,32 @@ experiment& experiment::process_with_replica(std::string name, program_function 
   return *this;
 }
 
+experiment& experiment::nodes(
+    std::string role, std::size_t count, program_function main, const node_options& how) {
+  roles_.push_back({std::move(role), count, std::move(main), how});
+  return *this;
+}
+
+experiment& experiment::without_cluster() {
+  has_cluster_ = false;
+  return *this;
+}
+
+experiment& experiment::step(fault_step planned) {
+  steps_.push_back(std::move(planned));
+  return *this;
+}
+
+experiment& experiment::sometimes(std::string claim) {
+  sometimes_.push_back(std::move(claim));
+  return *this;
+}
+
+experiment& experiment::describe_messages(std::function<std::string(std::string_view)> words) {
+  message_words_ = std::move(words);
+  return *this;
+}
+
 experiment& experiment::log_invariant(
     std::string claim, std::function<bool(const log_line&)> holds) {
   log_claims_.push_back({std::move(claim), std::move(holds)});
@@ -43,9 +111,7 @@ experiment& experiment::linearizable(
     std::string object, std::string_view model, const std::optional<checker::value>& initial) {
   const auto made = checker::make_model(model, initial);
   ATOMIX_CHECK(made.ok(), std::string(made.status().message()));
-  return linearizable(std::move(object), [name = std::string(model), initial] {
-    return *checker::make_model(name, initial);
-  });
+  return linearizable(std::move(object), built_in_model{std::string(model), initial});
 }
 
 experiment& experiment::linearizable(std::string object, model_maker make) {
@@ -72,8 +138,15 @@ bool experiment::has_versions() const {
 }
 
 std::string experiment::mistake() const {
-  if (programs_.empty() && processes_.empty())
-    return "an experiment needs a program that makes calls";
+  link_standard_library();  // every test calls this function
+  const bool needs_cluster = !programs_.empty() || !processes_.empty() || look_ || !types_.empty();
+  if (!has_cluster_ && needs_cluster) {
+    return "without a cluster an experiment has only nodes: no program, process, machine or "
+           "in_the_end. For a check at the end, add nodes with after_faults";
+  }
+  if (programs_.empty() && processes_.empty() && roles_.empty())
+    return "an experiment needs a program that makes calls, or nodes";
+  if (std::string wrong = mistake_in_roles(roles_); !wrong.empty()) return wrong;
   for (const auto& [id, type] : classes_) {
     const std::string name{type->name()};
     const bool is_older = older_types_.contains(name) && older_types_.at(name) == type;

@@ -8,6 +8,7 @@
 #include "sim/checker/models/model.hpp"
 #include "sim/testing/checked_machine.hpp"
 #include "sim/testing/client.hpp"
+#include "sim/testing/nodes.hpp"
 #include "sim/testing/task.hpp"
 
 #include "resources/machine/machine.hpp"
@@ -95,6 +96,21 @@ class experiment {
   experiment& process(std::string name, program_function main);
   /// The same in the process of each replica, with which it starts, pauses and ends.
   experiment& process_with_replica(std::string name, program_function main);
+  /// Runs `main` on `count` computers of their own, named after the role: "server1", "server2".
+  /// Every kind of fault hits them. After a crash or an error, `main` starts again with only its
+  /// files. It is asked to stop some seconds after the faults have ended.
+  /// Requires: a role begins with a letter, and has letters, digits, '-' and '_'; at most 40 nodes.
+  experiment& nodes(
+      std::string role, std::size_t count, program_function main, const node_options& how = {});
+  /// The runs have only the `nodes`: no replicas, no clients, and no sessions.
+  experiment& without_cluster();
+  /// Adds a fault to every run, beside those that are drawn or that a plan file gives.
+  experiment& step(fault_step planned);
+  /// The test fails unless some run makes this claim of `context::sometimes` true, also if no run
+  /// gets as far as that call.
+  experiment& sometimes(std::string claim);
+  /// Reports show each message of a channel, and each datagram, as `words` describes it.
+  experiment& describe_messages(std::function<std::string(std::string_view message)> words);
   /// `holds` gets the lines of all processes, in the order in which they were written. It may keep
   /// state. This works on real processes too, which share no memory with the test.
   experiment& log_invariant(std::string claim, std::function<bool(const log_line&)> holds);
@@ -137,6 +153,25 @@ class experiment {
   };
   /// For the simulator: the processes, in the order in which they were added.
   [[nodiscard]] const std::vector<named_process>& processes() const { return processes_; }
+  /// What `nodes` has added.
+  struct named_role {
+    std::string name;       ///< as the test gave it
+    std::size_t count = 0;  ///< of its nodes
+    program_function main;  ///< called at each start of a node
+    node_options how;       ///< as the test gave them
+  };
+  /// For the simulator: the roles, in the order in which they were added.
+  [[nodiscard]] const std::vector<named_role>& roles() const { return roles_; }
+  /// False after `without_cluster`.
+  [[nodiscard]] bool has_cluster() const { return has_cluster_; }
+  /// For the simulator: what `step` has added.
+  [[nodiscard]] const std::vector<fault_step>& steps() const { return steps_; }
+  /// For the simulator: what `sometimes` has added.
+  [[nodiscard]] const std::vector<std::string>& sometimes_claims() const { return sometimes_; }
+  /// For the simulator: the function of `describe_messages`; empty if there is none.
+  [[nodiscard]] const std::function<std::string(std::string_view)>& message_words() const {
+    return message_words_;
+  }
   /// For the simulator: what `log_invariant` has added.
   [[nodiscard]] const std::vector<claim_on<log_line>>& log_claims() const { return log_claims_; }
   /// For the simulator: the function of `in_the_end`; empty if there is none.
@@ -176,6 +211,11 @@ class experiment {
   std::map<std::string, std::shared_ptr<machine_type>> older_types_;  // and before the upgrade
   std::vector<named_program> programs_;
   std::vector<named_process> processes_;
+  std::vector<named_role> roles_;
+  bool has_cluster_ = true;
+  std::vector<fault_step> steps_;
+  std::vector<std::string> sometimes_;
+  std::function<std::string(std::string_view)> message_words_;
   std::vector<claim_on<log_line>> log_claims_;
   last_look look_;
   std::map<std::string, model_maker> models_;

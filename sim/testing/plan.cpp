@@ -5,16 +5,31 @@
 #include "sim/scenario/scenario_reductions.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <ostream>
 #include <utility>
 
 namespace atomix::testing {
+namespace {
+
+std::string size_of(const sim::scenario& s) {
+  if (!s.nodes.empty()) return s.size_text();
+  return absl::StrFormat(
+      "%d replicas, %d clients, %d calls, %d faults",
+      s.cluster.replicas,
+      s.cluster.clients,
+      s.calls.size(),
+      s.faults.faults.size());
+}
+
+}  // namespace
 
 std::vector<plan> plan::smaller() const {
   std::vector<plan> all;
   for (sim::scenario& each : sim::smaller_ones(*what_))
-    all.emplace_back(std::make_shared<const sim::scenario>(std::move(each)));
+    all.emplace_back(
+        plan{std::make_shared<const sim::scenario>(std::move(each))}, rapidcheck_seed_);
   return all;
 }
 
@@ -26,16 +41,9 @@ std::string plan::to_string() const {
       ", ",
       sim::show_time(s.time),
       ", ",
-      s.cluster.replicas,
-      " replicas, ",
-      s.cluster.clients,
-      " clients, ",
-      s.calls.size(),
-      " calls, ",
-      s.faults.faults.size(),
-      " faults",
+      size_of(s),
       s.calm_noise ? ", calm network\n" : "\n");
-  if (!s.faults.faults.empty()) absl::StrAppend(&text, s.faults.to_string());
+  if (!s.faults.faults.empty()) absl::StrAppend(&text, s.faults_text());
   for (const sim::planned_call& c : s.calls)
     absl::StrAppend(&text, sim::show_time(c.at), " c", c.client + 1, " program ", c.program, "\n");
   return text;

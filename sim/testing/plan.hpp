@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <iosfwd>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,10 +24,11 @@ struct options {
   std::uint64_t seed = 1;                  ///< of the first run; the next one takes the next
   std::size_t runs = 100;                  ///< seeds to try; `check` stops at the first failure
   std::chrono::milliseconds time{20'000};  ///< with faults, virtual; a calm end follows
-  std::size_t nodes = 0;                   ///< [1, 9]; 0: drawn, 1 to 7
+  std::size_t nodes = 0;                   ///< replicas: [1, 9]; 0: drawn, 1 to 7
   std::size_t clients = 0;                 ///< [1, 9]; 0: drawn, 1 to 6
   /// The kinds of faults to inject:
   /// "all", "none", or names as in docs/use/faults.md, separated by commas. Each run takes some.
+  /// A name after a minus is left out: "all,-clock-jump".
   std::string faults = "all";
   /// A failure is made small, with at most so many further runs. 0: not at all.
   std::size_t shrink_runs = 1'500;
@@ -34,6 +36,9 @@ struct options {
   std::string directory = ".";
   /// A file as in docs/use/fault_plans.md. It takes the place of `faults` and `time`.
   std::string plan_file = {};
+  /// `check` plays each run in a child process, so many at a time. A crash or an endless loop is
+  /// then shrunk like any failure, and runs share no memory with the test. 0: in this process.
+  std::size_t jobs = 0;
 };
 
 /// The cluster, the faults and the calls of one run. Immutable, and cheap to copy.
@@ -41,6 +46,9 @@ class plan {
  public:
   /// For the simulator. Tests get plans from `draw_plan` or `result::smallest`.
   explicit plan(std::shared_ptr<const sim::scenario> what) : what_(std::move(what)) {}
+  /// For `plans`: the same plan, which RapidCheck draws again if it starts with this seed.
+  plan(const plan& drawn, std::optional<std::uint64_t> rapidcheck_seed)
+      : what_(drawn.what_), rapidcheck_seed_(rapidcheck_seed) {}
 
   /// Plans with less in them, the most promising first, each with the rest of the world as it was.
   [[nodiscard]] std::vector<plan> smaller() const;
@@ -48,9 +56,12 @@ class plan {
   [[nodiscard]] std::string to_string() const;
   /// For the simulator: the scenario, valid while this plan lives.
   [[nodiscard]] const sim::scenario& what() const { return *what_; }
+  /// For the command that a crash prints. Absent if RapidCheck has not drawn this plan.
+  [[nodiscard]] std::optional<std::uint64_t> rapidcheck_seed() const { return rapidcheck_seed_; }
 
  private:
   std::shared_ptr<const sim::scenario> what_;
+  std::optional<std::uint64_t> rapidcheck_seed_;
 };
 
 /// Prints `plan::to_string`, so that test frameworks can show a plan.

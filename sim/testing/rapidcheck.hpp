@@ -27,7 +27,8 @@ namespace atomix::testing {
     drawn.seed = chance.next();
     drawn.time = std::max<std::chrono::milliseconds>(
         std::chrono::milliseconds{500}, how.time * (size + 10) / (rc::kNominalSize + 10));
-    return rc::shrinkable::shrinkRecur(draw_plan(what, drawn), [](const plan& failed) {
+    plan first{draw_plan(what, drawn), rc::detail::configuration().testParams.seed};
+    return rc::shrinkable::shrinkRecur(std::move(first), [](const plan& failed) {
       return rc::seq::fromContainer(failed.smaller());
     });
   };

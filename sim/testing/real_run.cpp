@@ -4,14 +4,44 @@
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/check_names.hpp"
+#include "sim/testing/chosen_faults.hpp"
 #include "sim/testing/repro_file.hpp"
 #include "sim/testing/running_test.hpp"
 #include "sim/testing/user_subject.hpp"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
 
 namespace atomix::testing {
 namespace {
+
+void set_sizes(sim::real::torture_options& real, const options& how, const chosen_faults& chosen) {
+  const bool has_cluster = real.about->has_cluster;
+  real.time = how.time;
+  real.members = !has_cluster ? 0 : how.nodes == 0 ? 3 : how.nodes;
+  real.clients = !has_cluster ? 0 : how.clients == 0 ? 3 : how.clients;
+  if (chosen.plan) return real.follow(chosen.plan);
+  if (!chosen.steps) return;
+  real.members = chosen.steps->world().servers;
+  real.clients = chosen.steps->world().clients;
+}
+
+// "all" leaves out the kinds that only the simulator has. One that is named is refused.
+absl::Status set_kinds(
+    sim::real::torture_options& real,
+    const std::string& names,
+    const std::set<sim::fault_kind>& chosen) {
+  for (const absl::string_view part : absl::StrSplit(names, ',')) {
+    const std::string word{absl::StripAsciiWhitespace(part)};
+    if (word.starts_with('-')) continue;
+    if (absl::Status possible = real.choose_faults(word); !possible.ok()) return possible;
+  }
+  real.faults = real.possible_faults();
+  if (names != "all")
+    std::erase_if(real.faults, [&chosen](sim::fault_kind kind) { return !chosen.contains(kind); });
+  return absl::OkStatus();
+}
 
 absl::Status prepare(sim::real::torture_options& real, const experiment& what, const options& how) {
   if (!what.mistake().empty()) return absl::InvalidArgumentError(what.mistake());
@@ -19,16 +49,13 @@ absl::Status prepare(sim::real::torture_options& real, const experiment& what, c
     return absl::InvalidArgumentError("only the simulator can play an upgrade");
   if (absl::Status valid = check_options(how); !valid.ok()) return valid;
   real.seed = how.seed;
-  real.time = how.time;
-  real.members = how.nodes == 0 ? 3 : how.nodes;
-  real.clients = how.clients == 0 ? 3 : how.clients;
   real.name = file_name_of(real.about->programs.front()) + "-real";
   real.command = command_again("ATOMIX_SEED", absl::StrCat(how.seed));
-  if (how.plan_file.empty()) return real.choose_faults(how.faults);
-  const auto plan = sim::fitted_plan::fit(
-      sim::read_plan(how.plan_file), {how.nodes, how.clients, 0, true, real.about->has_processes});
-  if (plan.ok()) real.follow(*plan);
-  return plan.status();
+  const auto chosen = choose_faults(*real.about, how, true);
+  if (!chosen.ok()) return chosen.status();
+  set_sizes(real, how, *chosen);
+  real.steps = chosen->steps;
+  return chosen->plan ? absl::OkStatus() : set_kinds(real, how.faults, chosen->kinds);
 }
 
 }  // namespace
@@ -60,7 +87,7 @@ result run_for_real(const experiment_maker& what, const options& how, const envi
     r.found = finding{"options", std::string{ready.message()}, "the experiment"};
     return r;
   }
-  real.launcher = std::make_shared<sim::real::forking_launcher>(*real.about);
+  real.launcher = std::make_shared<sim::real::forking_launcher>(*real.about, real.hosts());
   const sim::real::torture_report report = sim::real::torture(real);
   r.runs = 1;
   r.sums = *sums;

@@ -16,6 +16,37 @@ std::string show(const finding& f) {
   return absl::StrCat("  ", sim::show_time(at), "  ", f.where, ": ", f.sentence, "\n");
 }
 
+std::string show_faults(const tally& sums) {
+  std::string effective;
+  for (const auto& [kind, count] : sums.faults)
+    absl::StrAppend(&effective, effective.empty() ? "  faults: " : ", ", kind, " ", count);
+  std::string idle;
+  for (const std::string& kind : sums.planned_faults) {
+    if (!sums.faults.contains(kind))
+      absl::StrAppend(&idle, idle.empty() ? "  without effect: " : ", ", kind);
+  }
+  return effective + (effective.empty() ? "" : "\n") + idle + (idle.empty() ? "" : "\n");
+}
+
+std::string show_sometimes(const tally& sums) {
+  std::string text;
+  for (const auto& [claim, count] : sums.sometimes)
+    absl::StrAppend(&text, text.empty() ? "  sometimes: \"" : ", \"", claim, "\" ", count);
+  return text.empty() ? text : text + "\n";
+}
+
+std::string show_warnings(const tally& sums) {
+  constexpr std::size_t shown_max = 20;
+  std::string text;
+  std::size_t count = 0;
+  for (const std::string& warning : sums.warnings) {
+    if (++count <= shown_max) absl::StrAppend(&text, "  warning: ", warning, "\n");
+  }
+  if (count > shown_max)
+    absl::StrAppend(&text, "  and ", count - shown_max, " more in result::sums.warnings\n");
+  return text;
+}
+
 std::string show_sums(const result& r) {
   const tally& sums = r.sums;
   std::string text = absl::StrFormat(
@@ -27,7 +58,7 @@ std::string show_sums(const result& r) {
       sums.acknowledged,
       sums.failed,
       sums.unknown);
-  if (!r.is_real)
+  if (!r.is_real && r.has_cluster)
     absl::StrAppend(&text, ", ", sums.elections, " elections, ", sums.restarts, " restarts");
   text += "\n";
   if (r.inconclusive != 0) {
@@ -37,10 +68,7 @@ std::string show_sums(const result& r) {
         r.inconclusive,
         " runs had too few successful calls, or a step that hit nobody\n");
   }
-  std::string faults;
-  for (const auto& [kind, count] : sums.faults)
-    absl::StrAppend(&faults, faults.empty() ? "  faults: " : ", ", kind, " ", count);
-  return faults.empty() ? text : text + faults + "\n";
+  return text + show_faults(sums) + show_sometimes(sums) + show_warnings(sums);
 }
 
 }  // namespace
@@ -49,6 +77,8 @@ std::string result::text() const {
   std::string text;
   if (found && found->claim == inconclusive_claim) {
     text = "the verdict is unknown: " + found->sentence + "\n" + again;
+  } else if (found && (found->claim == unused_model_claim || found->claim == sometimes_claim)) {
+    text = "the test shows too little: " + found->sentence + "\n";
   } else if (found) {
     absl::StrAppend(
         &text,

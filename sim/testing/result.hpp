@@ -9,12 +9,17 @@
 #include <iosfwd>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace atomix::testing {
 
 /// The claim of a finding that says: no check has failed, but no run shows enough.
 inline constexpr const char* inconclusive_claim = "unknown verdict";
+/// The claim of a finding that says: a declared model saw no successful call in any run.
+inline constexpr const char* unused_model_claim = "model without calls";
+/// The claim of a finding that says: a claim of `sometimes` held in no run.
+inline constexpr const char* sometimes_claim = "sometimes";
 
 /// A violation of a claim or of a check.
 struct finding {
@@ -35,8 +40,17 @@ struct tally {
   std::uint64_t unknown = 0;                    ///< may have happened
   std::uint64_t elections = 0;                  ///< terms in which a leader was elected
   std::uint64_t restarts = 0;                   ///< of replicas
-  std::map<std::string, std::uint64_t> faults;  ///< how often each kind happened
+  std::map<std::string, std::uint64_t> faults;  ///< how often each kind changed something
   std::chrono::nanoseconds simulated{0};        ///< the virtual time that has passed
+  /// How often each claim of `context::sometimes` held; 0: never.
+  std::map<std::string, std::uint64_t> sometimes = {};
+  /// For the object or pattern of each declared model: its calls that returned ok; 0: none.
+  std::map<std::string, std::uint64_t> checked_calls = {};
+  /// What is probably a mistake in the test, but does not fail it.
+  std::set<std::string> warnings = {};
+  /// The kinds of faults that a run planned or the options name. Those that `faults` lacks never
+  /// changed anything.
+  std::set<std::string> planned_faults = {};
 };
 
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`
@@ -57,8 +71,9 @@ struct result {
   /// line that says which. Empty for a plan that was drawn elsewhere.
   std::string again = {};
   std::uint64_t inconclusive =
-      0;                 ///< runs with too few successful calls, or a step that hit nobody
-  bool is_real = false;  ///< it ran on real processes
+      0;                    ///< runs with too few successful calls, or a step that hit nobody
+  bool is_real = false;     ///< it ran on real processes
+  bool has_cluster = true;  ///< false after `experiment::without_cluster`
 
   /// True if the test passed: nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }

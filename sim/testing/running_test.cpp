@@ -25,6 +25,9 @@ extern "C" {
 [[gnu::weak]] const void* atomix_googletest() __asm__("_ZN7testing8UnitTest11GetInstanceEv");
 [[gnu::weak]] const void* atomix_googletest_test(const void* all) __asm__(
     "_ZNK7testing8UnitTest17current_test_infoEv");
+// testing::Test::HasFatalFailure() and testing::Test::HasNonfatalFailure().
+[[gnu::weak]] bool atomix_googletest_fatal() __asm__("_ZN7testing4Test15HasFatalFailureEv");
+[[gnu::weak]] bool atomix_googletest_nonfatal() __asm__("_ZN7testing4Test18HasNonfatalFailureEv");
 }
 
 namespace atomix::testing {
@@ -67,6 +70,11 @@ std::string running_test() {
   return test == nullptr ? std::string{} : absl::StrCat(test->suite, ".", test->name);
 }
 
+bool has_test_failed() {
+  if (atomix_googletest_fatal == nullptr || atomix_googletest_nonfatal == nullptr) return false;
+  return atomix_googletest_fatal() || atomix_googletest_nonfatal();
+}
+
 std::string running_program() {
   std::error_code none;
   const std::string path = fs::read_symlink("/proc/self/exe", none).string();
@@ -79,7 +87,10 @@ std::string command_again(const std::string& variable, const std::string& value)
   // A shard of the tests may not have this one.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)
     absl::StrAppend(&command, " -u GTEST_TOTAL_SHARDS");
-  for (const char* kept : {"ATOMIX_PLAN", "ATOMIX_WORLD"}) {
+  std::vector<const char*> inherited{"ATOMIX_PLAN", "ATOMIX_WORLD"};
+  // Which seeds so many runs are depends on the shard.
+  if (variable == "ATOMIX_RUNS") inherited.push_back("ATOMIX_SHARD");
+  for (const char* kept : inherited) {
     if (const char* text = std::getenv(kept))
       absl::StrAppend(&command, " ", kept, "=", shell_word(text));
   }

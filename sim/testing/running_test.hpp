@@ -9,6 +9,9 @@ namespace atomix::testing {
 /// "suite.name" of GoogleTest; empty outside of a test, and with other frameworks.
 [[nodiscard]] std::string running_test();
 
+/// Whether GoogleTest has seen an assertion fail in this test; false with other frameworks.
+[[nodiscard]] bool has_test_failed();
+
 /// The path of the test program; empty if the system does not tell.
 [[nodiscard]] std::string running_program();
 

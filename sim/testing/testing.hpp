@@ -26,14 +26,19 @@
 
 namespace atomix::testing {
 
-/// Runs one seed after the other, until one fails; that one is made small. The first is played
-/// twice: if both are not the same to the last step, something of the user's is not deterministic,
-/// and that is a finding.
+/// Runs one seed after the other, until one fails; that one is made small. The first seed and the
+/// failing one are played twice: if the plays differ, the finding is "determinism". The test also
+/// fails if a model saw no successful call in any run, or if a `sometimes` never held.
+///
+/// The seed goes to the standard error before shrinking, and if the test crashes, hangs or is
+/// interrupted. `run` and `replay` print it too. Several threads may call these functions at once.
 ///
 /// The environment decides first: ATOMIX_SEED=N runs only that seed, ATOMIX_REPLAY=FILE only what a
 /// failure left behind, ATOMIX_RUNS=N another number of them; ATOMIX_TRACE=FILE writes the trace of
 /// that run there. ATOMIX_REPORT=DIR leaves a page to look at, and a history, of it or of a
 /// failure. ATOMIX_PLAN=FILE sets `options::plan_file`. With ATOMIX_WORLD=real this is `torture`.
+/// ATOMIX_JOBS sets `options::jobs`, and ATOMIX_SHARD=3/16 plays a part of the seeds: see
+/// docs/use/campaigns.md.
 ///
 /// Requires: `what` gives the same experiment every time. Options within their ranges; else the
 /// result says which is not.

@@ -49,7 +49,7 @@ void user_program::require(bool holds, std::string_view claim, std::string detai
 }
 
 observed user_program::call(std::string_view object, std::string f, checker::value argument) {
-  return book_.begin(number_, object, std::move(f), std::move(argument));
+  return book_.begin(who_, object, std::move(f), std::move(argument));
 }
 
 void user_program::operate() {

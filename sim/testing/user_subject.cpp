@@ -1,31 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/user_subject.hpp"
 
+#include "sim/checker/history/brief.hpp"
+#include "sim/engine/numbered_names.hpp"
 #include "sim/testing/call_book.hpp"
+#include "sim/testing/call_verdict.hpp"
+#include "sim/testing/chosen_faults.hpp"
 #include "sim/testing/user_program.hpp"
 
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace atomix::testing {
 namespace {
 
 // The last look is taken by a client's first program, so there must be one.
 experiment with_a_program(experiment what) {
-  if (what.programs().empty() && !what.processes().empty())
-    what.callbacks(what.processes().front().name, [](client&, const auto& done) { done(); });
+  if (!what.programs().empty() || (what.processes().empty() && what.roles().empty())) return what;
+  const std::string name =
+      what.processes().empty() ? what.roles().front().name : what.processes().front().name;
+  what.callbacks(name, [](client&, const auto& done) { done(); });
   return what;
+}
+
+std::vector<sim::user_node> nodes_of(const experiment& what) {
+  std::vector<sim::user_node> all;
+  for (const auto& [role, count, main, how] : what.roles()) {
+    for (std::string& name : sim::numbered_names(role.c_str(), count))
+      all.push_back({std::move(name), role, how.faults && !how.after_faults, how.disk_damage});
+  }
+  return all;
+}
+
+// Objects may have drawn names, so there is a limit for all runs together.
+void warn_of_no_model(const std::string& object, const declared_models& models, tally& sums) {
+  constexpr std::ptrdiff_t objects_max = 5;
+  const std::string start = no_model_warning;
+  const auto is_alike = [&start](const std::string& warning) {
+    return warning.starts_with(start);
+  };
+  if (std::ranges::count_if(sums.warnings, is_alike) >= objects_max) return;
+  std::string declared;
+  for (const auto& [name, make] : models)
+    absl::StrAppend(&declared, declared.empty() ? "'" : ", '", visible(name), "'");
+  sums.warnings.insert(absl::StrCat(
+      start,
+      "'",
+      checker::brief_text(object),
+      "': the experiment has ",
+      models.empty() ? "no models" : "models for " + declared,
+      ". Add one with experiment::linearizable."));
 }
 
 class user_subject final : public sim::system_under_test {
  public:
   user_subject(experiment what, sim::findings& f, std::shared_ptr<tally> sums)
-      : experiment_(std::move(what)), found_(f), calls_(f), sums_(std::move(sums)) {}
+      : experiment_(std::move(what)), found_(f), calls_(f.where()), sums_(std::move(sums)) {
+    for (const std::string& claim : experiment_.sometimes_claims())
+      sums_->sometimes.try_emplace(claim, 0);
+    for (const auto& [object, make] : experiment_.models())
+      sums_->checked_calls.try_emplace(object, 0);
+  }
 
   resources::machine_registry machines() override { return experiment_.machines(on_broken()); }
   resources::machine_registry older_machines() override {
@@ -37,7 +80,7 @@ class user_subject final : public sim::system_under_test {
                -> std::optional<sim::described_call> {
       told_operation told = experiment_.tell(resource.type, is_query, operation);
       if (told.f.empty()) return std::nullopt;
-      return sim::described_call{resource.name, {}, std::move(told.f), std::move(told.argument)};
+      return sim::described_call{resource.name, {}, std::move(told.f), std::move(told.value)};
     };
   }
 
@@ -51,6 +94,8 @@ class user_subject final : public sim::system_under_test {
     std::vector<sim::process_program> all;
     for (const auto& [name, main, embeds_replica] : experiment_.processes())
       all.push_back({name, main, embeds_replica});
+    for (const experiment::named_role& role : experiment_.roles())
+      all.push_back({role.name, role.main, false, true, role.how.after_faults});
     return all;
   }
 
@@ -62,6 +107,24 @@ class user_subject final : public sim::system_under_test {
     }
   }
 
+  observed begin_call(
+      const std::string& computer,
+      std::string_view object,
+      const std::string& f,
+      const checker::value& argument) override {
+    of_nodes_.push_back(calls_.size());
+    return calls_.begin(computer, object, f, argument);
+  }
+
+  void on_sometimes(std::string_view claim, bool holds) override {
+    sums_->sometimes[std::string(claim)] += holds ? 1 : 0;
+  }
+
+  void on_warning(const std::string& sentence) override {
+    constexpr std::size_t warnings_max = 50;  // their texts may differ in each run
+    if (sums_->warnings.size() < warnings_max) sums_->warnings.insert(sentence);
+  }
+
   void judge(const sim::history& book) override {
     for (const sim::recorded_call& call : book.calls()) {
       ++sums_->calls;
@@ -69,10 +132,60 @@ class user_subject final : public sim::system_under_test {
       if (call.returned && call.outcome == certainty::not_done) ++sums_->failed;
       if (!call.returned || call.outcome == certainty::unknown) ++sums_->unknown;
     }
-    if (found_.empty()) calls_.judge(experiment_.models());
+    ended_ = calls_.close();
+    count_calls_of_nodes();
+    count_checked_calls();
+    // What comes after another violation explains nothing.
+    if (!found_.empty()) return;
+    for (const sim::violation& v : verdict().violations)
+      found_.add(v.property, v.sentence, v.where, v.happened);
+    if (doubt_.empty()) doubt_ = verdict().doubt;
+  }
+
+  [[nodiscard]] std::string doubt() const override { return doubt_; }
+  [[nodiscard]] sim::own_calls own_history() override { return verdict().history; }
+  [[nodiscard]] sim::message_describer message_words() const override {
+    return experiment_.message_words();
   }
 
  private:
+  const call_verdict& verdict() {
+    if (!ended_) ended_ = calls_.close();
+    if (!verdict_) verdict_ = verdict_on(std::exchange(*ended_, {}), experiment_.models());
+    return *verdict_;
+  }
+
+  // The calls of client programs are counted as calls of handles.
+  void count_calls_of_nodes() {
+    bool has_success = false;
+    for (const std::size_t number : of_nodes_) {
+      const checker::certainty known = ended_->at(number).op.known;
+      has_success = has_success || known == checker::certainty::ok;
+      ++sums_->calls;
+      if (known == checker::certainty::ok) ++sums_->acknowledged;
+      if (known == checker::certainty::failed) ++sums_->failed;
+      if (known == checker::certainty::unknown) ++sums_->unknown;
+    }
+    if (has_success || of_nodes_.empty()) return;
+    doubt_ = absl::StrCat(
+        "none of the ",
+        of_nodes_.size(),
+        " calls of the nodes succeeded. Do they call returned() when they get an answer?");
+  }
+
+  void count_checked_calls() {
+    std::map<std::string, std::uint64_t> successes;
+    for (const sim::call_bar& call : *ended_)
+      successes[call.object()] += call.is_ok() ? 1U : 0U;
+    for (const auto& [object, count] : successes) {
+      if (const declared_model* const declared = model_for(experiment_.models(), object)) {
+        sums_->checked_calls[declared->first] += count;
+      } else {
+        warn_of_no_model(object, experiment_.models(), *sums_);
+      }
+    }
+  }
+
   [[nodiscard]] claim_listener on_broken() const {
     return [&f = found_](const std::string& claim, index_t index) {
       const sim::world& w = f.where();
@@ -87,6 +200,10 @@ class user_subject final : public sim::system_under_test {
   sim::findings& found_;
   call_book calls_;
   std::shared_ptr<tally> sums_;
+  std::vector<std::size_t> of_nodes_;  // positions of the calls of nodes and processes
+  std::optional<std::vector<sim::call_bar>> ended_;  // from the end of the run to its verdict
+  std::optional<call_verdict> verdict_;
+  std::string doubt_;
 };
 
 }  // namespace
@@ -94,7 +211,12 @@ class user_subject final : public sim::system_under_test {
 std::shared_ptr<const sim::topic> topic_of(
     const experiment_maker& make, const std::shared_ptr<tally>& sums) {
   const auto made = std::make_shared<sim::topic>();
-  const experiment once = with_a_program(make());
+  experiment given = make();
+  made->has_calls = !given.programs().empty() || given.roles().empty();
+  if (given.mistake().empty()) made->nodes = nodes_of(given);
+  const experiment once = with_a_program(std::move(given));
+  made->has_cluster = once.has_cluster();
+  made->steps = steps_as_toml(once.steps());
   for (const experiment::named_program& each : once.programs())
     made->programs.push_back(each.name);
   for (const experiment::named_process& each : once.processes())

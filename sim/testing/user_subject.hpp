@@ -10,6 +10,9 @@
 
 namespace atomix::testing {
 
+/// Begins the warning about an object that got calls and has no model.
+inline constexpr const char* no_model_warning = "No model checks the calls on ";
+
 /// Runs of it add up in `sums`, which outlives them.
 [[nodiscard]] std::shared_ptr<const sim::topic> topic_of(
     const experiment_maker& make, const std::shared_ptr<tally>& sums);

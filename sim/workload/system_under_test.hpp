@@ -5,7 +5,10 @@
 
 #include "actors/program/context.hpp"
 #include "sim/engine/violations.hpp"
+#include "sim/faults/run_hosts.hpp"
+#include "sim/history/checked_calls.hpp"
 #include "sim/history/history.hpp"
+#include "sim/recording/user_messages.hpp"
 #include "sim/resources/operation_words.hpp"
 #include "sim/workload/workload.hpp"
 
@@ -20,11 +23,14 @@
 
 namespace atomix::sim {
 
-/// A user's program that runs as a process on each machine of a client, or of a replica.
+/// A user's program that runs as a process on each machine of a client, of a replica, or of the
+/// nodes whose role is `name`.
 struct process_program {
   std::string name;
   program_function main;
   bool embeds_replica = false;
+  bool is_role = false;
+  bool after_faults = false;  ///< see `testing::node_options`
 };
 
 /// Of one run. Outlives its programs and machines.
@@ -45,10 +51,27 @@ class system_under_test {
   [[nodiscard]] virtual std::vector<process_program> processes() const { return {}; }
   /// One of them has written to its log.
   virtual void on_log(const std::string& /*machine*/, const std::string& /*line*/) {}
+  /// The process on `computer` has called `context::call`.
+  [[nodiscard]] virtual observed begin_call(
+      const std::string& /*computer*/,
+      std::string_view /*object*/,
+      const std::string& /*f*/,
+      const checker::value& /*argument*/) {
+    return observed{nullptr};
+  }
+  virtual void on_sometimes(std::string_view /*claim*/, bool /*holds*/) {}
+  /// Something that does not fail the test, but that its summary shows once.
+  virtual void on_warning(const std::string& /*sentence*/) {}
   /// For reports: operations of types that are not of the catalog. None: all are.
   [[nodiscard]] virtual more_words words() const { return {}; }
   /// The run is over. What is added to the findings now counts, unless there are some already.
   virtual void judge(const history& /*book*/) {}
+  /// Why the run that `judge` has seen shows too little; empty if it does not.
+  [[nodiscard]] virtual std::string doubt() const { return {}; }
+  /// For reports: the calls that users' programs have recorded. Ends their recording.
+  [[nodiscard]] virtual own_calls own_history() { return {}; }
+  /// For reports: the messages of users' programs in words.
+  [[nodiscard]] virtual message_describer message_words() const { return {}; }
 };
 
 /// Of any number of runs.
@@ -61,6 +84,10 @@ struct topic {
   bool has_upgrade = false;      ///< all runs upgrade a user's type
   bool has_processes = false;    ///< on the machines of the clients
   bool embeds_replicas = false;  ///< processes on those of the replicas
+  bool has_cluster = true;
+  bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
+  std::vector<user_node> nodes = {};
+  std::string steps = {};  ///< TOML: the steps of a plan that the test's code adds to every run
 };
 
 /// The resources of the catalog: a program for each type, and one for all of them.

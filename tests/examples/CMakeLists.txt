@@ -3,9 +3,9 @@
 foreach(way installed subproject headers mistakes)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
 endforeach()
-# The two examples that are projects of their own take minutes.
+# Two examples that are projects of their own, and 2,000 seeds of libraft, take minutes.
 add_test(NAME examples.projects CONFIGURATIONS Full
-         COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore)
+         COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore LibraftCampaign)
 
 set(atomix_link_flags "")
 if(ATOMIX_SANITIZER)

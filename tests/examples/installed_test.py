@@ -29,6 +29,8 @@ os.environ["ATOMIX_PROGRAM"] = os.path.join(PREFIX, "bin", "atomix")
 sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
 from cluster import Cluster, Process, call, free_ports, wait_until  # noqa: E402
 import embedded_cases  # noqa: E402
+import libraft_cases  # noqa: E402
+import own_system_cases  # noqa: E402
 import semaphore_cases  # noqa: E402
 
 
@@ -37,6 +39,7 @@ def setUpModule():
     run("cmake", "--install", BUILD, "--prefix", PREFIX)
     write_documented_project()
     write_tutorial_project()
+    write_project("own_system", own_system_cases.project())
     run("cmake", "-S", os.path.join(SOURCE, "tests", "examples", "all_examples"), "-B", BUILT, "-G", "Ninja",
         f"-DCMAKE_CXX_COMPILER={CXX}", f"-DCMAKE_PREFIX_PATH={PREFIX}", f"-DFROM_DOCUMENTS={WORK}", "-DCMAKE_BUILD_TYPE=Release",
         "-DCMAKE_CXX_FLAGS_RELEASE=-O0", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
@@ -291,6 +294,18 @@ class Embedded(embedded_cases.Embedded):
     program = os.path.join(EXAMPLES, "embedded_replica")
 
 
+class OwnSystem(own_system_cases.OwnSystem):
+    built = os.path.join(BUILT, "own_system")
+
+
+class Libraft(libraft_cases.Libraft):
+    program = os.path.join(BUILT, "libraft", "libraft_test")
+
+
+class LibraftCampaign(libraft_cases.Campaign):
+    program = Libraft.program
+
+
 class Scheduler(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -325,6 +340,6 @@ class Scheduler(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    # These two projects take minutes, and run only if they are named.
+    # These cases take minutes, and run only if they are named.
     cases = {name for name, value in globals().items() if isinstance(value, type) and issubclass(value, unittest.TestCase)}
-    unittest.main(defaultTest=sorted(cases - {"Scheduler", "Semaphore"}))
+    unittest.main(defaultTest=sorted(cases - {"Scheduler", "Semaphore", "LibraftCampaign"}))

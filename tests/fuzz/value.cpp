@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One value in EDN, as in histories and in the options of commands.
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include "sim/checker/formats/edn.hpp"
 

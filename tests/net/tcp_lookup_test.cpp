@@ -12,7 +12,7 @@
 #include <mutex>
 #include <string_view>
 
-#include "tests/net/tcp_fixture.hpp"
+#include "tests/net/udp_fixture.hpp"
 
 namespace {
 
@@ -90,6 +90,23 @@ TEST_F(TcpLookup, ASlowNameHoldsUpNoOther) {
   answer_slow_ones();
   ASSERT_TRUE(run_until([&] { return client.opened_at.size() == 2; }));
   EXPECT_EQ(client.opened_at.back(), slow);
+}
+
+TEST_F(TcpLookup, DatagramsWaitForASlowNameWhichIsLookedUpOnce) {
+  const auto udp = make_udp_transport(loop);
+  mailbox own{*udp, {"127.0.0.1", 0}};
+  const std::uint16_t port = own.port->local().port;
+  own.port->send({"slow.test", port}, "waits");
+  await_question_for_slow_one();
+  own.port->send({"fast.test", port}, "overtakes");
+  ASSERT_TRUE(run_until([&] { return own.received.size() == 1; }));
+  answer_slow_ones();
+  ASSERT_TRUE(run_until([&] { return own.received.size() == 2; }));
+  own.port->send({"slow.test", port}, "is known");
+  ASSERT_TRUE(run_until([&] { return own.received.size() == 3; }));
+  EXPECT_EQ(own.received, (std::vector<std::string>{"overtakes", "waits", "is known"}));
+  const std::lock_guard lock{names().mutex};
+  EXPECT_EQ(names().questions["slow.test"], 1);
 }
 
 TEST_F(TcpLookup, NothingWaitsForASlowNameAtTheEnd) {

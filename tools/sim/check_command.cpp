@@ -169,8 +169,11 @@ std::string sentence_about(const checker::other_reading& other) {
 }
 
 // Takes the history: a copy for the other reading would double the memory.
-int check_by(const check_flags& flags, checker::history h, const std::string& name) {
-  std::optional<checker::value> initial;
+int check_by(
+    const check_flags& flags,
+    checker::history h,
+    const std::string& name,
+    std::optional<checker::value> initial = {}) {
   if (!flags.init.empty()) {
     auto parsed = checker::parse_value(flags.init);
     if (!parsed.ok())
@@ -219,7 +222,7 @@ int check_self_described(const check_flags& flags, const checker::history& h) {
   }
   int code = exit_valid;
   for (checker::modelled_part& part : parts)
-    code = worse(code, check_by(flags, std::move(part.operations), part.model));
+    code = worse(code, check_by(flags, std::move(part.operations), part.model, part.initial));
   return code;
 }
 

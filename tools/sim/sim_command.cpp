@@ -79,7 +79,7 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   options.until_event = flags.until;
   options.record = !flags.report.empty();
   if (flags.trace) {
-    std::cout << what.faults.to_string();
+    std::cout << what.faults_text();
     options.trace = [](const std::string& line) {
       std::cout << line << "\n";
     };

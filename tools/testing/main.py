@@ -59,7 +59,7 @@ class Run:
         self._suite.test("Second compiler", lambda test: "compiler" in test.labels, "Full")
 
     def examples(self) -> None:
-        """the examples scheduler and semaphore"""
+        """the examples scheduler and semaphore, and 2,000 seeds of libraft"""
         self._suite.build("all")
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 

@@ -2,7 +2,7 @@
 /// \file Reads EDN (extensible data notation): values one after another from a text.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>

@@ -2,7 +2,7 @@
 /// \file What single words of EDN mean: numbers, keywords, symbols.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include <cstdint>
 #include <optional>

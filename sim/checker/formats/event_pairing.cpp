@@ -42,6 +42,7 @@ absl::Status event_pairing::add(event e) {
               " calls although its last call has not returned. Give each thread its own process, "
               "and a new one after a crash."));
     }
+    if (e.key && e.initial) recorder_.present().initial_values[*e.key] = *std::move(e.initial);
     operation op;
     op.process = e.process;
     op.f = std::move(e.f);

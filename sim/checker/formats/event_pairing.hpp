@@ -24,6 +24,7 @@ struct event {
   std::int64_t time_ns = operation::no_time;
   std::uint64_t index = 0;
   std::string model;
+  std::optional<value> initial;  ///< of the object with this key
   std::size_t line = 0;
   bool with_reason = false;  ///< it failed, and says why
 };

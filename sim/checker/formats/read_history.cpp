@@ -60,7 +60,8 @@ struct edn_names {
   value process = value::word("process"), type = value::word("type"), f = value::word("f");
   value content = value::word("value"), time = value::word("time"), key = value::word("key");
   value index = value::word("log-index"), model = value::word("model");
-  value error = value::word("error");
+  value error = value::word("error"), initial = value::word("init");
+  value strict = value::word("strict");
 };
 
 class edn_history {
@@ -83,6 +84,8 @@ class edn_history {
     }
   }
   event_pairing& pairing() { return pairing_; }
+  /// Whether an event has `:strict true`: a read that returned nil saw nil.
+  [[nodiscard]] bool is_strict() const { return is_strict_; }
 
  private:
   absl::Status add(const value& v) {
@@ -133,9 +136,12 @@ class edn_history {
     if (const value* content = v.find(names_.content)) e.content = *content;
     if (const value* key = v.find(names_.key); key != nullptr && !key->is_nil()) e.key = *key;
     if (const value* model = v.find(names_.model)) e.model = name_of(*model);
+    if (const value* initial = e.model.empty() ? nullptr : v.find(names_.initial))
+      e.initial = *initial;
     if (const auto* time = number(v, names_.time)) e.time_ns = *time;
     if (const auto* index = number(v, names_.index); index != nullptr && *index > 0)
       e.index = static_cast<std::uint64_t>(*index);
+    if (const value* strict = v.find(names_.strict)) is_strict_ |= *strict == value{true};
     const value* reason = v.find(names_.error);
     e.with_reason = reason != nullptr && !reason->is_nil();
     return pair(std::move(e));
@@ -158,6 +164,7 @@ class edn_history {
   const read_options& options_;
   edn_names names_;
   event_pairing pairing_;
+  bool is_strict_ = false;
 };
 
 // Takes the next word off a line.
@@ -267,7 +274,9 @@ absl::StatusOr<history> read_history(
             ":read, :value nil}, or lines of Jepsen's console log."));
   }
   h.source = source;
-  return in_common_words(std::move(h), format, options);
+  read_options rules = options;
+  if (from_edn.is_strict() && !rules.nil) rules.nil = nil_result::observed;
+  return in_common_words(std::move(h), format, rules);
 }
 
 }  // namespace atomix::checker

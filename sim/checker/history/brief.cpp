@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/history/brief.hpp"
 
+#include "actors/history/value_text.hpp"
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/history/utf8.hpp"
-#include "sim/checker/history/value_text.hpp"
 
 #include <algorithm>
 #include <cstddef>

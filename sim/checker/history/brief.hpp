@@ -2,7 +2,7 @@
 /// \file Values and names as messages show them: of a readable length, whatever a history holds.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include <string>
 #include <string_view>

@@ -2,11 +2,12 @@
 /// \file What clients asked and were told, and in which order: the input of the checker.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,6 +61,8 @@ struct history {
   /// A failed compare-and-set saw a value other than the one it expected. Otherwise failed
   /// operations say nothing.
   bool failed_cas_observes = false;
+  /// What objects hold at first, by key, where a file says so with `:init`.
+  std::map<value, value> initial_values = {};
 
   /// Requires: `op` is one of `operations`.
   [[nodiscard]] std::size_t number_of(const operation& op) const {

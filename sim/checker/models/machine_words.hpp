@@ -10,7 +10,7 @@
 /// or `version`; what ends by itself is said by fields whose names end with `_ms`.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include <absl/status/status.h>
 #include <google/protobuf/message.h>

@@ -30,6 +30,7 @@ class map_model final : public model {
   }
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override { return op.f == "get"; }
+  [[nodiscard]] bool overwrites(const operation& op) const override { return replaces_key(op); }
   [[nodiscard]] bool divides() const override { return true; }
   [[nodiscard]] std::vector<value> touches(const operation& op) const override {
     if (op.key) return {*op.key};

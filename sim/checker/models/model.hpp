@@ -2,8 +2,8 @@
 /// \file What an object does when operations come one at a time: its sequential specification.
 #pragma once
 
+#include "actors/history/value.hpp"
 #include "sim/checker/history/history.hpp"
-#include "sim/checker/history/value.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -74,6 +74,9 @@ class model {
   /// Never changes the object. (A state may also hold what is known of the object, and that may
   /// grow by looking at it.)
   [[nodiscard]] virtual bool observes(const operation& op) const = 0;
+  /// The operation is always possible, and the state after it does not depend on the state before,
+  /// as with a write of a register. That keeps the search quick if many outcomes are unknown.
+  [[nodiscard]] virtual bool overwrites(const operation&) const { return false; }
   /// Says something although it failed.
   [[nodiscard]] virtual bool failed_tells(const operation&) const { return false; }
   /// It matters who calls.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <vector>
 
 namespace atomix::checker {
@@ -29,12 +31,13 @@ class register_model final : public model {
   [[nodiscard]] bool observes(const operation& op) const override {
     return op.f == "read" || mismatched(op);
   }
+  [[nodiscard]] bool overwrites(const operation& op) const override { return op.f == "write"; }
   [[nodiscard]] bool failed_tells(const operation& op) const override {
     return op.f == "cas" && failed_cas_observes()
            && (op.result.is_nil() || op.result == op.argument);
   }
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {
-    if (op.f == "write") return op.argument;
+    if (op.f == "write") return narrowed(op.argument);
     if (op.f == "read") {
       if (unobserved(op.result) || op.result == state) return state;
       return std::nullopt;
@@ -42,7 +45,7 @@ class register_model final : public model {
     const auto& pair = *op.argument.items();
     const bool matches = state == pair[0];
     if (mismatched(op)) return matches ? std::nullopt : std::optional{state};
-    if (matches) return pair[1];
+    if (matches) return narrowed(pair[1]);
     return std::nullopt;
   }
   void study(const part& p) override {
@@ -51,7 +54,10 @@ class register_model final : public model {
     sets_.clear();
     setters_.clear();
     returns_.clear();
+    compared_.emplace();
     for (std::size_t i = 0; i < p.size(); ++i) {
+      if (p.at(i).f == "read") compared_->insert(p.at(i).result);
+      if (p.at(i).f == "cas") compared_->insert(p.at(i).argument.items()->front());
       const auto a = access_by(p.at(i));
       sees_.push_back(a && a->sees != nullptr ? id_of(*a->sees) : nothing);
       sets_.push_back(a && a->sets != nullptr ? id_of(*a->sets) : nothing);
@@ -63,6 +69,7 @@ class register_model final : public model {
         times.first_endless = p.at(i).call;
     }
   }
+  void forget() override { compared_.reset(); }
   // A read returned a value that the register does not hold, and no write is left to set it.
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
     const auto held = ids_.find(state);
@@ -95,6 +102,11 @@ class register_model final : public model {
            || (op.f == "cas" && op.known == certainty::ok && op.result == value{false});
   }
 
+  // No operation can tell apart the values that none reads or expects.
+  [[nodiscard]] value narrowed(const value& state) const {
+    return !compared_ || compared_->contains(state) ? state : unseen_;
+  }
+
   std::uint32_t id_of(const value& v) {
     const auto [known, fresh] = ids_.try_emplace(v, static_cast<std::uint32_t>(ids_.size()));
     if (fresh) setters_.emplace_back();
@@ -125,9 +137,11 @@ class register_model final : public model {
 
   value initial_;
   bool cas_;
-  std::map<value, std::uint32_t> ids_;      // of values that were seen or set
-  std::vector<setter_times> setters_;       // by id
-  std::vector<std::uint32_t> sees_, sets_;  // ids, by position in the part
+  value unseen_{value::data{tagged{"atomix/unseen", {value{}}}}};
+  std::optional<std::set<value>> compared_;  // by the part that was studied
+  std::map<value, std::uint32_t> ids_;       // of values that were seen or set
+  std::vector<setter_times> setters_;        // by id
+  std::vector<std::uint32_t> sees_, sets_;   // ids, by position in the part
   std::vector<std::size_t> returns_;
 };
 

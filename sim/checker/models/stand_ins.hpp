@@ -7,7 +7,7 @@
 /// then on both mean the same. Places grow in the order of the commands, and so must what is told.
 #pragma once
 
-#include "sim/checker/history/value.hpp"
+#include "actors/history/value.hpp"
 
 #include "raft/base/ids.hpp"
 

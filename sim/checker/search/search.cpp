@@ -2,6 +2,7 @@
 #include "sim/checker/search/search.hpp"
 
 #include "sim/checker/search/configurations.hpp"
+#include "sim/checker/search/endless_index.hpp"
 #include "sim/checker/search/timeline.hpp"
 
 #include <algorithm>
@@ -11,16 +12,26 @@ namespace atomix::checker {
 namespace {
 
 constexpr std::size_t states_shown_max = 6;
+constexpr unsigned lookahead_depth = 3;
+
+/// Whether operations that never return follow each other in the order where many could.
+enum class endless_chains : std::uint8_t { skipped, tried };
 
 class searcher {
  public:
-  searcher(model& m, const part& p, const search_limits& limits, foresight looks)
+  searcher(
+      model& m, const part& p, const search_limits& limits, foresight looks, endless_chains chains)
       : model_(m),
         looks_(looks),
+        chains_(chains),
         part_(p),
         limits_(limits),
         transitions_(m, p),
         timeline_(m, p, transitions_),
+        index_(transitions_, timeline_.endless()),
+        looks_ahead_(
+            looks == foresight::used
+            && (index_.has_writes() || timeline_.endless().size() > 2 * endless_index::few)),
         set_words_((timeline_.slot_count() + 63) / 64),
         width_(set_words_ + (timeline_.endless().size() + 3) / 4),
         seen_(set_words_, width_ - set_words_),
@@ -48,6 +59,9 @@ class searcher {
     }
     return finish(verdict::invalid);
   }
+
+  /// If so, only the answer valid is certain.
+  [[nodiscard]] bool has_skipped() const { return has_skipped_; }
 
  private:
   // An operation that never returned was put into the order.
@@ -137,8 +151,12 @@ class searcher {
     if (fits && f.choice < all) f.choice = static_cast<std::uint32_t>(all);
     while (f.choice < 2 * all) {
       const bool early = f.choice < all;
-      const std::size_t next = f.choice++ % all;
+      std::size_t next = f.choice % all;
+      if (next >= open.size()) next = open.size() + next_endless(next - open.size());
+      f.choice = static_cast<std::uint32_t>((early ? 0 : all) + std::min(next + 1, all));
+      if (next == all) continue;
       const bool returns = next < open.size();
+      if (!returns && !is_left(next - open.size())) continue;
       const std::size_t i = returns ? tries[next] : next;
       if (!fits
           && makes_way(returns ? open[i].kind : endless[i - open.size()].kind, wanted) != early)
@@ -147,6 +165,22 @@ class searcher {
         return true;
     }
     return false;
+  }
+  // The first class from `from` on that anything may need now; else the number of classes.
+  std::size_t next_endless(std::size_t from) {
+    if (!looks_ahead_) return from;
+    std::size_t first = timeline_.endless().size();
+    const auto consider = [&](const endless_index::positions& some) {
+      const auto found = std::lower_bound(some.begin(), some.end(), from);
+      if (found != some.end()) first = std::min<std::size_t>(first, *found);
+    };
+    consider(index_.possible_in(state_));
+    if (!index_.has_writes() || stack_.back().by) return first;  // a write would undo that step
+    consider(index_.writes_before_endless());
+    for (const open_operation& o : timeline_.open(at_))
+      if (!in_order(o.slot) && !transitions_.overwrites(o.kind))
+        consider(index_.writes_before(o.kind));
+    return first;
   }
   bool makes_way(class_number kind, class_number wanted) {
     const state_number next = transitions_.step(state_, kind);
@@ -169,20 +203,50 @@ class searcher {
   // Then the branch without it, or with it later, finds all that this one could.
   bool without_endless(class_number kind, state_number next) {
     const auto& by = stack_.back().by;
-    if (!by) return false;
-    const state_number instead = transitions_.step(by->before, kind);
-    if (instead == transitions::impossible) return false;
-    return instead == next || transitions_.step(instead, by->kind) == next;
+    return by && !needs(*by, kind, next);
+  }
+  // An operation of `kind` leads to `next` right after `by`.
+  bool needs(const endless_step& by, class_number kind, state_number next) {
+    const state_number instead = transitions_.step(by.before, kind);
+    if (instead == transitions::impossible) return true;
+    return instead != next && transitions_.step(instead, by.kind) != next;
+  }
+  // Whether anything needs the step `by`, which leads to `state`. Asking now spares a
+  // configuration.
+  bool leads_on(const endless_step& by, state_number state, unsigned depth) {
+    for (const open_operation& o : timeline_.open(at_)) {
+      if (in_order(o.slot) || transitions_.overwrites(o.kind)) continue;
+      const state_number next = transitions_.step(state, o.kind);
+      if (next != transitions::impossible && needs(by, o.kind, next)) return true;
+    }
+    const endless_index::positions& followers = index_.possible_in(state);
+    if (followers.size() > endless_index::few) {
+      has_skipped_ = has_skipped_ || chains_ == endless_chains::skipped;
+      return chains_ == endless_chains::tried;
+    }
+    return std::any_of(followers.begin(), followers.end(), [&](std::uint32_t i) {
+      const class_number kind = timeline_.endless()[i].kind;
+      if (!is_left(i)) return false;
+      const state_number next = transitions_.step(state, kind);
+      if (next == transitions::impossible || next == state) return false;
+      return depth == 0 || leads_on({state, kind}, next, depth - 1);
+    });
+  }
+  // An operation of class `i` has been called, and is not in the order.
+  [[nodiscard]] bool is_left(std::size_t i) const {
+    const std::vector<std::uint32_t>& numbers = timeline_.endless()[i].numbers;
+    const std::size_t count = used(i);
+    return count < numbers.size() && count < 0xffffU
+           && part_.at(numbers[count]).call <= timeline_.position(at_);
   }
   bool take_endless(const endless_class& c, std::size_t i) {
     const std::size_t count = used(i);
-    if (count >= c.numbers.size() || count >= 0xffffU) return false;
-    if (part_.at(c.numbers[count]).call > timeline_.position(at_)) return false;
     const state_number next = transitions_.step(state_, c.kind);
     if (next == transitions::impossible || next == state_) return false;
     const auto& by = stack_.back().by;
     if (by && transitions_.step(by->before, c.kind) == next)
       return false;  // that one is not needed
+    if (looks_ahead_ && !leads_on({state_, c.kind}, next, lookahead_depth)) return false;
     endless_before_ = endless_step{state_, c.kind};
     state_ = next;
     words_[set_words_ + i / 4] += std::uint64_t{1} << (i % 4 * 16);
@@ -206,7 +270,8 @@ class searcher {
   }
 
   [[nodiscard]] bool out_of_limits() {
-    if (seen_.size() >= limits_.configurations) return true;
+    // A search that skips leaves half to the next one.
+    if (seen_.size() >= limits_.configurations / (has_skipped_ ? 2 : 1)) return true;
     constexpr std::size_t rounds = 1024;  // may be a system call
     return ++round_ % rounds == 0 && limits_.stop && limits_.stop();
   }
@@ -227,10 +292,14 @@ class searcher {
 
   model& model_;
   foresight looks_;
+  endless_chains chains_;
   const part& part_;
   const search_limits& limits_;
   transitions transitions_;
   timeline timeline_;
+  endless_index index_;
+  bool looks_ahead_;
+  bool has_skipped_ = false;
   std::size_t set_words_, width_;
   configurations seen_;
 
@@ -259,7 +328,18 @@ search_outcome search(model& m, const part& p, const search_limits& limits, fore
   } else {
     m.forget();
   }
-  return searcher{m, p, limits, looks}.run();
+  search_limits rest = limits;
+  {
+    // Most orders need no chains, and to look for them costs the square of the endless classes.
+    searcher quick{m, p, limits, looks, endless_chains::skipped};
+    search_outcome outcome = quick.run();
+    if (outcome.answer == verdict::valid || !quick.has_skipped()) return outcome;
+    if (outcome.answer == verdict::unknown && limits.stop && limits.stop()) return outcome;
+    rest.configurations -= std::min(rest.configurations, outcome.configurations);
+  }
+  search_outcome outcome = searcher{m, p, rest, looks, endless_chains::tried}.run();
+  outcome.configurations += limits.configurations - rest.configurations;
+  return outcome;
 }
 
 }  // namespace atomix::checker

@@ -46,7 +46,7 @@ enum class foresight : std::uint8_t { used, none };
 /// Sources: Wing and Gong 1993 (the search), Lowe 2017 (configurations are remembered, just in
 /// time). Ours: never-returned operations that are alike are counted, of two configurations that
 /// differ only in these counts the smaller one suffices, and such operations happen as late as they
-/// can.
+/// can, and only if something needs them.
 [[nodiscard]] search_outcome search(
     model& m, const part& p, const search_limits& limits, foresight looks = foresight::used);
 

@@ -16,12 +16,24 @@ transitions::transitions(model& m, const part& p) : model_(m), part_(p) {
     if (found == ~0U) {
       found = static_cast<class_number>(representatives_.size());
       representatives_.push_back(i);
+      overwrites_.push_back(m.overwrites(p.at(i)) ? 1 : 0);
       candidates.push_back(found);
     }
     classes_.push_back(found);
   }
   dense_ = representatives_.size() <= dense_max;
   number(m.initial());
+  join_endless_writes();
+}
+
+// Writes that never return are alike if they leave the same state.
+void transitions::join_endless_writes() {
+  absl::flat_hash_map<state_number, class_number> by_state;
+  for (std::size_t i = 0; i < classes_.size(); ++i) {
+    class_number& kind = classes_[i];
+    if (part_.at(i).ret == operation::never && overwrites(kind))
+      kind = by_state.try_emplace(step(initial(), kind), kind).first->second;
+  }
 }
 
 bool transitions::alike(const operation& a, const operation& b) const {

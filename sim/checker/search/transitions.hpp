@@ -28,9 +28,16 @@ class transitions {
   [[nodiscard]] const value& state(state_number s) const { return states_[s]; }
   /// Where an operation of the class leads, or `impossible`.
   [[nodiscard]] state_number step(state_number from, class_number c) {
+    if (overwrites(c)) from = initial();
     std::uint32_t& known = slot(from, c);
     return known != not_tried ? known : try_step(from, c);
   }
+  /// Whether `step` leads anywhere. Remembers nothing: for pairs that are asked once.
+  [[nodiscard]] bool is_possible(state_number from, class_number c) const {
+    return model_.step(states_[from], part_.at(representatives_[c])).has_value();
+  }
+  /// See `model::overwrites`.
+  [[nodiscard]] bool overwrites(class_number c) const { return overwrites_[c] != 0; }
 
  private:
   static constexpr std::uint32_t not_tried = ~0U - 1;
@@ -41,6 +48,7 @@ class transitions {
     return sparse_.try_emplace((std::uint64_t{from} << 32U) | c, not_tried).first->second;
   }
   state_number try_step(state_number from, class_number c);
+  void join_endless_writes();
   state_number number(value state);
   [[nodiscard]] bool alike(const operation& a, const operation& b) const;
   [[nodiscard]] std::uint64_t hash(const operation& op) const;
@@ -48,6 +56,7 @@ class transitions {
   model& model_;
   const part& part_;
   std::vector<std::size_t> representatives_;  // by class
+  std::vector<std::uint8_t> overwrites_;      // by class
   std::vector<class_number> classes_;
   std::vector<value> states_;
   absl::flat_hash_map<std::uint64_t, std::vector<state_number>> numbers_;  // by hash

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replicas with their disks, and the calls of clients. No meaning hangs on colour alone: bars carry
+// Replicas and nodes with their disks, and the calls of clients. No meaning hangs on colour alone: bars carry
 // words, and what is out of order is hatched, dashed or marked.
 
 const patterns = new Map();
@@ -32,7 +32,7 @@ function roleFill(role) {
 }
 
 function drawReplicas() {
-  for (const l of record.lanesReplica) {
+  for (const l of record.lanesWithBar) {
     const top = place.lanes[l.i].y + REPLICA.bar;
     let drawnTo = -1;
     record.rolesIndex[l.i].each(view.from, view.to, (k) => {
@@ -47,26 +47,27 @@ function drawReplicas() {
 }
 
 function drawRole(s, x, width, top) {
-  pen.fillStyle = roleFill(s.role);
+  const look = s.role !== 'up' ? s.role : s.tags === '' ? 'follower' : 'leader';
+  pen.fillStyle = roleFill(look);
   pen.fillRect(x, top, width, REPLICA.barHeight);
   pen.fillStyle = ink['role-edge'];
   pen.fillRect(x, top, 1, REPLICA.barHeight);
-  if (s.role === 'leader') {
+  if (look === 'leader') {
     pen.fillStyle = ink['leader-edge'];
     pen.fillRect(x, top, width, 3);
   }
   const visible = Math.max(x, GUTTER);
   const term = s.role === 'down' || s.term === 0 ? '' : ' · term ' + s.term;
-  pen.font = s.role === 'leader' ? BOLD : UI;
+  pen.font = look === 'leader' ? BOLD : UI;
   const room = x + width - visible - 10;
-  const texts = [s.role + term, s.role === 'down' ? 'down' : String(s.term)];
+  const texts = record.lanes[s.lane].node ? [fitText(nodeText(s), room)] : [s.role + term, s.role === 'down' ? 'down' : String(s.term)];
   const text = texts.find((words) => pen.measureText(words).width <= room);
   if (text) {
     if (s.role === 'down' || s.role === 'paused') {
       pen.fillStyle = s.role === 'down' ? ink.down : ink.paused;
       pen.fillRect(visible + 2, top + 2, pen.measureText(text).width + 7, REPLICA.barHeight - 4);
     }
-    pen.fillStyle = ink[s.role + '-ink'] || ink.ink;
+    pen.fillStyle = ink[look + '-ink'] || ink.ink;
     pen.fillText(text, visible + 5, top + REPLICA.barHeight / 2 + 0.5);
   }
   targets.push({x0: x, x1: x + width, y0: top, y1: top + REPLICA.barHeight, thing: {role: s}});
@@ -125,12 +126,12 @@ function callBox(c) {
   const lane = place.lanes[c.lane];
   const end = Math.min(c.ret, c.ret === Infinity ? c.next : Infinity, record.duration);
   const [x0, x1] = [Math.max(xOf(c.call), GUTTER - 10), Math.min(xOf(end), view.width + 10)];
-  return {x: x0, width: Math.max(c.impossible ? 6 : 2, x1 - x0), y: lane.y + CALL.top + c.row * (CALL.height + CALL.gap)};
+  return {x: x0, width: Math.max(c.impossible ? 6 : 2, x1 - x0), y: lane.calls + c.row * (CALL.height + CALL.gap)};
 }
 
 function drawCalls() {
   for (const l of record.lanes) {
-    if (!l.replica) line(GUTTER, place.lanes[l.i].y + 4, view.width, place.lanes[l.i].y + 4, ink.wire, 2);
+    if (!hasBar(l)) line(GUTTER, place.lanes[l.i].y + 4, view.width, place.lanes[l.i].y + 4, ink.wire, 2);
   }
   const late = [];
   record.callsIndex.each(view.from, view.to, (i) => {
@@ -276,7 +277,7 @@ function notesOf() {
   const findings = record.findings.filter((f, i) => !told(f) && (i === 0 || f.lane !== record.findings[i - 1].lane));
   return calls.concat(findings.map((f) => ({
     id: 'finding ' + f.at + f.where, from: f.at, to: f.at, box: () => findingBox(f), height: REPLICA.barHeight,
-    title: (f.where ? f.where + ': ' : '') + f.check, text: ((CHECK_WORDS[f.check] || [''])[0] + ' ' + capital(f.sentence)).trim(),
+    title: (f.where ? f.where + ': ' : '') + f.check, text: ((checkWords(f.check)[0] || '') + ' ' + (checkWords(f.check).length > 0 ? capital(f.sentence) : f.sentence)).trim(),
   })));
 }
 

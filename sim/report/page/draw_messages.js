@@ -33,7 +33,7 @@ function drawMessages() {
 // Where an arrow leaves and meets the bar of a replica, or the line of a client.
 function edge(lane, downwards, leaving) {
   const {y} = place.lanes[lane];
-  if (!record.lanes[lane].replica) return y + 4;
+  if (!hasBar(record.lanes[lane])) return y + 4;
   const bottom = downwards === leaving;
   return y + REPLICA.bar + (bottom ? REPLICA.barHeight : 0);
 }
@@ -150,7 +150,7 @@ function drawCounts(seen) {
   }
   sums.forEach((fates, lane) => {
     const {y, height} = place.lanes[lane];
-    const room = record.lanes[lane].replica ? height - REPLICA.disk - REPLICA.diskHeight - 3 : CALL.bottom;
+    const room = hasBar(record.lanes[lane]) ? height - view.rows[lane] * (CALL.height + CALL.gap) - REPLICA.calls + 1 : CALL.bottom;
     for (let c = 0; c < columns; ++c) {
       let base = y + height - 1;
       fates.forEach((sum, fate) => {

@@ -14,10 +14,10 @@ function drawOverview() {
     brush.fillRect(x(f.from), 2, Math.max(1, x(f.to) - x(f.from)), 9);
   }
   brush.globalAlpha = 1;
-  record.lanesReplica.forEach((l, row) => {
-    const each = Math.max(2, Math.min(4, 20 / record.lanesReplica.length));
+  record.lanesWithBar.forEach((l, row) => {
+    const each = Math.max(1, Math.min(4, 20 / record.lanesWithBar.length));
     for (const s of record.rolesOf[l.i]) {
-      brush.fillStyle = s.role === 'down' ? ink['down-line'] : s.role === 'paused' ? ink['paused-line'] : ink[s.role] || ink.follower;
+      brush.fillStyle = s.role === 'down' ? ink['down-line'] : s.role === 'paused' ? ink['paused-line'] : s.tags ? ink.leader : ink[s.role] || ink.follower;
       brush.fillRect(x(s.from), 13 + row * each, Math.max(0.5, x(s.to) - x(s.from)), each - 0.5);
     }
   });

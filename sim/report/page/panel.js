@@ -11,7 +11,8 @@ const HOLDING = {
 
 function drawPanel() {
   $('cursor-time').textContent = showTime(view.cursor);
-  drawState();
+  if (record.hasCluster) drawState();
+  if (record.lanesNode.length > 0) drawNodes();
   markStory();
   if (!$('order').hidden) drawOrder();
   drawTrace();
@@ -31,6 +32,14 @@ function drawState() {
       {class: roles[i] && roles[i].role === 'down' ? 'faint' : ''}, c > 0 ? String(c) : '–'))));
   $('entries-conflict').disabled = !record.entries.some(differsNow);
   $('state').tBodies[0].replaceChildren(...entriesShown(commits).map((e) => entryRow(e, lanes)));
+}
+
+function drawNodes() {
+  $('nodes').replaceChildren(...record.lanesNode.map((l) => {
+    const s = roleAt(record, l.i, Math.min(view.cursor, record.ended));
+    const look = !s ? 'unknown' : s.role === 'up' && s.tags !== '' ? 'tagged' : s.role;
+    return element('li', {class: look}, element('b', {}, l.name), ' ' + (s ? nodeText(s) : '–'));
+  }));
 }
 
 // Entries around the highest commit, or where the buttons led.
@@ -115,7 +124,7 @@ function drawOrder() {
   }
   const lead = element('p', {}, 'Each answer is explained if the calls happen one at a time, in this order:');
   $('order').replaceChildren(lead, rows.length > 0 ? element('table', {}, element('tbody', {}, ...rows))
-    : element('p', {}, 'No order was recorded for this resource.'));
+    : element('p', {}, 'No order was recorded for these calls.'));
   const bad = $('order').querySelector('.impossible') || $('order').querySelector('.ahead');
   if (bad) $('order').scrollTop = bad.offsetTop + bad.offsetHeight + 30 - $('order').clientHeight;
 }

@@ -23,7 +23,8 @@ function wordsFor(thing) {
   }
   if (thing.role) {
     const r = thing.role;
-    return [laneName(record, r.lane) + ': ' + r.role + (r.role === 'down' ? '' : ', term ' + r.term), showTime(r.from) + ' to ' + showTime(r.to)];
+    const what = record.lanes[r.lane].node ? nodeText(r) : r.role + (r.role === 'down' ? '' : ', term ' + r.term);
+    return [laneName(record, r.lane) + ': ' + what, showTime(r.from) + ' to ' + showTime(r.to)];
   }
   if (thing.disk) {
     const d = thing.disk;
@@ -32,7 +33,7 @@ function wordsFor(thing) {
   }
   if (thing.fault) {
     const f = thing.fault;
-    return ['Fault ' + faultText(record, f), (FAULT_WORDS[f.kind] ? FAULT_WORDS[f.kind] + '. ' : '') +
+    return ['Fault ' + faultText(record, f), (FAULT_WORDS[f.kind] ? faultWords(record, f.kind) + '. ' : '') +
       showTime(f.from) + ' to ' + showTime(f.to)];
   }
   const m = record.messages;

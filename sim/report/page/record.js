@@ -10,8 +10,8 @@ function readRecord(text) {
     planted: raw.planted, reproSize: raw.reproSize, reproReport: raw.reproReport, leftOut: raw.leftOut.map(([what]) => what),
     duration: Math.max(raw.duration, 1), calm: raw.calm,
     findings: raw.findings.map(([check, sentence, where, at]) => ({check, sentence, where, at})),
-    lanes: raw.lanes.map(([name, replica], i) => ({name, replica: replica === 1, i})),
-    roles: raw.roles.map(([lane, from, to, role, term]) => ({lane, from, to, role: t[role], term})),
+    lanes: raw.lanes.map(([name, replica, node], i) => ({name, replica: replica === 1, node: node === 1, i})),
+    roles: raw.roles.map(([lane, from, to, role, term, tags]) => ({lane, from, to, role: t[role], term, tags: t[tags]})),
     disk: raw.disk.map(([lane, from, to, what, label]) => ({lane, from, to, what: t[what], label: t[label]})),
     faults: joinFaults(raw.faults.map(([kind, from, to, lanes, label]) =>
       ({kind: t[kind], from, to, lanes: new Set(lanes), label: t[label]}))),
@@ -31,9 +31,29 @@ function readRecord(text) {
   const room = clamp(record.duration / 40, 0.02 * SECOND, 0.4 * SECOND);
   if (record.findings.some((f) => f.at > record.duration - room)) record.duration += room;
   record.lanesReplica = record.lanes.filter((l) => l.replica);
+  record.lanesNode = record.lanes.filter((l) => l.node);
+  record.lanesWithBar = record.lanes.filter(hasBar);
+  record.hasCluster = record.lanesReplica.length > 0;
+  for (const c of record.calls) record.lanes[c.lane].hasCalls = true;
   readMessages(raw.messages, record);
   sortRecord(record);
   return record;
+}
+
+// Replicas and users' nodes have a bar that says what they were.
+const hasBar = (lane) => lane.replica || lane.node;
+
+// The entry of CHECK_WORDS; none for a claim of the user's.
+function checkWords(check) {
+  const name = check.startsWith('linearizability of ') ? 'linearizability' : check;
+  return Object.hasOwn(CHECK_WORDS, name) ? CHECK_WORDS[name] : [];
+}
+
+// Without a cluster, faults aim at the user's nodes, and at their tags in place of leaders.
+function faultWords(record, kind) {
+  const words = FAULT_WORDS[kind] || '';
+  return record.hasCluster ? words : words.replace(/\b(replica|member)/g, 'node').replace(/\b(leader|candidate)\b/g, 'tagged node')
+    .replace('in the log', 'in a file').replace('of the log', 'of a file').replace('about an election timeout', 'long');
 }
 
 // What hits several at one moment is one fault.
@@ -77,13 +97,14 @@ const SAYS_SOMETHING = /#\d|reply|event|query/;
 // What never reached a client, or never left it: of those whom the violation concerns.
 function clientLosses(record) {
   const m = record.messages;
-  const first = record.impossible[0] || record.findings[0];
+  const first = record.blamed[0] || record.findings[0];
   if (!first) return [];
   const concerns = (lane) => lane < record.lanes.length && !record.lanes[lane].replica &&
     (first.lane === lane || first.where === 'clients');
+  const saysSomething = (i) => record.lanes[m.from[i]]?.node || record.lanes[m.to[i]]?.node || SAYS_SOMETHING.test(record.texts[m.label[i]]);
   const lost = [];
   for (let i = 0; i < m.length; ++i) {
-    if (isDropped(m.fate[i]) && (concerns(m.from[i]) || concerns(m.to[i])) && SAYS_SOMETHING.test(record.texts[m.label[i]]))
+    if (isDropped(m.fate[i]) && (concerns(m.from[i]) || concerns(m.to[i])) && saysSomething(i))
       lost.push({at: m.sent[i], fate: FATES[m.fate[i]], text: laneName(record, m.from[i]) + ' to ' + laneName(record, m.to[i]) + ': ' + record.texts[m.label[i]]});
   }
   return lost;
@@ -119,6 +140,9 @@ function sortRecord(record) {
   // What the first finding names comes first.
   const named = (c) => record.findings.length > 0 && record.findings[0].sentence.includes(c.resource) ? 0 : 1;
   record.impossible = record.calls.filter((c) => c.impossible).sort((a, b) => named(a) - named(b) || a.ret - b.ret);
+  // The page opens at this call. A claim of the user's that has ended the run comes before it.
+  const isClaim = record.findings.length > 0 && checkWords(record.findings[0].check).length === 0;
+  record.blamed = isClaim ? [] : record.impossible;
   for (const c of record.impossible) c.after = c.proof || lastBefore(record, c);
   record.commits = record.lanes.map((l) => commitsOf(record, l.i));
   for (const f of record.findings) f.lane = record.lanes.findIndex((l) => l.name === f.where);
@@ -176,6 +200,9 @@ function roleAt(record, lane, at) {
   const i = lowerBound(spans.length, (k) => spans[k].from, at + 1) - 1;
   return i >= 0 && spans[i].to >= at ? spans[i] : null;
 }
+
+// What a user's node was: "up", its tags, "paused" or "down".
+const nodeText = (s) => (s.tags === '' ? s.role : s.role === 'up' ? s.tags : s.role + ' · ' + s.tags);
 
 function commitAt(record, lane, at) {
   const points = record.commits[lane];

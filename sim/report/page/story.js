@@ -9,7 +9,7 @@ function storyOf(record) {
   const tell = (at, kind, text) => told.push({at, kind, text});
   for (const f of record.faults) tellFault(record, f, tell);
   if (record.calm !== null) tell(record.calm, 'end', tellCalm(record));
-  for (const spans of record.rolesOf) spans.forEach((s, i) => tellRole(record, s, spans[i - 1], tell));
+  for (const spans of record.rolesOf) spans.forEach((s, i) => (record.lanes[s.lane].node ? tellNode : tellRole)(record, s, spans[i - 1], tell));
   for (const d of record.disk) {
     if (d.what !== 'write' && d.what !== 'sync')
       tell(d.from, 'disk', 'Disk of ' + laneName(record, d.lane) + ': ' + d.what + (d.label ? ', ' + d.label : '') + '.');
@@ -38,7 +38,7 @@ function faultText(record, f) {
 }
 
 function tellFault(record, f, tell) {
-  const words = FAULT_WORDS[f.kind];
+  const words = faultWords(record, f.kind);
   tell(f.from, 'fault', 'Fault ' + faultText(record, f) + (words ? ' (' + words + ').' : '.'));
   if (f.to > f.from && f.to < record.duration && f.to !== record.calm) tell(f.to, 'end', 'Fault ends: ' + faultText(record, f) + '.');
 }
@@ -46,7 +46,8 @@ function tellFault(record, f, tell) {
 // The end of a run: whoever is left must bring everything to a good end.
 function tellCalm(record) {
   const lasting = record.faults.some((f) => f.from <= record.calm && f.to > record.calm);
-  return 'All ' + (lasting ? 'other ' : '') + 'faults end. From here on nothing new goes wrong, and every call must be answered.';
+  return 'All ' + (lasting ? 'other ' : '') + 'faults end. From here on nothing new goes wrong' +
+    (record.hasCluster ? ', and every call must be answered.' : '.');
 }
 
 function tellRole(record, s, before, tell) {
@@ -60,6 +61,16 @@ function tellRole(record, s, before, tell) {
   else if (was === 'leader') tell(s.from, 'leader', name + ' is no longer leader: ' + s.role + ' in term ' + s.term + '.');
   else if (s.role === 'candidate' && was !== 'candidate')
     tell(s.from, 'vote', name + ' asks for votes in term ' + s.term + '.');
+}
+
+function tellNode(record, s, before, tell) {
+  const name = laneName(record, s.lane);
+  const {role, tags} = before || {role: s.role, tags: ''};
+  if (s.role === 'down' && role !== 'down') tell(s.from, 'down', name + ' goes down.');
+  else if (s.role === 'paused' && role !== 'paused') tell(s.from, 'down', name + ' is paused.');
+  else if (s.role === 'up' && role !== 'up') tell(s.from, 'up', name + (role === 'down' ? ' starts.' : ' resumes.'));
+  if (s.role !== 'down' && s.tags !== tags)
+    tell(s.from, 'leader', name + (s.tags === '' ? ' is no longer tagged ' + tags : ' is now tagged ' + s.tags) + '.');
 }
 
 function tellConflict(record, e, tell) {

@@ -25,17 +25,24 @@ function fillSummary() {
 // What the run is about, for somebody who reads nothing else.
 function headline() {
   const f = record.findings[0];
+  if (record.valid && !record.hasCluster) return 'Every check passed.';
   if (record.valid) return 'Every check passed: what clients saw can be explained, and no property of Raft was broken.';
   if (!f) return 'Something is wrong.';
   if (f.check === 'linearizability' && record.impossible.length > 0 && record.impossible[0].proof) return OUT_OF_DATE;
-  const [broken] = CHECK_WORDS[f.check] || [''];
+  const [broken] = checkWords(f.check);
   return broken || 'A claim of the program under test is violated: “' + f.check + '”.';
 }
 
+// The sentence about a user's object has its name in front, and a drawing behind.
+function isToldAbove(f) {
+  const [c] = record.blamed;
+  return c !== undefined && (c.why === f.sentence || f.check.startsWith('linearizability of ') && f.sentence.includes(c.why));
+}
+
 function findingLine([f, ...others]) {
-  const [, promise] = CHECK_WORDS[f.check] || [];
+  const [, promise] = checkWords(f.check);
   return element('p', {class: 'finding'}, element('b', {}, f.check), ' broken' + (f.where ? ' at ' + f.where : '') + ', ', jump(f.at), ': ',
-    record.impossible.length > 0 && record.impossible[0].why === f.sentence ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' The rule: ' + promise) : null);
+    isToldAbove(f) ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' The rule: ' + promise) : null);
 }
 
 // The same of other calls: their resources, if these are told.
@@ -55,7 +62,7 @@ function clues() {
   if (record.planted) row('planted', 'Planted on purpose', record.planted);
   const cause = likelyCause();
   if (cause) row('likely-cause', 'Likely cause', jump(cause.at, cause.words));
-  const c = record.impossible[0];
+  const c = record.blamed[0];
   const jumpToCall = (o) => jump(o.ret < Infinity ? o.ret : o.call, laneName(record, o.lane) + ' ' + o.resource + ' ' + callText(o));
   if (c) row('what-client-saw', 'What a client saw', jumpToCall(c), c.why);
   // Who waits for a lock or an office knows its place in the order long before it has it.
@@ -74,6 +81,9 @@ function clues() {
   if (leaders.length > 0)
     row('leaders-then', leaders.length === 1 ? 'Leader at that moment' : 'Leaders at that moment',
       ...leaders.map((r) => jump(r.from, laneName(record, r.lane) + ', term ' + r.term + ', since ' + showTime(r.from, 3))));
+  const tagged = record.lanesNode.map((l) => roleAt(record, l.i, Math.min(at, record.ended))).filter((s) => s && s.tags !== '');
+  if (tagged.length > 0)
+    row('tags-then', 'Tags at that moment', ...tagged.slice(0, 8).map((s) => jump(s.from, laneName(record, s.lane) + ': ' + clipped(nodeText(s), 40))));
   if (record.reproReport)
     row('small', 'Shrunk', 'The same violation with ' + record.reproSize + ': ', element('a', {href: record.reproReport}, 'open the small run'), '.');
   else if (record.repro) row('small', 'This is the shrunk run', record.reproSize + '; repro.json beside this file replays it.');
@@ -90,7 +100,8 @@ function faultsBefore(at) {
     .sort((a, b) => a.from - b.from);
 }
 
-const statistics = () => record.statistics.map(([key, value]) => [STATISTIC_WORDS[key] || key, value]);
+const statistics = () => record.statistics.map(([key, value]) =>
+  [key === 'history' && !record.hasCluster ? 'each object by itself' : STATISTIC_WORDS[key] || key, value]);
 
 function figures() {
   return [['virtual time', showDuration(record.duration)], ['messages', showCount(record.messages.length)],
@@ -100,8 +111,8 @@ function figures() {
 
 function fillAbout() {
   const rows = [['build', record.build], ['trace hash', record.hash], ['seed', record.seed], ['messages', showCount(record.messages.length)],
-    ['calls', showCount(record.calls.length)], ['trace lines', showCount(record.log.length)], ['log entries', showCount(record.entries.length)],
-    ...statistics()];
+    ['calls', showCount(record.calls.length)], ['trace lines', showCount(record.log.length)],
+    ...(record.hasCluster ? [['log entries', showCount(record.entries.length)]] : []), ...statistics()];
   $('statistics').replaceChildren(element('tbody', {}, ...rows.map(([name, value]) =>
     element('tr', {}, element('th', {scope: 'row'}, name), element('td', {}, value)))));
   $('left-out').textContent = record.leftOut.length === 0 ? '' : 'Left out, to keep this page small: ' + record.leftOut.join('; ') + '.';
@@ -133,6 +144,7 @@ function fillLegends() {
   $('legend-roles').replaceChildren(item('role leader', 'leader'), item('role candidate', 'candidate: asks for votes'),
     item('role pre-candidate', 'pre-candidate: asks whether an election could be won'), item('role follower', 'follower'),
     item('role down', 'down'), item('role paused', 'paused'));
+  $('legend-nodes').replaceChildren(item('role leader', 'has tags'), item('role follower', 'up'), item('role down', 'down'), item('role paused', 'paused'));
   $('legend-calls').replaceChildren(item('call ok', 'ok'), item('call fail', '× failed: had no effect'),
     item('call info', '? no answer: may have had an effect'), item('call open', '… still open when the run ended'), item('call impossible', 'impossible: no order explains it'));
   $('legend-entries').replaceChildren('term/index', ...Object.entries(HOLDING).map(([name, [mark, words]]) =>
@@ -234,6 +246,14 @@ function bindKeys() {
   });
 }
 
+// Only now, as the other parts of the start fill these elements too.
+function removeAbsentParts() {
+  const absent = [record.hasCluster ? null : '.of-cluster', record.lanesNode.length > 0 ? null : '.of-nodes'];
+  for (const kind of absent.filter((k) => k !== null)) document.querySelectorAll(kind).forEach((part) => part.remove());
+  const longest = Math.max(0, ...record.lanesNode.map((l) => l.name.length));
+  $('trace').style.setProperty('--name', clamp(7 * longest, 34, 110) + 'px');
+}
+
 function start() {
   fillSummary();
   fillToggles();
@@ -243,6 +263,7 @@ function start() {
   bindButtons();
   bindKeys();
   bindPointer();
+  removeAbsentParts();
   search('');
   watchers.push(drawPicture, drawOverview, drawPanel, () => { document.body.dataset.ready = '1'; });
   setTheme(window.matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');

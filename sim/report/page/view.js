@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is shown of the record right now. `changed()` draws everything once, at the next frame.
 
-const GUTTER = 64;   // names of lanes, in pixels
 const AXIS = 24;
-const REPLICA = {height: 48, stretch: 30, bar: 6, barHeight: 18, disk: 26, diskHeight: 7};
+const REPLICA = {height: 48, stretch: 30, bar: 6, barHeight: 18, disk: 26, diskHeight: 7, calls: 37};
 const CALL = {height: 15, gap: 2, top: 9, bottom: 6, rows: 6};
 const CLOCKS = 48;
 const EXPLANATION = 40;  // what is below the last call, beside the clocks
 const FAULT_ROW = 17;
 
 const record = readRecord($('record').textContent);
+// Names of lanes, in pixels.
+const GUTTER = clamp(Math.max(0, ...record.lanesNode.map((l) => 18 + 8.5 * l.name.length)) | 0, 64, 180);
 const view = {
   from: 0, to: record.duration, cursor: 0, width: 800, height: 400,
   show: Object.fromEntries([...FATES, 'disk', 'faults', 'clocks'].map((name) => [name, true])),
@@ -64,7 +65,7 @@ function stepEvent(direction) {
 
 // The moment the run is about: what a client saw, else the first thing a check found.
 function violationTime() {
-  if (record.impossible.length > 0) return record.impossible[0].call;
+  if (record.blamed.length > 0) return record.blamed[0].call;
   return record.findings.length > 0 ? record.findings[0].at : 0;
 }
 
@@ -73,6 +74,7 @@ function violationTime() {
 function likelyCause() {
   const [f] = record.findings;
   if (!f || record.impossible.length > 0 || record.calm === null || f.at < record.calm) return null;
+  if (!record.hasCluster || record.lanes[f.lane]?.node) return null;
   const c = record.calls.find((o) => o.outcome === (f.check === 'liveness' ? 'open' : 'info') && o.call < record.calm);
   if (c) {
     const what = c.outcome === 'open' ? ' was never answered' : ' has an unknown outcome';
@@ -84,7 +86,7 @@ function likelyCause() {
 
 function showViolation() {
   view.dismissed.clear();
-  const c = record.impossible[0];
+  const c = record.blamed[0];
   const at = likelyCause()?.at ?? violationTime();
   const span = Math.min(record.duration, clamp(record.duration / 20, 0.2 * SECOND, 2 * SECOND));
   const end = c && c.ret < Infinity ? Math.max(at, c.ret) : at;
@@ -112,7 +114,7 @@ function packCalls() {
 // As many rows as the calls in sight need, with a margin so that they do not come and go all the time.
 function countRows() {
   const span = view.to - view.from;
-  view.rows = record.lanes.map(() => 2);
+  view.rows = record.lanes.map((l) => (!hasBar(l) ? 2 : l.hasCalls ? 1 : 0));
   record.callsIndex.each(view.from - span / 2, view.to + span / 2, (i) => {
     const c = record.calls[i];
     const over = c.ret === Infinity && c.next < view.from;
@@ -136,7 +138,7 @@ function layout(room) {
   countRows();
   const least = layoutWith(0);
   const reserve = record.impossible.length > 0 ? EXPLANATION : 0;
-  const spare = (room - reserve - least.height) / Math.max(1, record.lanesReplica.length);
+  const spare = (room - reserve - least.height) / Math.max(1, record.lanesWithBar.length);
   return spare > 0 ? layoutWith(Math.min(REPLICA.stretch, Math.floor(spare))) : least;
 }
 
@@ -146,8 +148,9 @@ function layoutWith(stretch) {
   if (view.show.faults && record.faultRows > 0) y += record.faultRows * FAULT_ROW + 4;
   place.top = y;
   for (const l of record.lanes) {
-    const height = l.replica ? REPLICA.height + stretch : CALL.top + CALL.bottom + view.rows[l.i] * (CALL.height + CALL.gap);
-    place.lanes.push({y, height});
+    const rows = view.rows[l.i] * (CALL.height + CALL.gap);
+    const height = rows + (hasBar(l) ? REPLICA.height + stretch : CALL.top + CALL.bottom);
+    place.lanes.push({y, height, calls: y + (hasBar(l) ? REPLICA.calls : CALL.top)});
     y += height;
   }
   place.bottom = y;

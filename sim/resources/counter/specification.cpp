@@ -29,9 +29,9 @@ class counter_specification final : public specification_with_listeners<
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
     if (f == "read")
-      return {call_outcome::ok, std::to_string(parsed<counter_proto::Current>(answer).value())};
+      return {checker::certainty::ok, parsed<counter_proto::Current>(answer).value()};
     if (f == "add-and-get")
-      return {call_outcome::ok, std::to_string(parsed<counter_proto::Moved>(answer).after())};
+      return {checker::certainty::ok, parsed<counter_proto::Moved>(answer).after()};
     if (f == "compare-and-set")
       return {done_if(parsed<counter_proto::Swapped>(answer).swapped()), {}};
     return {};
@@ -44,7 +44,7 @@ class counter_specification final : public specification_with_listeners<
 
   // In the words of the model `counter`.
   static void describe(described_call& said, const counter_proto::Add& m) {
-    said = {{}, "counter", "add-and-get", std::to_string(m.delta())};
+    said = {{}, "counter", "add-and-get", m.delta()};
   }
   static void describe(described_call& said, const counter_proto::Get&) {
     said = {{}, "counter", "read", {}};

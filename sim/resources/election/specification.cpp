@@ -51,21 +51,24 @@ class election_specification final : public specification_with_listeners<
     const std::string f = describe_call(is_query, operation).f;
     if (f == "run") {
       const auto got = parsed<election_proto::Entered>(answer);
-      if (got.epoch() == 0) return {call_outcome::fail, {}, got.candidacy()};
-      return {call_outcome::ok, std::to_string(got.epoch())};
+      if (got.epoch() == 0) return {checker::certainty::failed, {}, got.candidacy()};
+      return {checker::certainty::ok, got.epoch()};
     }
     const bool said_yes = parsed<election_proto::Answer>(answer).yes();
     if (f == "resign" || f == "prune") return {done_if(said_yes), {}};
-    if (f == "is-leader") return {call_outcome::ok, said_yes ? "true" : "false"};
+    if (f == "is-leader") return {checker::certainty::ok, said_yes};
     const auto leader = parsed<election_proto::Leader>(answer);
-    return {call_outcome::ok, leader.session() == 0 ? "nil" : edn_of_bytes(leader.candidate())};
+    return {
+        checker::certainty::ok,
+        leader.session() == 0 ? checker::value{} : edn_of_bytes(leader.candidate())};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
     described_event end;
     const auto tell_end = [&end](const auto& m) {
-      if constexpr (requires { m.candidacy(); }) end = {m.candidacy(), call_outcome::fail, {}};
+      if constexpr (requires { m.candidacy(); })
+        end = {m.candidacy(), checker::certainty::failed, {}};
       if constexpr (std::is_same_v<std::decay_t<decltype(m)>, election_proto::Elected>)
-        end = {m.candidacy(), call_outcome::ok, std::to_string(m.epoch())};
+        end = {m.candidacy(), checker::certainty::ok, m.epoch()};
     };
     static_cast<void>(resources::decode_op(election_machine::events{}, event, tell_end));
     return end;
@@ -84,7 +87,7 @@ class election_specification final : public specification_with_listeners<
     said = {{}, "election", "run", {}};
   }
   static void describe(described_call& said, const election_proto::IsLeader& m) {
-    said = {{}, {}, "is-leader", std::to_string(m.epoch())};
+    said = {{}, {}, "is-leader", m.epoch()};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
 

@@ -50,23 +50,21 @@ class lock_specification final
     const std::string f = describe_call(is_query, operation).f;
     if (f == "acquire") {
       const auto got = parsed<lock_proto::Asked>(answer);
-      if (got.token() == 0) return {call_outcome::fail, {}, got.request()};
-      return {call_outcome::ok, std::to_string(got.token())};
+      if (got.token() == 0) return {checker::certainty::failed, {}, got.request()};
+      return {checker::certainty::ok, got.token()};
     }
     const bool said_yes = parsed<lock_proto::Answer>(answer).yes();
     if (f == "release" || f == "withdraw" || f == "prune") return {done_if(said_yes), {}};
-    if (f == "check") return {call_outcome::ok, said_yes ? "true" : "false"};
+    if (f == "check") return {checker::certainty::ok, said_yes};
     const auto state = parsed<lock_proto::State>(answer);
-    return {
-        call_outcome::ok,
-        "[" + std::to_string(state.token()) + " " + std::to_string(state.waiting()) + "]"};
+    return {checker::certainty::ok, checker::value::of({state.token(), state.waiting()})};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
     described_event end;
     const auto tell_end = [&end](const auto& m) {
-      if constexpr (requires { m.request(); }) end = {m.request(), call_outcome::fail, {}};
+      if constexpr (requires { m.request(); }) end = {m.request(), checker::certainty::failed, {}};
       if constexpr (std::is_same_v<std::decay_t<decltype(m)>, lock_proto::Granted>)
-        end = {m.request(), call_outcome::ok, std::to_string(m.token())};
+        end = {m.request(), checker::certainty::ok, m.token()};
     };
     static_cast<void>(resources::decode_op(lock_machine::events{}, event, tell_end));
     return end;
@@ -84,10 +82,10 @@ class lock_specification final
   }
   static void describe(described_call& said, const lock_proto::Release& m) {
     said.f = "release";
-    if (m.has_token()) said = {{}, "lock", "release", std::to_string(m.token())};
+    if (m.has_token()) said = {{}, "lock", "release", m.token()};
   }
   static void describe(described_call& said, const lock_proto::Check& m) {
-    said = {{}, {}, "check", std::to_string(m.token())};
+    said = {{}, {}, "check", m.token()};
   }
   static void describe(described_call&, const google::protobuf::Message&) {}
 

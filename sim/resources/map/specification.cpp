@@ -51,7 +51,7 @@ class map_specification final
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     if (describe_call(is_query, operation).f != "get") return {};
-    return {call_outcome::ok, edn_value(parsed<map_proto::Found>(answer))};
+    return {checker::certainty::ok, edn_value(parsed<map_proto::Found>(answer))};
   }
 
  private:

@@ -49,21 +49,21 @@ class queue_specification final : public specification_with_listeners<
       return specification_with_listeners::describe_answer(is_query, operation, answer);
     if (resources::decode_as<queue_machine::commands, queue_proto::Accept>(operation)) {
       const auto got = parsed<queue_proto::Accepted>(answer);
-      if (!got.has_value()) return {call_outcome::fail, {}};
-      return {call_outcome::ok, edn_value(got)};
+      if (!got.has_value()) return {checker::certainty::failed, {}};
+      return {checker::certainty::ok, edn_value(got)};
     }
     // `Found` has the same first field.
     const auto got = parsed<queue_proto::Taken>(answer);
-    if (got.accepts()) return {call_outcome::fail, {}};  // `Accept` takes the element
-    return {call_outcome::ok, edn_value(got), got.request()};
+    if (got.accepts()) return {checker::certainty::failed, {}};  // `Accept` takes the element
+    return {checker::certainty::ok, edn_value(got), got.request()};
   }
   [[nodiscard]] described_event describe_event(std::string_view event) const override {
     described_event end;
     const auto tell_end = [&end]<class Event>(const Event& m) {
       // A request that timed out changed nothing.
-      if constexpr (requires { m.request(); }) end = {m.request(), call_outcome::fail, {}};
+      if constexpr (requires { m.request(); }) end = {m.request(), checker::certainty::failed, {}};
       if constexpr (std::is_same_v<Event, queue_proto::Given>)
-        end = {m.request(), call_outcome::ok, edn_of_bytes(m.value())};
+        end = {m.request(), checker::certainty::ok, edn_of_bytes(m.value())};
     };
     static_cast<void>(resources::decode_op(queue_machine::events{}, event, tell_end));
     return end;

@@ -28,7 +28,8 @@ class value_specification final : public specification_with_listeners<
   [[nodiscard]] described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const override {
     const std::string f = describe_call(is_query, operation).f;
-    if (f == "read") return {call_outcome::ok, edn_value(parsed<value_proto::Current>(answer))};
+    if (f == "read")
+      return {checker::certainty::ok, edn_value(parsed<value_proto::Current>(answer))};
     if (f == "cas") return {done_if(parsed<value_proto::Swapped>(answer).swapped()), {}};
     return {};
   }
@@ -44,9 +45,9 @@ class value_specification final : public specification_with_listeners<
     said = {{}, model_of(m.ttl_ms()), "write", edn_value(m)};
   }
   static void describe(described_call& said, const value_proto::CompareAndSet& m) {
-    const std::string expect = m.has_expect() ? edn_of_bytes(m.expect()) : "nil";
-    const std::string update = m.has_update() ? edn_of_bytes(m.update()) : "nil";
-    said = {{}, model_of(m.ttl_ms()), "cas", "[" + expect + " " + update + "]"};
+    const auto expect = m.has_expect() ? edn_of_bytes(m.expect()) : checker::value{};
+    const auto update = m.has_update() ? edn_of_bytes(m.update()) : checker::value{};
+    said = {{}, model_of(m.ttl_ms()), "cas", checker::value::of({expect, update})};
   }
   static void describe(described_call& said, const value_proto::Get&) {
     said = {{}, "cas-register", "read", {}};

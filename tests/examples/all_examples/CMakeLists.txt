@@ -20,6 +20,8 @@ if(MOLD)
 endif()
 add_subdirectory("${FROM_DOCUMENTS}/tutorial" tutorial)
 add_subdirectory("${examples}" examples)
+add_subdirectory("${FROM_DOCUMENTS}/own_system" own_system)
+add_subdirectory("${examples}/libraft" libraft)
 add_subdirectory("${examples}/scheduler" scheduler EXCLUDE_FROM_ALL)
 add_subdirectory("${examples}/semaphore" semaphore EXCLUDE_FROM_ALL)
 set_target_properties(bank_test PROPERTIES EXCLUDE_FROM_ALL ON)  # `documented` has the same sources

@@ -57,6 +57,23 @@ TEST(LongHistory, ValidHistoriesOfAllModels) {
   }
 }
 
+// Some of the writes took effect. Only a search shows that the first one cannot do so twice.
+TEST(LongHistory, ARegisterWithManyUnknownWrites) {
+  std::vector<operation> calls;
+  for (int i = 0; i < 1'500; i += 3) {
+    calls.push_back(make("write", i, certainty::unknown));
+    calls.push_back(make("write", i + 1, certainty::unknown));
+    calls.push_back(make("read", {}, certainty::ok, i));
+    calls.push_back(make("write", i + 2, certainty::ok));
+  }
+  EXPECT_EQ(decided(call_by_call(calls), "register").answer, verdict::valid);
+  calls.push_back(make("read", {}, certainty::ok, 0));
+  const check_report report = decided(call_by_call(calls), "register");
+  ASSERT_EQ(report.answer, verdict::invalid);
+  EXPECT_EQ(report.parts.front().failing, calls.size() - 1);
+  EXPECT_LT(report.configurations, 2 * calls.size());
+}
+
 // Each lost dequeue may have taken any value that nobody got.
 TEST(LongHistory, AQueueWithManyLostCalls) {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {

@@ -16,9 +16,9 @@ plan_limits all_kinds() {
 }
 
 TEST(fault_plan, is_a_function_of_its_seed) {
-  const std::string one = draw_fault_plan(prng{7}, all_kinds()).to_string();
-  EXPECT_EQ(one, draw_fault_plan(prng{7}, all_kinds()).to_string());
-  EXPECT_NE(one, draw_fault_plan(prng{8}, all_kinds()).to_string());
+  const std::vector<fault> one = draw_fault_plan(prng{7}, all_kinds()).faults;
+  EXPECT_TRUE(one == draw_fault_plan(prng{7}, all_kinds()).faults);
+  EXPECT_FALSE(one == draw_fault_plan(prng{8}, all_kinds()).faults);
 }
 
 TEST(fault_plan, every_kind_comes_up_within_two_hundred_seeds) {

@@ -58,7 +58,7 @@ TEST(fault_words, name_the_links_of_shapes_and_the_sides_of_partitions) {
   fault some;
   some.kind = fault_kind::partial;
   EXPECT_EQ(told(some, {{0, 1}, {2, 3}, {3, 2}}, five_and_two), "n1->n2, n3-n4 cut");
-  EXPECT_EQ(told(fault_kind::chain, 0, {7, 2}), "15 links cut");
+  EXPECT_EQ(told(fault_kind::chain, 0, {7, 2}), "15 links cut among n1, n2, n3, n4, n5, n6, n7");
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ from webdriver import KEYS, Browser, Missing
 
 SIM = os.environ.get("ATOMIX_SIM", "atomix-sim")
 WRITE_SAMPLE = os.environ.get("ATOMIX_WRITE_SAMPLE", "write_sample_report")
+WRITE_NODES = os.environ.get("ATOMIX_WRITE_NODES", "write_node_report")
 LEFT = 64  # pixels that the names of lanes take
 
 
@@ -388,6 +389,73 @@ class RealRun(unittest.TestCase):
         self.assertLess(b.script("const t = performance.timing; return t.domComplete - t.navigationStart"), 10000)
         took = "const t = performance.now(); drawPicture(); return performance.now() - t"
         self.assertLess(min(b.script(took) for _ in range(5)), 400)
+
+
+class OwnNodes(unittest.TestCase):
+    """Reports of an experiment without a cluster: a store that forgets its values in a crash."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = tempfile.TemporaryDirectory(prefix="atomix-report-")
+        cls.addClassCleanup(cls.folder.cleanup)
+        cls.lost, cls.claim = cls.report("lost"), cls.report("claim")
+        cls.browser = Browser()
+        cls.addClassCleanup(cls.browser.close)
+
+    @classmethod
+    def report(cls, name):
+        environment = {**os.environ, "ATOMIX_REPORT": os.path.join(cls.folder.name, name)}
+        done = subprocess.run([WRITE_NODES, name], env=environment, cwd=cls.folder.name, check=True, capture_output=True,
+                              text=True, timeout=100)
+        return pathlib.Path(done.stdout.splitlines()[-1]).resolve()
+
+    def show(self, page):
+        b = self.browser
+        b.size(1280, 900)
+        b.open(page.as_uri())
+        b.frame()
+        self.addCleanup(lambda: self.assertEqual(b.complaints(), []))
+        if os.environ.get("ATOMIX_SCREENSHOTS"):
+            b.screenshot(os.path.join(os.environ["ATOMIX_SCREENSHOTS"], f"nodes-{page.parents[2].name}.png"))
+        return b
+
+    def test_it_opens_at_the_impossible_call(self):
+        b = self.show(self.lost)
+        self.assertTrue(b.script("return view.cursor === record.findings[0].at && view.cursor === record.impossible[0].ret"))
+        self.assertRegex(b.text(".explanation"), r"Impossible: user\d key/. read\(\) → 0")
+        self.assertIn("no order of the calls explains", b.text("#findings .sentence"))
+        self.assertIn("server1: primary", b.text("#tags-then"))
+
+    def test_it_opens_at_a_failed_claim(self):
+        b = self.show(self.claim)
+        self.assertTrue(b.script("return view.cursor === record.findings[0].at"))
+        self.assertIn("the <u>audit</u> passes", b.text("#findings .sentence"))
+        self.assertIn("auditor1: the <u>audit</u> passes", b.text("#explanations"))
+
+    def test_nodes_have_lanes_with_tags_lines_and_messages(self):
+        b = self.show(self.lost)
+        self.assertEqual(b.script("return record.lanes.map((l) => l.name)"), ["server1", "user1", "user2"])
+        self.assertEqual(b.script("return record.rolesOf[0].filter((s) => s.to - s.from > 1e7).map(nodeText).slice(0, 3)"),
+                         ["primary", "down", "primary"])
+        self.assertIn("server1 primary", b.text("#nodes"))
+        self.assertIn("server1 is now tagged primary", b.text("#story"))
+        labels = b.script("return [...record.messages.label].map((l) => record.texts[l])")
+        self.assertTrue(any(l.startswith("<i>says</i> ") for l in labels))
+        self.assertTrue(any(l[0].isdigit() and "key/b" in l for l in labels))  # the function has thrown
+        b.type("#search", "server1 serves")
+        self.assertIn("serves <b>all</b> keys", b.text("#trace"))
+
+    def test_nothing_speaks_of_a_cluster(self):
+        text = self.show(self.lost).script("document.querySelectorAll('script').forEach((s) => s.remove());"
+                                           "return document.body.innerHTML.replace(/class=\"[^\"]*\"/g, '')")
+        self.assertNotRegex(text, r"(?i)\b(raft|replicas?|terms?|elections?|leaders?|entries|sessions?|committed)\b")
+
+    def test_the_files_have_the_verdict(self):
+        for page in (self.lost, self.claim):
+            self.assertIn('"history" "not linearizable', (page.parent / "results.edn").read_text())
+            checked = subprocess.run([SIM, "check", page.parent / "history.edn"], capture_output=True, text=True, timeout=100)
+            self.assertEqual(checked.returncode, 1, checked.stderr)
+            self.assertIn("was acknowledged before it began", checked.stdout)
 
 
 if __name__ == "__main__":

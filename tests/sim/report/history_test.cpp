@@ -6,8 +6,19 @@
 namespace atomix::sim {
 namespace {
 
-call_bar a_call(std::uint64_t process, sim_time call, sim_time ret, call_outcome outcome) {
-  return {5, process, "lock", "acquire", "\"x\"", "7", call, ret, outcome, {}, false, ""};
+using checker::certainty;
+
+/// Without an outcome, the call stays open.
+call_bar a_call(int process, sim_time call, sim_time ret, std::optional<certainty> outcome) {
+  call_bar c;
+  c.op.process = process;
+  c.op.key = "lock";
+  c.op.f = "acquire";
+  c.op.argument = "x";
+  c.op.result = 7;
+  c.op.call_time_ns = static_cast<std::int64_t>(call);
+  if (outcome) c.end(*outcome, ret, 0);
+  return c;
 }
 
 std::string history_of(std::vector<call_bar> calls) {
@@ -20,7 +31,7 @@ std::string history_of(std::vector<call_bar> calls) {
 
 TEST(history_test, a_line_for_the_call_and_one_for_its_end) {
   EXPECT_EQ(
-      history_of({a_call(3, 10, 25, call_outcome::ok)}),
+      history_of({a_call(3, 10, 25, certainty::ok)}),
       "{:process 3, :type :invoke, :f :acquire, :value \"x\", :time 10, :index 0, "
       ":key \"lock\"}\n"
       "{:process 3, :type :ok, :f :acquire, :value 7, :time 25, :index 1, "
@@ -28,17 +39,17 @@ TEST(history_test, a_line_for_the_call_and_one_for_its_end) {
 }
 
 TEST(history_test, without_a_value_it_is_nil) {
-  call_bar c = a_call(1, 1, 2, call_outcome::fail);
-  c.arguments = c.result = "";
+  call_bar c = a_call(1, 1, 2, certainty::failed);
+  c.op.argument = c.op.result = {};
   const std::string text = history_of({c});
   EXPECT_NE(text.find(":type :invoke, :f :acquire, :value nil,"), std::string::npos) << text;
   EXPECT_NE(text.find(":type :fail, :f :acquire, :value nil,"), std::string::npos) << text;
 }
 
 TEST(history_test, who_was_not_answered_is_told_what_it_asked_and_why) {
-  call_bar c = a_call(3, 10, 25, call_outcome::info);
+  call_bar c = a_call(3, 10, 25, certainty::unknown);
   c.error = "no answer";
-  c.model = "lock";
+  c.op.model = "lock";
   const std::string text = history_of({c});
   EXPECT_NE(
       text.find(":type :info, :f :acquire, :value \"x\", :time 25, :index 1, :key \"lock\", "
@@ -48,10 +59,10 @@ TEST(history_test, who_was_not_answered_is_told_what_it_asked_and_why) {
 }
 
 TEST(history_test, what_is_known_of_the_order_counts_at_one_moment) {
-  call_bar first = a_call(1, 10, 20, call_outcome::ok);
-  call_bar second = a_call(2, 20, 30, call_outcome::ok);
-  first.ret_position = 3;
-  second.call_position = 2;
+  call_bar first = a_call(1, 10, 20, certainty::ok);
+  call_bar second = a_call(2, 20, 30, certainty::ok);
+  first.op.ret = 3;
+  second.op.call = 2;
   const std::string text = history_of({first, second});
   EXPECT_LT(text.find(":process 2, :type :invoke"), text.find(":process 1, :type :ok")) << text;
 }
@@ -71,15 +82,15 @@ TEST(history_test, faults_are_what_the_nemesis_does) {
 }
 
 TEST(history_test, what_never_returned_has_no_end) {
-  EXPECT_EQ(history_of({a_call(1, 5, 0, call_outcome::open)}).find(":info"), std::string::npos);
-  EXPECT_NE(history_of({a_call(1, 5, 9, call_outcome::info)}).find(":info"), std::string::npos);
+  EXPECT_EQ(history_of({a_call(1, 5, 0, std::nullopt)}).find(":info"), std::string::npos);
+  EXPECT_NE(history_of({a_call(1, 5, 9, certainty::unknown)}).find(":info"), std::string::npos);
 }
 
 TEST(history_test, by_time_and_at_one_moment_ends_come_first) {
   const std::string text = history_of(
-      {a_call(1, 20, 20, call_outcome::ok),
-       a_call(1, 10, 20, call_outcome::ok),
-       a_call(2, 20, 30, call_outcome::ok)});
+      {a_call(1, 20, 20, certainty::ok),
+       a_call(1, 10, 20, certainty::ok),
+       a_call(2, 20, 30, certainty::ok)});
   std::vector<std::string> lines;
   for (std::size_t at = 0; (at = text.find(":type", at)) != std::string::npos; ++at)
     lines.push_back(text.substr(at + 6, 4) + text.substr(text.rfind('\n', at) + 10, 2));

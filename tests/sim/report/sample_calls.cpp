@@ -4,6 +4,22 @@
 #include "tests/sim/report/sample_author.hpp"
 
 namespace atomix::sim {
+namespace {
+
+using checker::certainty;
+
+call_bar sample_call(
+    std::size_t client, std::uint64_t process, const char* object, const char* f, sim_time at) {
+  call_bar c;
+  c.caller = absl::StrCat("c", client + 1);
+  c.op.process = process;
+  c.op.key = object;
+  c.op.f = f;
+  c.op.call_time_ns = static_cast<std::int64_t>(at);
+  return c;
+}
+
+}  // namespace
 
 void sample_author::plan_calls(std::size_t client, std::uint64_t program) {
   sim_time at = (800 + 37 * client + 61 * program) * millisecond;
@@ -20,36 +36,33 @@ void sample_author::plan_calls(std::size_t client, std::uint64_t program) {
 void sample_author::call(sim_time at, std::size_t client, std::uint64_t program) {
   const std::size_t lane = replicas + client;
   const std::size_t leader = leader_at(at);
-  call_bar c;
-  c.lane = lane;
-  c.process = 2 * client + program;
-  c.resource = program == 0 ? "r1" : "hits";
   const bool write = chance_.chance(1, 2);
-  c.f = program == 0 ? (write ? "set" : "get") : (write ? "add" : "get");
-  c.call = at;
-  const std::string next = std::to_string(program == 0 ? value_ + 1 : count_ + 1);
-  if (write) c.arguments = program == 0 ? next : "1";
-  log(lane, at, "client", absl::StrCat(c.resource, " ", c.f, "(", c.arguments, ")"));
-  const sim_time asked = send(lane, leader, at, absl::StrCat(c.resource, " ", c.f));
+  const char* const object = program == 0 ? "r1" : "hits";
+  const char* const f = !write ? "get" : program == 0 ? "set" : "add";
+  call_bar c = sample_call(client, 2 * client + program, object, f, at);
+  if (write) c.op.argument = program == 0 ? value_ + 1 : 1;
+  const std::string argument = write ? to_text(c.op.argument) : "";
+  log(lane, at, "client", absl::StrCat(object, " ", f, "(", argument, ")"));
+  const sim_time asked = send(lane, leader, at, absl::StrCat(object, " ", f));
   if (asked == 0) {
-    c.ret = at + 900 * millisecond;
-    c.outcome = chance_.chance(1, 2) ? call_outcome::fail : call_outcome::info;
-    if (chance_.chance(1, 6)) c.outcome = call_outcome::open;
+    const certainty known = chance_.chance(1, 2) ? certainty::failed : certainty::unknown;
+    if (!chance_.chance(1, 6)) c.end(known, at + 900 * millisecond, 0);
     c.error = "deadline exceeded";
     record_.calls.push_back(c);
     return;
   }
   if (write) (program == 0 ? value_ : count_) += 1;
-  c.result = write && program == 0 ? "" : std::to_string(program == 0 ? value_ : count_);
-  const std::string what = absl::StrCat(c.resource, " ", c.f, " ", c.arguments);
+  c.has_result = !write || program != 0;
+  c.op.result = program == 0 ? value_ : count_;
+  const std::string result = c.has_result ? to_text(c.op.result) : "";
+  const std::string what = absl::StrCat(object, " ", f, " ", argument);
   const sim_time done = write ? replicate(asked, leader, what) : asked + 3 * millisecond;
   const sim_time back = done + latency();
   record_.messages.push_back(
-      {leader, lane, done, back, message_fate::arrived, absl::StrCat("reply ", c.result)});
-  c.ret = back;
-  c.outcome = call_outcome::ok;
-  c.order = ++orders_[c.resource];
-  log(lane, back, "client", absl::StrCat(c.resource, " ", c.f, " gives ", c.result));
+      {leader, lane, done, back, message_fate::arrived, absl::StrCat("reply ", result)});
+  c.end(certainty::ok, back, 0);
+  c.order = ++orders_[object];
+  log(lane, back, "client", absl::StrCat(object, " ", f, " gives ", result));
   record_.calls.push_back(c);
 }
 
@@ -114,25 +127,27 @@ void sample_author::lost_write(sim_time at) {
   send(7, 0, at, "r1 set");
   log(7, at, "client", "r1 set(900001)");
   log(0, at + 2 * millisecond, "raft", "appends 3/" + index + " r1 set 900001");
-  call_bar c{7, 4, "r1", "set", "900001", "", at, at + 2 * second};
-  c.outcome = call_outcome::info;
+  call_bar c = sample_call(2, 4, "r1", "set", at);
+  c.op.argument = 900001;
+  c.end(certainty::unknown, at + 2 * second, 0);
   c.error = "deadline exceeded";
   c.why = "Its entry was replaced by the next leader.";
   record_.calls.push_back(c);
 }
 
 void sample_author::stale_read(sim_time at) {
-  std::string old = "0";
+  checker::value stale = 0;
   std::string fresh = "0";
   sim_time fresh_at = 0;
   for (const call_bar& c : record_.calls) {
-    if (c.resource != "r1" || c.f != "set" || c.outcome != call_outcome::ok) continue;
-    if (c.ret < cut_from) old = c.arguments;
-    if (c.ret < at && c.ret > fresh_at) {
-      fresh = c.arguments;
-      fresh_at = c.ret;
+    if (c.object() != "r1" || c.op.f != "set" || !c.is_ok()) continue;
+    if (c.ended() < cut_from) stale = c.op.argument;
+    if (c.ended() < at && c.ended() > fresh_at) {
+      fresh = to_text(c.op.argument);
+      fresh_at = c.ended();
     }
   }
+  const std::string old = to_text(stale);
   const auto seconds = [](sim_time t) {
     return absl::StrFormat("%.3f s", static_cast<double>(t) / 1e9);
   };
@@ -143,8 +158,10 @@ void sample_author::stale_read(sim_time at) {
   log(7, at, "client", "r1 get()");
   log(0, asked, "log", "answers a read from its own copy");
   log(7, back, "client", "r1 get gives " + old);
-  call_bar c{7, 5, "r1", "get", "", old, at, back};
-  c.outcome = call_outcome::ok;
+  call_bar c = sample_call(2, 5, "r1", "get", at);
+  c.op.result = stale;
+  c.has_result = true;
+  c.end(certainty::ok, back, 0);
   c.impossible = true;
   c.why = absl::StrCat(
       "set(",

@@ -41,7 +41,13 @@ TEST(timeline_test, no_text_of_the_run_is_markup) {
   record.roles = {{0, 0, 1, evil, 1}};
   record.messages = {{0, 0, 0, 1, message_fate::lost, evil}};
   record.faults = {{evil, 0, 1, {0}, evil}};
-  record.calls = {{0, 1, evil, evil, evil, evil, 0, 1, call_outcome::ok, 1, true, evil}};
+  call_bar& call = record.calls.emplace_back();
+  call.op.process = 1;
+  call.op.key = call.op.argument = call.op.result = evil;
+  call.caller = call.op.f = call.why = evil;
+  call.op.call_time_ns = 0;
+  call.has_result = call.impossible = true;
+  call.end(checker::certainty::ok, 1, 0);
   record.log = {{0, 1, evil, evil}};
   record.entries = {{1, 1, evil, {1}, {}, {1}}};
   const std::string page = page_of(record);

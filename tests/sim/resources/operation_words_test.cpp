@@ -31,7 +31,8 @@ TEST(operation_words, of_an_answer) {
   moved.set_after(4);
   const std::string add = r::encode_op<r::counter::machine::commands>(r::counter::proto::Add{});
   EXPECT_EQ(
-      describe_answer({"hits", "counter"}, false, add, moved.SerializeAsString()).result, "4");
+      describe_answer({"hits", "counter"}, false, add, moved.SerializeAsString()).result,
+      checker::value{4});
 }
 
 TEST(operation_words, of_a_wait_name_the_event_that_ends_it) {
@@ -45,7 +46,7 @@ TEST(operation_words, of_a_wait_name_the_event_that_ends_it) {
   granted.set_token(23);
   const std::string event = r::encode_op<r::lock::machine::events>(granted);
   EXPECT_EQ(describe_event("lock", event).ends, 7U);
-  EXPECT_EQ(describe_event("lock", event).result, "23");
+  EXPECT_EQ(describe_event("lock", event).result, checker::value{23});
   EXPECT_EQ(event_words("lock", event), "granted (request: 7 token: 23)");
 }
 

@@ -55,7 +55,7 @@ TEST(record, the_history_that_is_judged_is_the_one_that_is_written) {
     ASSERT_TRUE(read.ok()) << read.status();
     for (checker::operation& each : read->operations)
       each.call_line = each.return_line = 0;  // a run has none
-    const recorded_history judged = history_of(record);
+    const recorded_history judged = history_of(record.calls);
     ASSERT_EQ(judged.history.operations.size(), read->operations.size()) << seed;
     for (std::size_t i = 0; i < read->operations.size(); ++i) {
       const checker::operation& written = read->operations[i];
@@ -80,7 +80,7 @@ TEST(record, the_checker_agrees_that_valid_runs_are_linearizable) {
     EXPECT_EQ(r.statistics.at("history").substr(0, 13), "linearizable,") << seed;
     for (const call_bar& c : r.calls) {
       EXPECT_FALSE(c.impossible) << c.why;
-      if (c.model == "lock" && c.f == "acquire" && c.outcome == call_outcome::ok) ++granted;
+      if (c.op.model == "lock" && c.op.f == "acquire" && c.is_ok()) ++granted;
     }
   }
   EXPECT_GT(granted, 100U);

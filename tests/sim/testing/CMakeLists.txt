@@ -15,11 +15,18 @@ atomix_test(
   SOURCES actor_test.cpp
           bank_test.cpp
           bug_test.cpp
+          campaign_test.cpp
           etcd_test.cpp
+          hosting_test.cpp
           machine_test.cpp
+          node_context_test.cpp
+          node_faults_test.cpp
           options_test.cpp
+          own_calls_test.cpp
           process_test.cpp
           property_test.cpp
+          standard_library_test.cpp
+          real_nodes_test.cpp
           task_test.cpp
           upgrade_test.cpp
   DEPENDS atomix_etcd atomix_testing atomix::caf example_bank_protos
@@ -29,8 +36,8 @@ atomix_test(
 target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
 
 # What failures print, pasted into a shell.
-add_executable(testing_failures failing_experiments.cpp)
-target_link_libraries(testing_failures PRIVATE atomix_testing atomix_options GTest::gtest_main)
+add_executable(testing_failures dying_experiments.cpp failing_experiments.cpp)
+target_link_libraries(testing_failures PRIVATE atomix_testing atomix_options GTest::gtest_main rapidcheck)
 atomix_compile_as(testing_failures test)
 add_test(NAME testing.replay COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/replay_test.py")
 set_tests_properties(testing.replay PROPERTIES LABELS "e2e;sim" TIMEOUT 120

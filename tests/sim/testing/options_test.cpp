@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/sim/testing/bank_program.hpp"
+#include "tests/sim/testing/variable.hpp"
 
 namespace bank {
 namespace {
@@ -18,19 +19,6 @@ simulated::options one_run() {
   how.directory = "";
   return how;
 }
-
-class variable {
- public:
-  variable(const char* name, const std::string& value) : name_(name) {
-    setenv(name, value.c_str(), 1);
-  }
-  variable(const variable&) = delete;
-  variable& operator=(const variable&) = delete;
-  ~variable() { unsetenv(name_); }
-
- private:
-  const char* name_;
-};
 
 void expect_refused(const simulated::result& r, const std::string& reason) {
   ASSERT_FALSE(r.ok());

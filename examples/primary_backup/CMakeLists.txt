@@ -1,0 +1,9 @@
+cmake_minimum_required(VERSION 3.25)
+project(primary_backup LANGUAGES CXX)
+find_package(atomix REQUIRED)
+
+add_executable(simulate simulate.cpp)
+target_link_libraries(simulate PRIVATE atomix::testing)
+
+add_executable(node node.cpp)
+target_link_libraries(node PRIVATE atomix::client)

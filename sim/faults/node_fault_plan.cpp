@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/faults/node_fault_plan.hpp"
+
+#include <algorithm>
+#include <bit>
+
+namespace atomix::sim {
+namespace {
+
+std::uint64_t draw_one_of(prng& chance, std::uint64_t hosts) {
+  const std::vector<host_id> all = hosts_in(hosts);
+  return bit_of(all[chance.below(all.size())]);
+}
+
+// Up to a minority, as a rule; now and then more.
+std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
+  const auto count = static_cast<std::uint64_t>(std::popcount(hosts));
+  const std::uint64_t most =
+      chance.chance(1, 8) ? count : std::max<std::uint64_t>(1, (count - 1) / 2);
+  std::uint64_t some = 0;
+  for (std::uint64_t left = chance.between(1, most); left > 0; --left)
+    some |= draw_one_of(chance, hosts);
+  return some;
+}
+
+}  // namespace
+
+bool fault_pools::pool::takes(fault_kind kind) const {
+  using enum fault_kind;
+  // clang-format off
+  static const std::set<fault_kind> of_computers{
+      halves, isolated, isolated_leader, one_way, bridge, ring, chain, star, leader_sees_few,
+      partial, half_open, clogged, lossy, corrupting, slow_link, clock_jump, clock_rate, slow_disk,
+      failed_sync, failed_write, full_disk};
+  // For processes on the computers of clients these have other names: "process-killed".
+  static const std::set<fault_kind> of_processes{
+      killed, power_loss, blackout, struck, stopped, paused, hunted_leader};
+  // clang-format on
+  if (costs_replicas(kind) || kind == emptied_disk) return has_disk_damage;
+  return of_computers.contains(kind) || (are_nodes && of_processes.contains(kind));
+}
+
+fault_pools::fault_pools(const host_counts& hosts, bool has_processes)
+    : hosts_(hosts.all()), has_cluster_(hosts.replicas != 0) {
+  if (has_processes) pools_.push_back({bits_of(hosts.replicas, hosts.clients), false, false});
+  for (std::size_t i = 0; i < hosts.nodes.size(); ++i) {
+    const user_node& node = hosts.nodes[i];
+    if (!node.has_faults) continue;
+    if (i == 0 || hosts.nodes[i - 1].role != node.role)
+      pools_.push_back({0, true, node.has_disk_damage});
+    pools_.back().hosts |= bit_of(hosts.first_node() + i);
+  }
+}
+
+bool fault_pools::can_hit(fault_kind kind) const {
+  return std::ranges::any_of(pools_, [kind](const pool& each) { return each.takes(kind); });
+}
+
+fault fault_pools::aim(prng& chance, fault drawn) const {
+  std::uint64_t all = 0;
+  for (const pool& each : pools_)
+    all |= each.takes(drawn.kind) ? each.hosts : 0;
+  const std::uint64_t one = draw_one_of(chance, all);
+  const std::uint64_t peers =
+      std::ranges::find_if(pools_, [one](const pool& p) { return (p.hosts & one) != 0; })->hosts;
+  fault f{.kind = drawn.kind, .start = drawn.start, .duration = drawn.duration};
+  f.aim = fault_aim::hosts;
+  f.detail = drawn.detail;
+  f.group = one;
+  switch (f.kind) {
+    case fault_kind::bridge:
+      f.others = one;
+      [[fallthrough]];
+    case fault_kind::halves:
+      f.group = chance.next() & bits_of(0, hosts_);
+      break;
+    case fault_kind::partial:
+      f.group = draw_some_of(chance, peers);
+      [[fallthrough]];
+    case fault_kind::ring:
+    case fault_kind::chain:
+    case fault_kind::star:
+      f.others = peers;
+      break;
+    case fault_kind::killed:
+    case fault_kind::power_loss:
+      f.group = draw_some_of(chance, peers);
+      break;
+    case fault_kind::blackout:
+      f.group = all;
+      break;
+    case fault_kind::leader_sees_few:
+      f.others = chance.chance(1, 2) ? peers : peers & ~draw_some_of(chance, peers);
+      f.detail = 0;  // both ways
+      [[fallthrough]];
+    case fault_kind::isolated_leader:
+      f.tags.of_group = fault_tags::any;
+      [[fallthrough]];
+    case fault_kind::hunted_leader:
+      f.group = peers;
+      break;
+    default:
+      break;
+  }
+  return f;
+}
+
+void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) const {
+  std::erase_if(limits.kinds, [this](fault_kind kind) {
+    const bool hits_all_links = kind == fault_kind::lossy || kind == fault_kind::corrupting;
+    return !can_hit(kind) || (hits_all_links && has_cluster_);
+  });
+  limits.replicas = limits.clients = 1;  // the targets are drawn again
+  fault_plan drawn;
+  draw_accidents(chance.fork(), limits, drawn);
+  for (const fault& f : drawn.faults)
+    plan.faults.push_back(aim(chance, f));
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
+}
+
+clock_step clock_step_of(const fault& f) {
+  constexpr std::uint64_t sizes = 14;  // from 5 ms to 41 s
+  return {
+      (5 * millisecond) << (f.detail % sizes), f.aim == fault_aim::hosts && f.detail >= 3 * sizes};
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Draws the faults that hit users' computers. They have the kinds that replicas have, and
+/// `fault_aim::hosts`. `group` holds the hosts that they hit. `others` holds:
+///
+///     bridge                      the host that joins `group` and the rest
+///     ring, chain, star, partial  the hosts whose links among themselves are concerned
+///     leader-sees-few, cut        the hosts that `group` does not reach
+#pragma once
+
+#include "sim/faults/fault_plan.hpp"
+#include "sim/faults/run_hosts.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace atomix::sim {
+
+/// Users' computers that are alike to faults: the nodes of a role, or all clients with processes.
+class fault_pools {
+ public:
+  /// `has_processes`: users' processes run on the computers of the clients.
+  fault_pools(const host_counts& hosts, bool has_processes);
+
+  /// Whether a drawn fault of this kind can hit one of them.
+  [[nodiscard]] bool can_hit(fault_kind kind) const;
+  /// `drawn`, aimed at some of them. Requires: `can_hit(drawn.kind)`.
+  [[nodiscard]] fault aim(prng& chance, fault drawn) const;
+  /// Adds faults of those `limits.kinds` that can hit them.
+  void add_faults(prng chance, plan_limits limits, fault_plan& plan) const;
+
+ private:
+  struct pool {
+    std::uint64_t hosts = 0;
+    bool are_nodes = true;
+    bool has_disk_damage = false;
+
+    [[nodiscard]] bool takes(fault_kind kind) const;
+  };
+
+  std::vector<pool> pools_;
+  std::size_t hosts_;
+  bool has_cluster_;
+};
+
+/// What a `clock_jump` does to a user's computer.
+struct clock_step {
+  sim_duration by = 0;
+  bool is_back = false;  ///< only the time of day changes. Else both clocks leap ahead
+};
+[[nodiscard]] clock_step clock_step_of(const fault& f);
+/// The speed of a clock under `clock_rate`. Units: parts per million.
+[[nodiscard]] constexpr std::uint64_t clock_rate_of(const fault& f) {
+  return 500'000 + f.detail * 23'000;
+}
+
+}  // namespace atomix::sim

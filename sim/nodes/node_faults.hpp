@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What each kind of fault does to users' computers and processes.
+#pragma once
+
+#include "sim/faults/fault_actions.hpp"
+#include "sim/nodes/user_processes.hpp"
+
+namespace atomix::sim {
+
+class node_faults {
+ public:
+  node_faults(fault_actions& actions, user_processes& processes)
+      : actions_(actions), processes_(processes) {}
+
+  /// Requires: between two steps; `f.aim` is `hosts`, and its tags have been resolved.
+  void begin(const fault& f);
+  /// A fault of the cluster begins. Those of the kinds `process-...` hit the processes on a
+  /// client's computer. Programs that embed a replica share the faults of its disk and clock.
+  void on_cluster_fault(const fault& f);
+
+ private:
+  /// Does to `one` what a fault of the kind `effect` does. It is counted as `f.kind`.
+  void hit(user_process& one, fault_kind effect, const fault& f);
+  void take_down(user_process& one, ending how, const fault& f);
+  void strike(user_process& one, const fault& f);
+  void damage_disk(user_process& one, const fault& f);
+  void suspend(user_process& one, const fault& f);
+  void change_clock(user_process& one, const fault& f);
+  void harm_disk(user_process& one, fault_kind effect, const fault& f);
+  /// Returns false if another fault holds it down already.
+  bool hold_down(user_process& one, const fault& f);
+  void count(const user_process& one, const fault& f, std::string words);
+  void describe(const user_process& one, const fault& f, std::string words) const;
+
+  fault_actions& actions_;
+  user_processes& processes_;
+};
+
+}  // namespace atomix::sim

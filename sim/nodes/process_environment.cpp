@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/nodes/process_environment.hpp"
+
+#include "raft/base/crc32c.hpp"
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::sim {
+
+process_environment::process_environment(
+    const process_parts& parts,
+    const process_program& program,
+    const process& owner,
+    sim_time time_of_day_ns,
+    std::function<void(const std::string&, bool)> on_tag)
+    : parts_(parts),
+      program_(program),
+      owner_(owner),
+      day_ahead_(time_of_day_ns - owner.clock().local(parts.world.now())),
+      on_tag_(std::move(on_tag)),
+      chance_(parts.world.chance_of_life(owner.id(), "standard library")) {}
+
+observed process_environment::begin_call(
+    std::string_view object, const std::string& f, const checker::value& argument) {
+  return parts_.system.begin_call(computer(), object, f, argument);
+}
+
+void process_environment::on_sometimes(std::string_view claim, bool holds) {
+  parts_.system.on_sometimes(claim, holds);
+}
+
+// Half of the runs never take a path. In the others all nodes take it equally often.
+bool process_environment::rarely(std::string_view name) {
+  world& w = parts_.world;
+  auto found = rare_paths_.find(name);
+  if (found == rare_paths_.end()) {
+    const std::string purpose = "rarely " + std::string{name};
+    prng of_run = w.chance_for(purpose);
+    const std::uint64_t one_in = of_run.chance(1, 2) ? 0 : std::uint64_t{4} << of_run.below(5);
+    found =
+        rare_paths_.emplace(name, rare_path{one_in, w.chance_of_life(owner_.id(), purpose)}).first;
+  }
+  rare_path& path = found->second;
+  if (is_healed_ || path.one_in == 0 || !path.chance.chance(1, path.one_in)) return false;
+  w.note(trace_kind::log, owner_.id(), crc32c(name), [&] {
+    return "takes the rare path '" + visible(name) + "'";
+  });
+  return true;
+}
+
+sim_time process_environment::monotonic_ns() const {
+  return owner_.clock().local(parts_.world.now_for_actor()) + skipped_;
+}
+
+void process_environment::skip_time(sim_duration length) {
+  skipped_ += std::min(length, standard_time_max - skipped_);
+}
+
+void process_environment::on_clock_read() {
+  constexpr std::uint64_t free_reads = 10'000;
+  const sim_time now = parts_.world.now_for_actor();
+  if (std::exchange(last_read_at_, now) != now) reads_at_that_moment_ = 0;
+  if (++reads_at_that_moment_ > free_reads) skip_time(10 * microsecond);
+}
+
+bool process_environment::on_real_call(const std::string& what, const std::string& stack) {
+  const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
+  if (program_.is_role) {
+    parts_.findings.add("nodes stay in the simulator", sentence, computer());
+  } else {
+    parts_.system.on_warning(sentence);
+  }
+  return !program_.is_role;
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The test as one life of a user's program sees it: it takes the program's calls, claims and
+/// tags, and supplies the clocks and random numbers of the standard library.
+#pragma once
+
+#include "actors/program/program_observer.hpp"
+#include "sim/engine/program_environment.hpp"
+#include "sim/nodes/process_parts.hpp"
+
+#include <functional>
+#include <map>
+#include <string>
+
+namespace atomix::sim {
+
+class process_environment final : public actors::program_observer, public program_environment {
+ public:
+  /// `time_of_day_ns` is the time of day now.
+  process_environment(
+      const process_parts& parts,
+      const process_program& program,
+      const process& owner,
+      sim_time time_of_day_ns,
+      std::function<void(const std::string& tag, bool is_set)> on_tag);
+
+  void step_time_of_day_back(sim_duration by) { day_ahead_ -= by; }
+  /// From now on `rarely` is false.
+  void heal() { is_healed_ = true; }
+
+  [[nodiscard]] observed begin_call(
+      std::string_view object, const std::string& f, const checker::value& argument) override;
+  void on_tag(const std::string& tag, bool is_set) override { on_tag_(tag, is_set); }
+  void on_sometimes(std::string_view claim, bool holds) override;
+  [[nodiscard]] bool rarely(std::string_view name) override;
+  void on_warning(const std::string& sentence) override { parts_.system.on_warning(sentence); }
+
+  [[nodiscard]] sim_time monotonic_ns() const override;
+  [[nodiscard]] sim_time time_of_day_ns() const override { return monotonic_ns() + day_ahead_; }
+  void skip_time(sim_duration length) override;
+  void on_clock_read() override;
+  [[nodiscard]] std::uint64_t draw() override { return chance_.next(); }
+  [[nodiscard]] prng& c_generator() override { return c_generator_; }
+  bool on_real_call(const std::string& what, const std::string& stack) override;
+
+ private:
+  struct rare_path {
+    std::uint64_t one_in = 0;  // 0: never in this run
+    prng chance;
+  };
+
+  [[nodiscard]] const std::string& computer() const { return parts_.world.name_of(owner_.id()); }
+
+  process_parts parts_;
+  const process_program& program_;
+  const process& owner_;
+  sim_time day_ahead_;  // of the monotonic clock
+  std::function<void(const std::string&, bool)> on_tag_;
+  prng chance_;
+  prng c_generator_ = chance_.fork();
+  sim_duration skipped_ = 0;
+  sim_time last_read_at_ = 0;  // by the world's clock
+  std::uint64_t reads_at_that_moment_ = 0;
+  std::map<std::string, rare_path, std::less<>> rare_paths_;
+  bool is_healed_ = false;
+};
+
+}  // namespace atomix::sim

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/nodes/user_process.hpp"
+
+#include "sim/engine/time_of_day.hpp"
+#include "sim/history/recording_invoker.hpp"
+#include "sim/nodes/process_environment.hpp"
+#include "sim/nodes/program_alarm.hpp"
+#include "sim/recording/recorder.hpp"
+
+#include "raft/base/visible_text.hpp"
+
+#include <optional>
+#include <utility>
+
+namespace atomix::sim {
+
+// Destroyed from the bottom up.
+struct user_process::life {
+  std::unique_ptr<process> host;
+  std::unique_ptr<endpoint> port;
+  std::unique_ptr<datagram_network::endpoint> datagrams;
+  std::unique_ptr<disk_worker> worker;
+  std::unique_ptr<raft::file_system> blocking_files;
+  std::shared_ptr<process_environment> environment;
+  program_alarm* alarm = nullptr;  // owned by the program
+  std::unique_ptr<actors::running_program> program;
+  std::optional<sim_time> paused_at;
+  unsigned stalls = 0;
+  bool is_stopping = false;
+  bool has_failed = false;
+};
+
+user_process::user_process(
+    const process_parts& parts,
+    process_network& shared,
+    process_program program,
+    process_place place)
+    : parts_(parts),
+      shared_(shared),
+      program_(std::move(program)),
+      place_(std::move(place)),
+      health_(parts.findings, program_.name, place_.computer.name()),
+      disk_(parts.world, place_.computer.name(), name()) {}
+
+user_process::~user_process() {
+  destroy_life(false);
+}
+
+// --- Starting
+
+void user_process::start() {
+  is_wanted_ = true;
+  launch_if_due();
+}
+
+void user_process::release() {
+  if (holds_ != 0 && --holds_ == 0) launch_if_due();
+}
+
+void user_process::launch_if_due() {
+  if (is_wanted_ && holds_ == 0 && !is_running()) launch();
+}
+
+// The time of day is a little off, as on computers with NTP.
+void user_process::boot() {
+  constexpr sim_duration error_max = 5 * millisecond;
+  world& w = parts_.world;
+  has_power_ = true;
+  clock_ = place_.computer.clock_at_start();
+  const sim_duration ahead = w.chance_for("time of day of " + name()).below(2 * error_max);
+  day_ahead_ =
+      first_time_of_day_ms * millisecond + w.now() + ahead - error_max - clock_.local(w.now());
+  if (program_.is_role) parts_.network.paths().set_power(host(), true);
+  if (recorder* const record = own_lane()) record->clock(host(), clock_, true);
+}
+
+void user_process::launch() {
+  world& w = parts_.world;
+  if (!has_power_) boot();
+  life_ = std::make_unique<life>();
+  life_->host = std::make_unique<process>(w, place_.computer.name(), clock_);
+  const process_id id = life_->host->id();
+  life_->port = parts_.network.attach(host(), id);
+  life_->datagrams = std::make_unique<datagram_network::endpoint>(shared_.datagrams, host(), id);
+  life_->worker = std::make_unique<disk_worker>(w, id, disk_.media(), disk_.manner());
+  life_->blocking_files = disk_.blocking_files();
+  life_->environment = std::make_shared<process_environment>(
+      parts_,
+      program_,
+      *life_->host,
+      clock_.local(w.now()) + day_ahead_,
+      std::bind_front(&user_process::on_tag, this));
+  if (is_healed_) life_->environment->heal();
+  w.set_environment(id, *life_->environment);
+  actors::world outside{
+      life_->port.get(),
+      &disk_.media(),
+      life_->worker.get(),
+      w.chance_of_life(id, "program").next(),
+      log_to_trace(w, id)};
+  outside.timer = life_->host->timer();
+  note("starts");
+  if (recorder* const record = own_lane()) record->started(host());
+  health_.on_start();
+  life_->program = std::make_unique<actors::running_program>(
+      life_->host->system(), outside, setup_of_life(outside), program_.main);
+  if (place_.computer.is_paused()) pause();
+  if (place_.computer.is_stalled()) stall();
+}
+
+actors::program_setup user_process::setup_of_life(const actors::world& outside) {
+  actors::program_setup setup;
+  setup.name = place_.computer.name();
+  setup.directory = node_directory;
+  if (parts_.cluster.replicas() != 0) open_session(outside, setup);
+  setup.log = [this](std::string_view line) {
+    note(visible(line));
+    parts_.system.on_log(place_.computer.name(), std::string{line});
+  };
+  setup.on_result = [this](const absl::Status& result) {
+    note("returns " + visible(result.ToString()));
+    life_->has_failed = !result.ok();
+    has_succeeded_ = result.ok();
+    health_.on_result(result);
+  };
+  setup.on_end = [this, id = life_->host->id()] {
+    parts_.world.after(0, process_id{}, [this, id] {
+      if (parts_.world.is_alive(id)) on_exit();
+    });
+  };
+  setup.self = place_.self;
+  setup.hosts = shared_.hosts;
+  setup.observer = life_->environment;
+  setup.datagrams = life_->datagrams.get();
+  setup.blocking_files = life_->blocking_files.get();
+  auto alarm = std::make_unique<program_alarm>(parts_.world, *life_->host);
+  life_->alarm = alarm.get();
+  setup.alarm = std::move(alarm);
+  return setup;
+}
+
+void user_process::open_session(const actors::world& outside, actors::program_setup& setup) {
+  actors::session_options options = parts_.cluster.all_clients().session_options(false);
+  options.has_one_thread = true;  // as in `atomix::run`
+  setup.session = actors::start_session(life_->host->system(), outside, options);
+  const auto calls =
+      std::make_shared<recording_invoker>(parts_.book, place_.caller, setup.session, true);
+  calls->disturb();
+  setup.calls = calls;
+}
+
+// --- What it tells
+
+void user_process::note(const std::string& text) const {
+  const std::string prefix = program_.is_role ? "" : program_.name + ": ";
+  log_to_trace(parts_.world, life_->host->id(), prefix)(actors::severity::info, text);
+}
+
+void user_process::on_tag(const std::string& tag, bool is_set) {
+  note((is_set ? "gets the tag " : "loses the tag ") + visible(tag));
+  shared_.tags.set(host(), tag, is_set);
+  if (recorder* const record = own_lane()) record->tagged(host(), shared_.tags.text_of(host()));
+}
+
+recorder* user_process::own_lane() const {
+  return program_.is_role ? parts_.world.recording() : nullptr;
+}
+
+bool user_process::is_settled() const {
+  if (!is_wanted_) return true;
+  if (program_.after_faults) return has_succeeded_;
+  return !(is_running() && life_->is_stopping) && health_.is_settled();
+}
+
+bool user_process::is_held_up() const {
+  return is_running() && parts_.world.is_held_up(life_->host->id());
+}
+
+// --- Ending
+
+void user_process::on_exit() {
+  const bool was_stopped = life_->is_stopping;
+  const bool has_failed = life_->has_failed;
+  destroy_life(true);
+  if (was_stopped) return launch_if_due();
+  if (has_failed)
+    parts_.world.after(restart_after_error, process_id{}, [this] { launch_if_due(); });
+}
+
+void user_process::end(ending how) {
+  is_wanted_ = false;
+  interrupt(how);
+}
+
+void user_process::crash(ending how) {
+  interrupt(how);
+  launch_if_due();
+}
+
+// A program that was killed in a blocking call would leave the same files as one that was killed
+// a little later, so only a power cut needs to end it in the middle of its step.
+void user_process::crash_at_file_call(
+    ending how, std::uint64_t skip, std::function<void()> before) {
+  disk_.at_call(skip, [this, how, before = std::move(before)](bool is_blocking) {
+    before();
+    const bool is_now = is_blocking && how == ending::power_loss;
+    if (is_now) {
+      note("loses power in a file call");
+      disk_.cut_power_in_step();
+      life_->port->detach_now(false);
+      life_->datagrams->detach();
+      life_->program->mute();
+    }
+    world& w = parts_.world;
+    w.after(is_now ? 0 : 10 * microsecond, process_id{}, [this, how, id = life_->host->id()] {
+      if (parts_.world.is_alive(id)) crash(how);
+    });
+  });
+}
+
+void user_process::interrupt(ending how) {
+  if (how == ending::stopped) {
+    if (!is_running()) return;
+    life_->is_stopping = true;
+    return life_->program->request_stop();
+  }
+  const bool loses_power = how == ending::power_loss;
+  if (loses_power && !is_running()) disk_.end_life(false);
+  destroy_life(!loses_power);
+  if (!loses_power) return;
+  has_power_ = false;
+  if (program_.is_role) place_.computer.switch_off();
+}
+
+void user_process::destroy_life(bool has_power) {
+  if (!is_running()) return;
+  const muted_callbacks muted;
+  clock_ = life_->host->clock();
+  day_ahead_ = life_->environment->time_of_day_ns() - life_->environment->monotonic_ns();
+  disk_.end_life(has_power);
+  life_->port->detach_now(has_power);
+  life_->program->kill();
+  life_->host->kill();
+  life_.reset();
+  shared_.tags.clear(host());
+  if (recorder* const record = own_lane()) record->ended(host());
+}
+
+// --- Other faults
+
+void user_process::pause() {
+  if (!is_running() || life_->paused_at) return;
+  life_->paused_at = parts_.world.now();
+  parts_.world.pause(life_->host->id());
+  if (recorder* const record = own_lane()) record->paused(host(), true);
+}
+
+void user_process::unpause(bool has_clock_stood) {
+  const auto since = is_running() ? std::exchange(life_->paused_at, std::nullopt) : std::nullopt;
+  if (!since) return;
+  // The program has seen its clock up to the end of its last blocking call.
+  const sim_time last_seen = std::max(*since, parts_.world.blocked_until(life_->host->id()));
+  if (has_clock_stood && last_seen < parts_.world.now()) {
+    life_->host->hold_clock(last_seen);
+    on_clock_changed();
+  }
+  parts_.world.unpause(life_->host->id());
+  if (recorder* const record = own_lane()) record->paused(host(), false);
+}
+
+void user_process::stall() {
+  if (is_running() && life_->stalls++ == 0) parts_.world.stall(life_->host->id());
+}
+
+void user_process::unstall() {
+  if (is_running() && life_->stalls != 0 && --life_->stalls == 0)
+    parts_.world.unstall(life_->host->id());
+}
+
+void user_process::step_clock(const clock_step& step) {
+  if (!is_running()) return;
+  if (step.is_back) return life_->environment->step_time_of_day_back(step.by);
+  life_->host->jump_clock(step.by);
+  on_clock_changed();
+}
+
+void user_process::set_clock_rate(std::uint64_t rate_ppm) {
+  world& w = parts_.world;
+  if (!is_running()) return clock_.set_rate(w.now(), rate_ppm);
+  // A slower clock must not show less than the program has seen in its last blocking call.
+  const sim_time seen_at = std::max(w.now(), w.blocked_until(life_->host->id()));
+  const sim_time seen = life_->host->clock().local(seen_at);
+  life_->host->set_clock_rate(rate_ppm);
+  life_->host->jump_clock(seen - std::min(seen, life_->host->clock().local(seen_at)));
+  on_clock_changed();
+}
+
+void user_process::on_clock_changed() {
+  life_->alarm->on_clock_changed();
+  if (recorder* const record = own_lane()) record->clock(host(), life_->host->clock(), false);
+}
+
+void user_process::heal() {
+  is_healed_ = true;
+  health_.on_healed();
+  disk_.heal();
+  if (is_running()) life_->environment->heal();
+  if (program_.is_role) unpause();
+  while (program_.is_role && is_running() && life_->stalls != 0)
+    unstall();
+  set_clock_rate(1'000'000);
+  if (std::exchange(holds_, 0) != 0) launch_if_due();
+}
+
+void user_process::on_machine(machine_event what) {
+  switch (what) {
+    case machine_event::started:
+      return start();
+    case machine_event::stopping:
+      return end(ending::stopped);
+    case machine_event::killed:
+      return end(ending::killed);
+    case machine_event::lost_power:
+      return end(ending::power_loss);
+    case machine_event::paused:
+      return pause();
+    case machine_event::unpaused:
+      return unpause();
+    case machine_event::stalled:
+      return stall();
+    case machine_event::unstalled:
+      return unstall();
+  }
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A user's program on one simulated computer, through all its lives. Only its disk and its
+/// clocks stay.
+#pragma once
+
+#include "sim/faults/node_fault_plan.hpp"
+#include "sim/network/datagrams.hpp"
+#include "sim/nodes/node_disk.hpp"
+#include "sim/nodes/node_tags.hpp"
+#include "sim/nodes/process_parts.hpp"
+#include "sim/workload/process_health.hpp"
+
+#include <memory>
+
+namespace atomix::sim {
+
+/// What all users' processes of a run share.
+struct process_network {
+  datagram_network datagrams;
+  node_tags tags = {};
+  std::shared_ptr<std::vector<node_address>> hosts = std::make_shared<std::vector<node_address>>();
+};
+
+struct process_place {
+  machine& computer;
+  std::size_t caller = 0;  ///< its position among the clients of the history
+  node_address self;
+};
+
+/// It runs while the run wants it to, and no fault holds it down.
+/// Requires, for all calls: between two steps of the world.
+class user_process {
+ public:
+  user_process(
+      const process_parts& parts,
+      process_network& shared,
+      process_program program,
+      process_place place);
+  user_process(const user_process&) = delete;
+  user_process& operator=(const user_process&) = delete;
+  ~user_process();
+
+  /// The run wants it to run. One that is stopping starts again at its end.
+  void start();
+  /// It stays down until `start`.
+  void end(ending how);
+  void on_machine(machine_event what);
+
+  // Faults.
+  /// It does not start until each of these calls has had its `release`. It need not end.
+  void hold_down() { ++holds_; }
+  void release();
+  [[nodiscard]] bool is_held_down() const { return holds_ != 0; }
+  /// It starts again at once, unless it is held down.
+  void crash(ending how);
+  /// The same in the file call after the next `skip` ones. `before` is called first.
+  void crash_at_file_call(ending how, std::uint64_t skip, std::function<void()> before);
+  // These do nothing if it does not run.
+  void pause();
+  /// `has_clock_stood`: as in a frozen virtual machine.
+  void unpause(bool has_clock_stood = false);
+  void stall();
+  void unstall();
+  void step_clock(const clock_step& step);
+  /// Also for its later lives.
+  void set_clock_rate(std::uint64_t rate_ppm);
+  /// Ends all faults.
+  void heal();
+
+  [[nodiscard]] bool is_running() const { return life_ != nullptr; }
+  /// It is paused or stalled, and has work waiting.
+  [[nodiscard]] bool is_held_up() const;
+  /// It is not wanted, or has run for a while without an error. One that runs after the faults has
+  /// returned ok.
+  [[nodiscard]] bool is_settled() const;
+  [[nodiscard]] std::string name() const { return place_.computer.name() + " " + program_.name; }
+  [[nodiscard]] host_id host() const { return place_.computer.host(); }
+  [[nodiscard]] const process_program& program() const { return program_; }
+  [[nodiscard]] process_health& health() { return health_; }
+  [[nodiscard]] node_disk& storage() { return disk_; }
+
+ private:
+  struct life;
+
+  void launch_if_due();
+  void launch();
+  void boot();
+  [[nodiscard]] actors::program_setup setup_of_life(const actors::world& outside);
+  void open_session(const actors::world& outside, actors::program_setup& setup);
+  void note(const std::string& text) const;
+  void on_tag(const std::string& tag, bool is_set);
+  void on_clock_changed();
+  /// Null unless the run is recorded, and the computer is this program's own.
+  [[nodiscard]] recorder* own_lane() const;
+  void on_exit();
+  void interrupt(ending how);
+  void destroy_life(bool has_power);
+
+  process_parts parts_;
+  process_network& shared_;
+  process_program program_;
+  process_place place_;
+  process_health health_;
+  node_disk disk_;
+  local_clock clock_;       // between two lives
+  sim_time day_ahead_ = 0;  // the time of day minus `clock_`, between two lives
+  unsigned holds_ = 0;
+  bool has_power_ = false;
+  bool is_wanted_ = false;
+  bool is_healed_ = false;
+  bool has_succeeded_ = false;
+  std::unique_ptr<life> life_;
+};
+
+}  // namespace atomix::sim

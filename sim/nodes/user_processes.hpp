@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file All processes of a user in one run: on the computers of replicas and clients, and on
+/// computers of their own.
+#pragma once
+
+#include "sim/engine/program_environment.hpp"
+#include "sim/nodes/user_process.hpp"
+
+#include <list>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace atomix::sim {
+
+/// Those that embed a replica start, end and pause with it.
+class user_processes {
+ public:
+  /// Requires: no replica runs yet, and the network has only the hosts of the cluster. The clients
+  /// of the history are those of the cluster, the replicas if programs embed them, and the nodes.
+  user_processes(const process_parts& parts, std::span<const user_node> nodes);
+  user_processes(const user_processes&) = delete;
+  user_processes& operator=(const user_processes&) = delete;
+  ~user_processes();
+
+  void start();
+  /// Ends all faults, and starts the programs that run after them.
+  void heal();
+  /// Asks all to stop, for good.
+  void stop();
+  /// The name of one that has not come up yet, or after `stop` has not ended; else empty.
+  [[nodiscard]] std::string unsettled() const;
+
+  /// Those on these hosts.
+  [[nodiscard]] std::vector<user_process*> on(std::uint64_t hosts);
+  [[nodiscard]] node_tags& tags() { return shared_.tags; }
+
+ private:
+  void add(const process_program& program, machine& computer, std::size_t caller);
+  void add_node(const user_node& node, const process_program& program, std::size_t caller);
+
+  process_parts parts_;
+  environment_scope scope_;
+  process_network shared_;
+  std::list<machine> own_computers_;
+  std::vector<machine*> watched_;
+  std::list<user_process> all_;
+  bool is_stopped_ = false;
+};
+
+}  // namespace atomix::sim

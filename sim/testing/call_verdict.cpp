@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/call_verdict.hpp"
+
+#include "sim/checker/check.hpp"
+#include "sim/checker/drawing.hpp"
+#include "sim/checker/history/brief.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
+#include <algorithm>
+#include <exception>
+#include <map>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+constexpr const char* shape_check = "calls fit their model";
+
+/// The time and the memory of a configuration grow with the kinds of calls with unknown outcomes.
+checker::search_limits limits_for(const checker::history& h) {
+  std::set<std::pair<std::string, checker::value>> kinds;
+  for (const checker::operation& op : h.operations)
+    if (op.known == checker::certainty::unknown) kinds.emplace(op.f, op.argument);
+  checker::search_limits limits;
+  limits.configurations = 10 * h.operations.size() + limits.configurations / (1 + kinds.size() / 4);
+  return limits;
+}
+
+// A file has one `:key` for each call, and the model `map` takes that for the key in the map.
+void name_key_of_map(sim::call_bar& call) {
+  const bool has_content = call.op.f == "put" || call.op.f == "append";
+  const checker::value given = call.op.argument;
+  const checker::value& key = has_content ? given.items()->front() : given;
+  call.op.key = absl::StrCat(call.object(), " ", checker::to_text(key));
+  call.op.argument = has_content ? given.items()->back() : checker::value{};
+}
+
+/// Judges the calls of one object, and marks them.
+class object_judge {
+ public:
+  object_judge(
+      const std::string& object,
+      const std::vector<std::size_t>& numbers,
+      const declared_model& declared,
+      call_verdict& into)
+      : object_(checker::brief_text(object)), numbers_(numbers), declared_(declared), into_(into) {
+    for (const std::size_t number : numbers)
+      history_.operations.emplace_back(into.history.calls[number].op).key.reset();
+  }
+
+  void judge() {
+    try {
+      const std::unique_ptr<checker::model> model = declared_.second();
+      if (model == nullptr) throw std::invalid_argument("its maker has returned null");
+      if (all_fit(*model)) search(*model);
+    } catch (const std::exception& thrown) {
+      refuse("exception", absl::StrCat("The model of ", object_, " failed: ", thrown.what()), 0);
+    } catch (...) {
+      refuse("exception", absl::StrCat("The model of ", object_, " threw"), 0);
+    }
+  }
+
+ private:
+  [[nodiscard]] sim::call_bar& call(std::size_t i) const {
+    return into_.history.calls[numbers_[i]];
+  }
+
+  bool all_fit(const checker::model& model) {
+    for (std::size_t i = 0; i < numbers_.size(); ++i) {
+      const absl::Status fits = check_shape(declared_.second, model, history_.operations[i]);
+      if (fits.ok()) continue;
+      const std::string sentence = absl::StrCat(
+          object_,
+          ": the ",
+          with_callers(checker::describe(history_.operations[i])),
+          " does not fit the model ",
+          std::string(model.name()),
+          ": ",
+          fits.message());
+      refuse(shape_check, sentence, i);
+      return false;
+    }
+    return true;
+  }
+
+  void refuse(const char* claim, const std::string& sentence, std::size_t i) {
+    into_.history.checked.add({checker::verdict::unknown, 1, numbers_.size(), 0, true});
+    call(i).why = sentence;
+    blame(claim, sentence, i);
+  }
+
+  void blame(std::string claim, std::string sentence, std::size_t i) {
+    const sim::sim_time at = call(i).ended();
+    into_.violations.push_back({std::move(claim), std::move(sentence), at, call(i).caller, at});
+  }
+
+  void search(checker::model& model) {
+    const auto report = checker::check(history_, model, limits_for(history_));
+    if (!report.ok()) return refuse(shape_check, std::string(report.status().message()), 0);
+    into_.history.checked.add({report->answer, 1, numbers_.size()});
+    if (report->answer == checker::verdict::unknown) note_doubt();
+    if (const auto* const bad = report->first(checker::verdict::invalid)) note_violation(*bad);
+    const auto* const ours = declared_.second.target<built_in_model>();
+    if (ours != nullptr) name_model(*ours);
+    // The orders of two parts of an object are no order of it. Each key of a map is shown apart.
+    if (report->parts.size() > 1 && (ours == nullptr || ours->name != "map")) return;
+    for (const checker::part_report& part : report->parts)
+      for (std::size_t k = 0; k < part.order.size(); ++k)
+        if (!call(part.order[k]).impossible) call(part.order[k]).order = k + 1;
+  }
+
+  void note_doubt() {
+    if (!into_.doubt.empty()) return;
+    into_.doubt = absl::StrCat(
+        "the linearizability of ",
+        object_,
+        " was not decided: too many of its ",
+        numbers_.size(),
+        " calls overlap or have unknown outcomes. Spread the calls over more objects, write each "
+        "value only once, call failed() where a call certainly had no effect, or shorten the runs. "
+        "A model of your own should say which operations `overwrites`");
+  }
+
+  // The claim names the pattern, so that shrinking may move the violation to another object.
+  void note_violation(const checker::part_report& bad) {
+    const std::size_t failing = bad.failing.value_or(0);
+    sim::call_bar& wrong = call(failing);
+    wrong.impossible = true;
+    wrong.why = with_callers(bad.explanation);
+    if (!bad.named.empty()) {
+      const sim::call_bar& named = call(bad.named.front());
+      if (named.is_ok() && named.op.ret < wrong.op.call) wrong.proof = numbers_[bad.named.front()];
+    }
+    blame(
+        "linearizability of " + declared_.first,
+        absl::StrCat(object_, ": ", wrong.why, "\n", with_callers(checker::draw(history_, bad))),
+        failing);
+  }
+
+  // With these, `atomix check` gives the same verdict on the history file.
+  void name_model(const built_in_model& ours) {
+    for (std::size_t i = 0; i < numbers_.size(); ++i) {
+      call(i).op.model = ours.name;
+      call(i).initial = ours.initial;
+      if (ours.name == "map") name_key_of_map(call(i));
+    }
+  }
+
+  // The checker knows processes by number. Users know their nodes by name.
+  [[nodiscard]] std::string with_callers(const std::string& text) const {
+    std::map<std::string, std::string> names;
+    for (std::size_t i = 0; i < numbers_.size(); ++i)
+      names["by process " + checker::to_text(call(i).op.process)] = "by " + call(i).caller;
+    return absl::StrReplaceAll(text, names);
+  }
+
+  std::string object_;  // as messages show it
+  const std::vector<std::size_t>& numbers_;
+  const declared_model& declared_;
+  call_verdict& into_;
+  checker::history history_;
+};
+
+// In Jepsen's histories a write ends with its value, and a failure without a reason is an answer.
+void prepare_for_report(sim::call_bar& call) {
+  checker::operation& op = call.op;
+  if (op.known == checker::certainty::failed) call.error = "no effect";
+  if (!call.is_ok()) return;
+  call.has_result = !op.result.is_nil() || op.f == "read" || op.f == "get" || op.f == "dequeue";
+  if (!call.has_result && (op.f == "write" || op.f == "cas" || op.f == "enqueue"))
+    op.result = op.argument;
+}
+
+}  // namespace
+
+call_verdict verdict_on(std::vector<sim::call_bar> calls, const declared_models& models) {
+  std::map<std::string, std::vector<std::size_t>> objects;
+  for (std::size_t i = 0; i < calls.size(); ++i)
+    objects[calls[i].object()].push_back(i);
+  call_verdict verdict;
+  verdict.history.calls = std::move(calls);
+  for (const auto& [object, numbers] : objects) {
+    if (const declared_model* const declared = model_for(models, object)) {
+      object_judge{object, numbers, *declared, verdict}.judge();
+    } else {
+      verdict.history.checked.without_model += numbers.size();
+    }
+  }
+  std::ranges::for_each(verdict.history.calls, prepare_for_report);
+  std::ranges::stable_sort(verdict.violations, {}, &sim::violation::at);
+  return verdict;
+}
+
+}  // namespace atomix::testing

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Checks the calls that users' programs have recorded, each object by its model.
+#pragma once
+
+#include "sim/engine/violations.hpp"
+#include "sim/history/checked_calls.hpp"
+#include "sim/testing/call_models.hpp"
+
+#include <string>
+#include <vector>
+
+namespace atomix::testing {
+
+struct call_verdict {
+  /// The calls as reports show them: with their order, and with what is impossible.
+  sim::own_calls history;
+  std::vector<sim::violation> violations;  ///< at most one for each object; the earliest first
+  std::string doubt;                       ///< why an object was not decided; empty if all were
+};
+
+/// `calls` are those of `call_book::close`. The search is bounded, and reads no clock.
+[[nodiscard]] call_verdict verdict_on(
+    std::vector<sim::call_bar> calls, const declared_models& models);
+
+}  // namespace atomix::testing

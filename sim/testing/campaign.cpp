@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/campaign.hpp"
+
+#include "sim/report/store.hpp"
+#include "sim/scenario/scenario_file.hpp"
+#include "sim/testing/jobs.hpp"
+#include "sim/testing/real_run.hpp"
+#include "sim/testing/repro_file.hpp"
+#include "sim/testing/running_test.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_replace.h>
+
+#include <filesystem>
+#include <memory>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+constexpr const char* determinism_claim = "determinism";
+
+std::string command_of_seed(std::uint64_t seed) {
+  return command_again("ATOMIX_SEED", absl::StrCat(seed));
+}
+
+finding finding_of_difference(const run_outcome& played) {
+  std::string sentence = absl::StrCat(
+      "two runs with the same seed differ: your code depends on more "
+      "than its input (a clock, its own random numbers, a pointer, a static variable)\n",
+      played.difference);
+  if (!played.ok()) {
+    const sim::violation& v = played.found;
+    absl::StrAppendFormat(
+        &sentence,
+        "the first play violated \"%s\" at %s, %s: %s",
+        v.property,
+        sim::show_time(v.moment()),
+        v.where,
+        v.sentence);
+  }
+  return {determinism_claim, std::move(sentence), "the experiment", {}};
+}
+
+bool is_found_by_parent(const sim::violation& v) {
+  return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
+}
+
+}  // namespace
+
+campaign::campaign(const experiment_maker& what, const isolation& where)
+    : where_(where), turn_(where.jobs != 0), runs_(what), watch_(where.hang_limit) {
+  result_.has_cluster = runs_.about().has_cluster;
+  if (const std::string mistake = what().mistake(); !mistake.empty())
+    require(absl::InvalidArgumentError(mistake));
+}
+
+void campaign::require(const absl::Status& valid) {
+  if (!valid.ok() && !is_over())
+    result_.found = finding{"options", std::string(valid.message()), "the experiment", {}};
+}
+
+void campaign::write_trace(const std::string& path) {
+  if (!path.empty()) require(runs_.write_trace(path));
+}
+
+std::optional<sim::scenario> campaign::draw(const options& how) {
+  if (!is_over()) require(runs_.prepare(how));
+  if (is_over()) return std::nullopt;
+  return runs_.draw(how.seed);
+}
+
+std::optional<sim::scenario> campaign::read(std::string_view repro) {
+  auto parsed = sim::parse_repro(repro, runs_.about());
+  require(parsed.status());
+  if (is_over()) return std::nullopt;
+  return std::move(parsed->what);
+}
+
+bool campaign::is_for_another(const std::string& repro) const {
+  return is_of_this_test(repro) && !sim::parse_repro(repro, runs_.about()).ok();
+}
+
+void campaign::play(
+    const sim::scenario& what, const std::string& name, const std::string& command) {
+  if (is_over()) return;
+  watch_.begin("played " + name, command);
+  last_.what = what;
+  add(what.seed, runs_.play(what));
+}
+
+void campaign::play_seeds(const options& how, const shard& part, bool compares_first) {
+  if (!is_over()) require(runs_.prepare(how));
+  if (is_over()) return;
+  const auto seed_of = [&](std::size_t i) {
+    return how.seed + part.position_of(i);
+  };
+  parallel_runs all{part.share_of(how.runs), where_.jobs, where_.hang_limit, {}, {}, {}};
+  all.play = [&](std::size_t i) {
+    return play_seed(seed_of(i), compares_first && i == 0);
+  };
+  all.on_wait = [&](std::size_t i) {
+    watch_seed("played", seed_of(i));
+  };
+  all.take = [&](std::size_t i, run_outcome played) {
+    add(seed_of(i), std::move(played));
+  };
+  if (where_.jobs != 0) require(play_in_children(all));
+  for (std::size_t i = 0; where_.jobs == 0 && i < all.count && !is_over(); ++i) {
+    all.on_wait(i);
+    all.take(i, all.play(i));
+  }
+  if (all.count == 0 && how.runs != 0)
+    result_.sums.warnings.insert("this shard has no seeds: there are fewer runs than shards");
+  if (result_.runs == 0) return;
+  last_.what = runs_.draw(result_.seed);
+  if (!last_.played.ok()) on_failure(how);
+}
+
+void campaign::watch_seed(const char* verb, std::uint64_t seed, const std::string& more) {
+  watch_.begin(absl::StrCat(verb, " seed ", seed, more), command_of_seed(seed));
+}
+
+run_outcome campaign::play_seed(std::uint64_t seed, bool compares) {
+  const sim::scenario what = runs_.draw(seed);
+  run_outcome played = runs_.play(what);
+  if (played.ok() && !compares) return played;
+  const std::string violated = ", which had violated \"" + played.found.property + "\"";
+  watch_seed("repeated", seed, played.ok() ? "" : violated);
+  played.difference = runs_.difference_of(what);
+  return played;
+}
+
+void campaign::add(std::uint64_t seed, run_outcome played) {
+  ++result_.runs;
+  result_.seed = seed;
+  result_.trace_hash = played.trace_hash;
+  add_to(result_.sums, played.sums);
+  if (played.survived != nullptr)
+    result_.sums.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
+  if (played.ok() && !played.doubt.empty()) ++result_.inconclusive;
+  if (!played.ok()) result_.found = finding_of(played.found);
+  if (!played.difference.empty()) result_.found = finding_of_difference(played);
+  last_.played = std::move(played);
+}
+
+void campaign::on_failure(const options& how) {
+  run_outcome& played = last_.played;
+  const std::uint64_t seed = result_.seed;
+  if (played.died_in_step && !dies_again(runs_, last_, where_)) {
+    played.difference = "NOT DETERMINISTIC: the second play did not end in the same way\n";
+    result_.found = finding_of_difference(played);
+  }
+  if (!played.difference.empty() || how.shrink_runs == 0) return;
+  print_at_once(absl::StrFormat(
+      "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
+      seed,
+      played.found.property,
+      how.shrink_runs,
+      lines_to_play_again(command_of_seed(seed))));
+  watch_seed("shrank the failure of", seed);
+  smallest_ = shrink(runs_, last_, how.shrink_runs, where_);
+  const sim::violation& shown = smallest_->played.found;
+  result_.smallest.emplace(std::make_shared<const sim::scenario>(smallest_->what));
+  result_.shown = finding_of(shown);
+  result_.repro =
+      sim::to_json({smallest_->what, "", shown.property, shown.sentence}, runs_.about());
+  write_repro(how.directory);
+}
+
+void campaign::judge_seeds(const options& how, extent played) {
+  // Experiments with neither processes nor a plan have always passed in this case, and still do.
+  const sim::topic& about = runs_.about();
+  const bool is_strict =
+      runs_.has_plan() || about.has_processes || about.embeds_replicas || !about.nodes.empty();
+  if (played == extent::campaign) judge_faults(result_, how, runs_.kinds());
+  if (is_strict && !is_over() && result_.runs != 0 && result_.inconclusive == result_.runs)
+    result_.found = finding{inconclusive_claim, last_.played.doubt, "the experiment"};
+  judge(played);
+}
+
+void campaign::keep_repro() {
+  const sim::violation& found = last_.played.found;
+  result_.repro = sim::to_json({last_.what, "", found.property, found.sentence}, runs_.about());
+}
+
+void campaign::write_repro(const std::string& directory) {
+  if (directory.empty()) return;
+  auto path =
+      write_repro_file({directory, runs_.about().programs.front(), result_.seed, result_.repro});
+  if (path.ok()) {
+    result_.repro_file = *std::move(path);
+  } else {
+    absl::StrAppend(&result_.again, "no file to replay it: ", path.status().message(), "\n");
+  }
+}
+
+void campaign::tell_again(const environment& chosen) {
+  if (result_.runs == 0) return;
+  if (chosen.repro) return tell("the same file", "ATOMIX_REPLAY", path_from_start(chosen.replay));
+  // Of the seeds that pass, only the first is played twice. It is the last of so many runs.
+  if (last_.played.ok() && !last_.played.difference.empty())
+    return tell("that seed, twice", "ATOMIX_RUNS", absl::StrCat(chosen.part.position_of(0) + 1));
+  if (!result_.repro_file.empty())
+    tell("what it was shrunk to", "ATOMIX_REPLAY", path_from_start(result_.repro_file));
+  tell("all of it", "ATOMIX_SEED", absl::StrCat(result_.seed));
+  if (chosen.seed) command_ = command_of_seed(result_.seed);
+}
+
+void campaign::tell_again() {
+  if (result_.runs != 0) result_.again = absl::StrCat("see it again:\n  ", command_again(), "\n");
+}
+
+// The first one told is also that of the report.
+void campaign::tell(
+    const std::string& what, const std::string& variable, const std::string& value) {
+  const std::string command = command_again(variable, value);
+  if (command_.empty()) {
+    command_ = command;
+    result_.again +=
+        "see it again (with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page)\n";
+  }
+  absl::StrAppend(&result_.again, what, ":\n  ", command, "\n");
+}
+
+void campaign::write_report(const std::string& directory, bool prefers_smallest) {
+  if (directory.empty() || result_.runs == 0) return;
+  const auto write = [&] {
+    return report_of(smallest_ && prefers_smallest ? *smallest_ : last_, directory);
+  };
+  if (where_.jobs == 0) {
+    result_.report = write();
+  } else if (const auto end = run_in_child({write, where_.hang_limit, true}); end.ok()) {
+    result_.report = end->answer.value_or("none: the run died while it was recorded");
+  } else {
+    result_.report = std::string(end.status().message());
+  }
+}
+
+// A run that dies is recorded up to the step before.
+std::string campaign::report_of(const failure& shown, const std::string& directory) const {
+  sim::run_options how = runs_.plain_options();
+  how.record = true;
+  if (shown.played.died_in_step.value_or(0) != 0) how.until_event = *shown.played.died_in_step - 1;
+  sim::run_record record = *sim::run(shown.what, how).record;
+  if (const sim::violation& v = shown.played.found; is_found_by_parent(v)) {
+    record.valid = false;
+    record.findings.insert(record.findings.begin(), {v.property, v.sentence, v.where, v.moment()});
+  }
+  record.command = command_;
+  record.repro = result_.repro;
+  const sim::report_place place{directory, file_name_of(runs_.about().programs.front()), stamp()};
+  const absl::Status written = sim::write_report(record, place);
+  return written.ok() ? place.path_of(record) + "/timeline.html" : std::string(written.message());
+}
+
+// The report of a failure is called as its file: two tests may fail with the same seed.
+std::string campaign::stamp() const {
+  if (result_.repro_file.empty()) return {};
+  const std::string file = std::filesystem::path(result_.repro_file).stem().string();
+  return absl::StrReplaceAll(
+      file.substr(file_name_of(runs_.about().programs.front()).size() + 1), {{"_", "-"}});
+}
+
+}  // namespace atomix::testing

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Runs of one experiment, adding up to one result.
+#pragma once
+
+#include "sim/testing/child_pool.hpp"
+#include "sim/testing/environment.hpp"
+#include "sim/testing/player.hpp"
+#include "sim/testing/result.hpp"
+#include "sim/testing/run_watch.hpp"
+#include "sim/testing/shrinking.hpp"
+#include "sim/testing/verdicts.hpp"
+
+#include <absl/status/status.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace atomix::testing {
+
+/// After a finding or a mistake, nothing more is played.
+class campaign {
+ public:
+  explicit campaign(const experiment_maker& what, const isolation& where = {});
+
+  [[nodiscard]] bool is_over() const { return result_.found.has_value(); }
+  /// Ends the campaign with the finding "options", unless the status is ok.
+  void require(const absl::Status& valid);
+  void write_trace(const std::string& path);
+
+  /// Absent after a mistake.
+  [[nodiscard]] std::optional<sim::scenario> draw(const options& how);
+  [[nodiscard]] std::optional<sim::scenario> read(std::string_view repro);
+  /// A test may check several experiments: the file that one of them left is not for the others.
+  [[nodiscard]] bool is_for_another(const std::string& repro) const;
+
+  /// Plays it once, in this process. `name` and `command` are printed if the test dies.
+  void play(const sim::scenario& what, const std::string& name, const std::string& command);
+  /// Plays the shard's seeds until one fails. That one is played again, and shrunk. With
+  /// `compares_first`, the first seed is played twice in any case.
+  void play_seeds(const options& how, const shard& part, bool compares_first);
+
+  /// Fails or warns if the runs show too little.
+  void judge(extent played) { judge_coverage(result_, played); }
+  /// The same for runs that `play_seeds` has drawn.
+  void judge_seeds(const options& how, extent played);
+
+  /// For a failure that RapidCheck shrinks.
+  void keep_repro();
+  /// Finds the commands that play the last run again, and what it was shrunk to.
+  void tell_again(const environment& chosen);
+  /// No variable chooses what it plays: the test does, always the same.
+  void tell_again();
+  /// Plays the smallest failure once more, to look at; or the last run.
+  void write_report(const std::string& directory, bool prefers_smallest);
+
+  [[nodiscard]] result take() { return std::move(result_); }
+
+ private:
+  void watch_seed(const char* verb, std::uint64_t seed, const std::string& more = {});
+  [[nodiscard]] run_outcome play_seed(std::uint64_t seed, bool compares);
+  void add(std::uint64_t seed, run_outcome played);
+  void on_failure(const options& how);
+  void write_repro(const std::string& directory);
+  [[nodiscard]] std::string report_of(const failure& shown, const std::string& directory) const;
+  [[nodiscard]] std::string stamp() const;
+  void tell(const std::string& what, const std::string& variable, const std::string& value);
+
+  isolation where_;
+  fork_turn turn_;
+  player runs_;
+  run_watch watch_;
+  failure last_;  // that was played; it may have passed
+  std::optional<failure> smallest_;
+  result result_;
+  std::string command_;  // that shows it again
+};
+
+}  // namespace atomix::testing

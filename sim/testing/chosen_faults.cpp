@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/chosen_faults.hpp"
+
+#include "sim/faults/node_fault_plan.hpp"
+#include "sim/report/escape.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
+
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+using kind_set = std::set<sim::fault_kind>;
+
+absl::Status check_can_hit(sim::fault_kind kind, const sim::topic& about) {
+  const std::string name{to_string(kind)};
+  if (sim::needs_processes(kind) && !about.has_processes) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "faults of processes hit nobody: the experiment has none on the clients' machines",
+        about.nodes.empty() ? "" : ". For nodes, leave out the 'process-' of " + name));
+  }
+  if (about.has_cluster || sim::fault_pools{{0, 0, about.nodes}, false}.can_hit(kind))
+    return absl::OkStatus();
+  const std::vector<sim::user_node> any_node{{"", "", true, true}};
+  const bool is_for_nodes = sim::fault_pools{{0, 0, any_node}, false}.can_hit(kind);
+  return absl::InvalidArgumentError(absl::StrCat(
+      name,
+      " hits nobody: ",
+      is_for_nodes ? "no role allows it in its node_options" : "it is a fault of a cluster"));
+}
+
+// What "all" stands for in a list.
+kind_set usual_kinds(const sim::topic& about) {
+  kind_set all;
+  for (const sim::fault_kind kind : sim::known_fault_kinds()) {
+    if (!sim::needs_operator(kind) && kind != sim::fault_kind::cut
+        && check_can_hit(kind, about).ok())
+      all.insert(kind);
+  }
+  return all;
+}
+
+absl::StatusOr<kind_set> parse_kinds(const std::string& text, const sim::topic& about) {
+  if (text == "all" || text == "none") return sim::parse_fault_kinds(text);
+  kind_set chosen;
+  for (const absl::string_view part : absl::StrSplit(text, ',')) {
+    const std::string word{absl::StripAsciiWhitespace(part)};
+    const bool is_left_out = word.starts_with('-');
+    const auto named = word == "all" ? usual_kinds(about)
+                                     : sim::parse_fault_kinds(word.substr(is_left_out ? 1 : 0));
+    if (!named.ok()) return named.status();
+    if (is_left_out && chosen.empty())
+      return absl::InvalidArgumentError(
+          "'" + word + "' leaves out nothing: write \"all," + word + "\"");
+    for (const sim::fault_kind kind : *named) {
+      if (is_left_out) {
+        chosen.erase(kind);
+        continue;
+      }
+      if (absl::Status hits = check_can_hit(kind, about); !hits.ok()) return hits;
+      chosen.insert(kind);
+    }
+  }
+  return chosen;
+}
+
+std::string toml_list(const std::vector<std::string>& names) {
+  const auto quote = [](std::string* out, const std::string& name) {
+    *out += sim::json_string(name);
+  };
+  return "[" + absl::StrJoin(names, ", ", quote) + "]";
+}
+
+std::string toml_step(const fault_step& step) {
+  std::string text = absl::StrCat("{", sim::json_string(step.fault), " = ");
+  text += step.others.empty()
+              ? toml_list(step.targets)
+              : absl::StrCat("[", toml_list(step.targets), ", ", toml_list(step.others), "]");
+  absl::StrAppend(&text, ", for = '", step.length.count(), "ms'");
+  if (!step.when.empty()) absl::StrAppend(&text, ", when = ", sim::json_string(step.when));
+  if (step.after.count() != 0)
+    absl::StrAppend(&text, ", after = '0ms..", step.after.count(), "ms'");
+  if (step.at) absl::StrAppend(&text, ", at = '", step.at->count(), "ms'");
+  if (step.every) absl::StrAppend(&text, ", every = '", step.every->count(), "ms'");
+  if (step.times) absl::StrAppend(&text, ", times = ", *step.times);
+  return text + "}";
+}
+
+}  // namespace
+
+std::string steps_as_toml(const std::vector<fault_step>& steps) {
+  const auto write = [](std::string* out, const fault_step& step) {
+    *out += toml_step(step);
+  };
+  return steps.empty() ? "" : "step = [" + absl::StrJoin(steps, ",\n", write) + "]\n";
+}
+
+absl::StatusOr<chosen_faults> choose_faults(
+    const sim::topic& about, const options& how, bool is_real) {
+  auto kinds = parse_kinds(how.faults, about);
+  if (!kinds.ok()) return kinds.status();
+  chosen_faults chosen{*std::move(kinds), nullptr, nullptr};
+  sim::plan_world world{
+      how.nodes, how.clients, 0, is_real, about.has_processes, about.has_cluster, about.nodes};
+  if (!how.plan_file.empty()) {
+    const auto plan = sim::fitted_plan::fit(sim::read_plan(how.plan_file), world);
+    if (!plan.ok()) return plan.status();
+    chosen.plan = *plan;
+    world = chosen.plan->world();
+  } else {
+    world.time = static_cast<sim::sim_duration>(how.time.count()) * sim::millisecond;
+  }
+  if (about.steps.empty()) return chosen;
+  const auto steps = sim::fitted_plan::fit(sim::parse_plan(about.steps, "experiment::step"), world);
+  if (!steps.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrReplaceAll(steps.status().message(), {{"::step, line ", "::step number "}}));
+  }
+  chosen.steps = *steps;
+  return chosen;
+}
+
+}  // namespace atomix::testing

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The faults of a test: the kinds that its options name, its plan file, and its own steps.
+#pragma once
+
+#include "sim/faults/fitted_plan.hpp"
+#include "sim/testing/nodes.hpp"
+#include "sim/testing/plan.hpp"
+#include "sim/workload/system_under_test.hpp"
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::testing {
+
+struct chosen_faults {
+  std::set<sim::fault_kind> kinds;
+  std::shared_ptr<const sim::fitted_plan> plan;   ///< null: there is no plan file
+  std::shared_ptr<const sim::fitted_plan> steps;  ///< null: the experiment has none
+};
+
+/// Errors: invalid_argument – a name is unknown, or a kind or a step can hit nobody.
+[[nodiscard]] absl::StatusOr<chosen_faults> choose_faults(
+    const sim::topic& about, const options& how, bool is_real);
+
+/// For `sim::topic::steps`. Each step is one line.
+[[nodiscard]] std::string steps_as_toml(const std::vector<fault_step>& steps);
+
+}  // namespace atomix::testing

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/outcome.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+#include <sys/wait.h>
+
+#include <chrono>
+#include <cstddef>
+#include <iterator>
+#include <map>
+#include <set>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+using named_counts = std::map<std::string, std::uint64_t>;
+
+/// Parent and child are one program, so plain values travel as their bytes.
+class answer_writer {
+ public:
+  template <class Plain>
+  void field(const Plain& value) {
+    static_assert(std::is_trivially_copyable_v<Plain>);
+    bytes_.append(reinterpret_cast<const char*>(&value), sizeof value);
+  }
+  void field(const std::string& text) {
+    field(text.size());
+    bytes_ += text;
+  }
+  void field(const std::set<std::string>& texts) {
+    field(texts.size());
+    for (const std::string& text : texts)
+      field(text);
+  }
+  void field(const named_counts& counts) {
+    field(counts.size());
+    for (const auto& [name, count] : counts) {
+      field(name);
+      field(count);
+    }
+  }
+  [[nodiscard]] std::string take() { return std::move(bytes_); }
+
+ private:
+  std::string bytes_;
+};
+
+class answer_reader {
+ public:
+  explicit answer_reader(std::string_view bytes) : rest_(bytes) {}
+
+  template <class Plain>
+  void field(Plain& value) {
+    take(sizeof value).copy(reinterpret_cast<char*>(&value), sizeof value);
+  }
+  void field(std::string& text) { text = take(next<std::size_t>()); }
+  void field(std::set<std::string>& texts) {
+    for (auto left = next<std::size_t>(); left > 0 && !rest_.empty(); --left)
+      texts.insert(next<std::string>());
+  }
+  void field(named_counts& counts) {
+    for (auto left = next<std::size_t>(); left > 0 && !rest_.empty(); --left)
+      field(counts[next<std::string>()]);
+  }
+
+ private:
+  template <class Value>
+  Value next() {
+    Value value{};
+    field(value);
+    return value;
+  }
+  std::string_view take(std::size_t size) {
+    const std::string_view taken = rest_.substr(0, size);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+
+  std::string_view rest_;
+};
+
+/// The one list of a tally's fields. `act` gets the same field of all tallies.
+template <class Act, class... Tally>
+void for_each_sum(Act act, Tally&... sums) {
+  act(sums.calls...);
+  act(sums.acknowledged...);
+  act(sums.failed...);
+  act(sums.unknown...);
+  act(sums.elections...);
+  act(sums.restarts...);
+  act(sums.faults...);
+  act(sums.simulated...);
+  act(sums.sometimes...);
+  act(sums.checked_calls...);
+  act(sums.warnings...);
+  act(sums.planned_faults...);
+}
+
+template <class Stream>
+void carry(Stream& stream, run_outcome& o) {
+  stream.field(o.found.property);
+  stream.field(o.found.sentence);
+  stream.field(o.found.at);
+  stream.field(o.found.where);
+  stream.field(o.found.happened);
+  stream.field(o.trace_hash);
+  stream.field(o.doubt);
+  stream.field(o.difference);
+  for_each_sum([&stream](auto& sum) { stream.field(sum); }, o.sums);
+}
+
+template <class Number>
+void add_sum(Number& total, const Number& more) {
+  total += more;
+}
+void add_sum(named_counts& total, const named_counts& more) {
+  for (const auto& [name, count] : more)
+    total[name] += count;
+}
+// A warning may name something that each run draws anew, so only a few that begin alike are kept.
+void add_sum(std::set<std::string>& total, const std::set<std::string>& more) {
+  constexpr std::size_t start_size = 16;
+  constexpr std::ptrdiff_t alike_max = 10;
+  for (const std::string& text : more) {
+    const std::string start = text.substr(0, start_size);
+    const auto after_alike = total.lower_bound(start + '\xff');
+    const bool has_room = std::distance(total.lower_bound(start), after_alike) < alike_max;
+    if (has_room || text.size() < start_size) total.insert(text);
+  }
+}
+
+std::string cause_of_death(const child_end& end) {
+  if (end.seen.what != nullptr) return end.seen.what;
+  if (WIFSIGNALED(end.status)) return absl::StrCat("was killed by signal ", WTERMSIG(end.status));
+  return absl::StrCat("ended its process with exit code ", WEXITSTATUS(end.status));
+}
+
+sim::violation violation_of_death(const child_end& end) {
+  const accident& seen = end.seen;
+  sim::violation v{
+      seen.is_hang ? hang_check : crash_check,
+      "the run " + cause_of_death(end) + "\n",
+      seen.at,
+      seen.node.front() == '\0' ? "the experiment" : seen.node.data()};
+  if (seen.depth != 0) v.sentence += "  stack:\n";
+  seen.write_stack([&v](std::string_view line) { v.sentence += line; });
+  if (!end.errors.empty()) absl::StrAppend(&v.sentence, "  standard error:\n", end.errors);
+  absl::StripTrailingAsciiWhitespace(&v.sentence);
+  if (seen.step == 0) {
+    // The moment is unknown, so the shrinker must play each run to its end.
+    v.at = sim::sim_time{1} << 62U;
+    v.happened = 0;
+  }
+  return v;
+}
+
+}  // namespace
+
+void add_to(tally& total, const tally& more) {
+  for_each_sum([](auto& sum, const auto& other) { add_sum(sum, other); }, total, more);
+}
+
+std::string to_answer(run_outcome played) {
+  answer_writer out;
+  carry(out, played);
+  return out.take();
+}
+
+run_outcome outcome_of(const child_end& end) {
+  run_outcome played;
+  if (end.answer) {
+    answer_reader in{*end.answer};
+    carry(in, played);
+    played.survived = end.seen.what;
+  } else {
+    played.found = violation_of_death(end);
+    played.died_in_step = end.seen.step;
+  }
+  return played;
+}
+
+}  // namespace atomix::testing

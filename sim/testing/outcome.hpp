@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What one run gives to its campaign, also from another process.
+#pragma once
+
+#include "sim/engine/violations.hpp"
+#include "sim/testing/child_pool.hpp"
+#include "sim/testing/result.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace atomix::testing {
+
+// What only a run in a child process can find.
+inline constexpr const char* crash_check = "crash";
+inline constexpr const char* hang_check = "endless loop";
+inline constexpr const char* expectation_check = "test assertion";
+
+struct run_outcome {
+  sim::violation found;  ///< without a property if the run passed
+  std::uint64_t trace_hash = 0;
+  std::string doubt;  ///< see `sim::run_report`
+  tally sums;
+  std::string difference;  ///< how a second play differed; empty: it did not, or there was none
+  std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
+  const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
+
+  [[nodiscard]] bool ok() const { return found.property.empty(); }
+};
+
+void add_to(tally& total, const tally& more);
+
+/// The answer of a child that has played a run.
+[[nodiscard]] std::string to_answer(run_outcome played);
+/// What that child has answered, or how it has died.
+[[nodiscard]] run_outcome outcome_of(const child_end& end);
+
+}  // namespace atomix::testing

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/player.hpp"
+
+#include "sim/run/divergence.hpp"
+#include "sim/testing/chosen_faults.hpp"
+#include "sim/testing/real_run.hpp"
+#include "sim/testing/user_subject.hpp"
+
+#include <fstream>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+void add_report_to(tally& sums, const sim::run_report& report) {
+  sums.elections += report.elections;
+  sums.restarts += report.restarts;
+  sums.simulated += std::chrono::nanoseconds{report.simulated};
+  for (const auto& [kind, count] : report.effective) {
+    if (count != 0) sums.faults[std::string(sim::to_string(kind))] += count;
+  }
+  for (const sim::fault& planned : report.played.faults.faults)
+    sums.planned_faults.emplace(sim::to_string(planned.kind));
+}
+
+}  // namespace
+
+player::player(const experiment_maker& what) {
+  options_.about = topic_of(what, sums_);
+  options_.checkpoints = true;
+}
+
+sim::run_options player::plain_options() const {
+  sim::run_options plain = options_;
+  plain.trace = nullptr;
+  return plain;
+}
+
+absl::Status player::prepare(const options& how) {
+  if (absl::Status valid = check_options(how); !valid.ok()) return valid;
+  const auto chosen = choose_faults(about(), how, false);
+  if (!chosen.ok()) return chosen.status();
+  options_.faults = chosen->kinds;
+  options_.plan = chosen->plan;
+  options_.steps = chosen->steps;
+  options_.time = static_cast<sim::sim_duration>(how.time.count()) * sim::millisecond;
+  options_.nodes = how.nodes;
+  options_.clients = how.clients;
+  return absl::OkStatus();
+}
+
+sim::scenario player::draw(std::uint64_t seed) const {
+  sim::run_options drawn = plain_options();
+  drawn.seed = seed;
+  return sim::scenario_of(drawn);
+}
+
+absl::Status player::write_trace(const std::string& path) {
+  const auto file = std::make_shared<std::ofstream>(path);
+  if (!*file) return absl::InvalidArgumentError("ATOMIX_TRACE: cannot write " + path);
+  // The last lines before a crash matter most.
+  options_.trace = [file](const std::string& line) {
+    *file << line << std::endl;
+  };
+  return absl::OkStatus();
+}
+
+run_outcome player::play(const sim::scenario& what, bool calm_end) {
+  *sums_ = {};
+  sim::run_options how = options_;
+  how.calm_end = calm_end;
+  last_ = sim::run(what, how);
+  run_outcome played;
+  if (!last_.ok()) played.found = last_.violations.front();
+  played.trace_hash = last_.trace_hash;
+  played.doubt = last_.doubt;
+  played.sums = *sums_;
+  add_report_to(played.sums, last_);
+  return played;
+}
+
+std::string player::difference_of(const sim::scenario& what) const {
+  const auto parted = sim::find_divergence(what, options_, last_);
+  return parted ? parted->words() : std::string{};
+}
+
+}  // namespace atomix::testing

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/run_watch.hpp"
+
+#include "sim/engine/program_environment.hpp"
+#include "sim/engine/world.hpp"
+
+#include <unistd.h>
+
+#include <array>
+#include <cinttypes>
+#include <cstdio>
+#include <exception>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+constexpr std::int64_t ticks_per_limit = 10;
+/// The checks at the end of a run are no step, and may take so many times as long.
+constexpr std::uint64_t patience_between_steps = 12;
+
+thread_local run_watch* watch_of_this_thread = nullptr;
+
+void print_place(const accident& a) {
+  if (a.node.front() != '\0') {
+    std::array<char, 160> line{};
+    std::snprintf(
+        line.data(),
+        line.size(),
+        "  %s was running, at %" PRIu64 ".%06" PRIu64 "s of simulated time\n",
+        a.node.data(),
+        a.at / sim::second,
+        a.at % sim::second / sim::microsecond);
+    print_at_once(line.data());
+  }
+  print_at_once("  stack:\n");
+  a.write_stack(print_at_once);
+}
+
+}  // namespace
+
+run_watch::run_watch(std::chrono::milliseconds hang_limit)
+    : process_(::getpid()),
+      exceptions_(std::uncaught_exceptions()),
+      ticks_(std::chrono::nanoseconds{hang_limit}.count() / ticks_per_limit),
+      outer_(std::exchange(watch_of_this_thread, this)) {
+  prepare_accidents();
+}
+
+run_watch::run_watch(std::chrono::milliseconds hang_limit, accident& record)
+    : run_watch(hang_limit) {
+  record_ = &record;
+  process_hooks::enter_child();
+}
+
+run_watch::~run_watch() {
+  if (std::uncaught_exceptions() > exceptions_) note_.print("threw an exception");
+  watch_of_this_thread = outer_;
+}
+
+void run_watch::begin(const std::string& activity, const std::string& command) {
+  note_.set(activity, command);
+  has_crashed_ = false;
+  has_report_ = false;
+  ticks_in_step_ = 0;
+}
+
+void run_watch::on_event(hooked_event event, const char* what, const void* caller) {
+  run_watch* const watch = watch_of_this_thread;
+  if (watch != nullptr && watch->process_ != ::getpid()) return;  // the user's code has forked
+  if (event == hooked_event::tick) {
+    if (watch != nullptr) watch->on_tick(caller);
+  } else if (watch == nullptr || event == hooked_event::interrupt) {
+    seed_note::print_all(what);
+  } else {
+    // One crash passes several hooks: std::terminate, then SIGABRT.
+    auto& was_told = event == hooked_event::crash ? watch->has_crashed_ : watch->has_report_;
+    if (!was_told.exchange(true)) watch->tell(what, false, caller);
+  }
+}
+
+void run_watch::on_tick(const void* caller) {
+  const std::uint64_t steps = steps_so_far();
+  if (steps_at_tick_.exchange(steps) != steps) {
+    ticks_in_step_ = 0;
+    return;
+  }
+  const sim::world* const w = sim::running_world();
+  const bool is_in_step = w != nullptr && !w->running().is_none();
+  const std::uint64_t limit = ticks_per_limit * (is_in_step ? 1 : patience_between_steps);
+  if (++ticks_in_step_ != limit) return;
+  tell("got stuck in one step (an endless loop?)", true, caller);
+  if (record_ != nullptr) ::_exit(1);
+}
+
+// The seed comes first: the process may be too damaged for the rest.
+void run_watch::tell(const char* what, bool is_hang, const void* caller) {
+  accident own;
+  accident& a = record_ == nullptr ? own : *record_;
+  a.what = what;
+  a.is_hang = is_hang;
+  if (record_ == nullptr) note_.print(what);
+  a.locate(caller);
+  if (record_ == nullptr) print_place(a);
+}
+
+}  // namespace atomix::testing

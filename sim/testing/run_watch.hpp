@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Names the seed when a run crashes, hangs or is interrupted.
+#pragma once
+
+#include "sim/testing/accident.hpp"
+#include "sim/testing/process_hooks.hpp"
+#include "sim/testing/seed_note.hpp"
+
+#include <sys/types.h>
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+namespace atomix::testing {
+
+/// Watches the thread that makes it. It only prints: the process ends, or goes on, as it would
+/// without a watch.
+class run_watch {
+ public:
+  /// A step hangs when it has used `hang_limit` of CPU time.
+  explicit run_watch(std::chrono::milliseconds hang_limit);
+  /// For a forked child, which ends while this lives. An accident is written to `record` and not
+  /// printed, and a hang ends the child.
+  run_watch(std::chrono::milliseconds hang_limit, accident& record);
+  run_watch(const run_watch&) = delete;
+  run_watch& operator=(const run_watch&) = delete;
+  /// Also names the seed if an exception is leaving the run.
+  ~run_watch();
+
+  /// See `seed_note::set`.
+  void begin(const std::string& activity, const std::string& command);
+
+ private:
+  static void on_event(hooked_event event, const char* what, const void* caller);
+  void on_tick(const void* caller);
+  void tell(const char* what, bool is_hang, const void* caller);
+
+  accident* record_ = nullptr;
+  pid_t process_;
+  int exceptions_;
+  seed_note note_;
+  // Signal handlers of this thread change these.
+  std::atomic<bool> has_crashed_ = false;
+  std::atomic<bool> has_report_ = false;
+  std::atomic<std::uint64_t> steps_at_tick_ = 0;
+  std::atomic<std::uint64_t> ticks_in_step_ = 0;
+  process_hooks hooks_{on_event};
+  cpu_ticks ticks_;
+  run_watch* outer_;
+};
+
+}  // namespace atomix::testing

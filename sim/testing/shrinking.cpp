@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/shrinking.hpp"
+
+#include "sim/run/shrink.hpp"
+#include "sim/testing/jobs.hpp"
+#include "sim/testing/seed_note.hpp"
+
+#include <absl/strings/str_format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::testing {
+namespace {
+
+/// Says nothing about a quick search.
+class shrink_progress {
+ public:
+  shrink_progress(const sim::scenario& failing, std::size_t tries_max)
+      : seed_(failing.seed), tries_max_(tries_max), size_(failing.size_text()) {}
+
+  void on_smaller(const sim::scenario& failing) { size_ = failing.size_text(); }
+  void on_try() {
+    ++tries_;
+    const auto now = std::chrono::steady_clock::now();
+    if (now - told_ < period) return;
+    told_ = now;
+    print_at_once(absl::StrFormat(
+        "atomix: shrinking seed %d: run %d of at most %d, %s\n", seed_, tries_, tries_max_, size_));
+  }
+
+ private:
+  static constexpr std::chrono::seconds period{5};
+
+  std::uint64_t seed_;
+  std::size_t tries_max_;
+  std::size_t tries_ = 0;
+  std::string size_;
+  std::chrono::steady_clock::time_point told_ = std::chrono::steady_clock::now();
+};
+
+// To wait the whole limit for each of a hundred endless loops would take too long.
+std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation& where) {
+  constexpr std::chrono::milliseconds shortest{50};
+  if (failed.played.found.property != hang_check) return where.hang_limit;
+  return std::min(where.hang_limit, std::max(shortest, where.hang_limit / 25));
+}
+
+// A run that cannot start shows nothing.
+run_outcome try_in_child(
+    player& runs, const sim::scenario& what, bool calm_end, std::chrono::milliseconds limit) {
+  return play_in_child([&] { return runs.play(what, calm_end); }, limit).value_or(run_outcome{});
+}
+
+}  // namespace
+
+bool dies_again(player& runs, const failure& failed, const isolation& where) {
+  const auto again =
+      play_in_child([&] { return runs.play(failed.what); }, limit_of_tries(failed, where));
+  return !again.ok() || again->found.property == failed.played.found.property;
+}
+
+failure shrink(player& runs, const failure& failed, std::size_t tries_max, const isolation& where) {
+  shrink_progress progress{failed.what, tries_max};
+  sim::shrink_limits limits;
+  limits.tries_max = tries_max;
+  limits.progress = [&](const sim::scenario& smaller, std::size_t) {
+    progress.on_smaller(smaller);
+  };
+  limits.play = [&](const sim::scenario& what, const sim::run_options& how) {
+    progress.on_try();
+    if (where.jobs == 0) return sim::run(what, how).violations;
+    const run_outcome tried = try_in_child(runs, what, how.calm_end, limit_of_tries(failed, where));
+    return tried.ok() ? std::vector<sim::violation>{} : std::vector{tried.found};
+  };
+  sim::shrunk small = sim::shrink(failed.what, failed.played.found, runs.plain_options(), limits);
+  failure smallest{std::move(small.smallest), {}};
+  smallest.played.found = std::move(small.found);
+  if (!failed.played.died_in_step) return smallest;
+  // With the whole limit, a step that is only slow is no endless loop.
+  smallest.played = try_in_child(runs, smallest.what, true, where.hang_limit);
+  return smallest.played.found.property == failed.played.found.property ? smallest : failed;
+}
+
+}  // namespace atomix::testing

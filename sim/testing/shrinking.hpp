@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Shrinks the failure of a test, and shows the progress.
+#pragma once
+
+#include "sim/testing/outcome.hpp"
+#include "sim/testing/player.hpp"
+
+#include <chrono>
+#include <cstddef>
+
+namespace atomix::testing {
+
+struct failure {
+  sim::scenario what;
+  run_outcome played;
+};
+
+/// Where runs are played, and when a step counts as an endless loop.
+struct isolation {
+  std::size_t jobs = 0;  ///< 0: in this process
+  std::chrono::milliseconds hang_limit{5'000};
+};
+
+/// Whether another child dies in the same way. Requires: a child has died in `failed`.
+[[nodiscard]] bool dies_again(player& runs, const failure& failed, const isolation& where);
+
+/// Of the new outcome, only the violation and `died_in_step` count.
+[[nodiscard]] failure shrink(
+    player& runs, const failure& failed, std::size_t tries_max, const isolation& where);
+
+}  // namespace atomix::testing

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a test without a violation has failed to show.
+#pragma once
+
+#include "sim/faults/fault_plan.hpp"
+#include "sim/testing/plan.hpp"
+#include "sim/testing/result.hpp"
+
+#include <cstdint>
+#include <set>
+
+namespace atomix::testing {
+
+/// How much of a test was played.
+enum class extent : std::uint8_t {
+  campaign,  ///< a model without calls fails, and so does a `sometimes` that never held
+  real_run,  ///< a model without calls fails; `sometimes` warns
+  part,      ///< one seed, a replay or a shard: both warn
+};
+
+/// Adds a finding or warnings to a result that has runs and no finding.
+void judge_coverage(result& r, extent played);
+
+/// Counts the kinds that `how.faults` names as planned, and warns if no fault changed anything.
+/// `kinds` is what `how.faults` stands for.
+void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>& kinds);
+
+}  // namespace atomix::testing
