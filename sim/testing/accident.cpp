@@ -11,6 +11,17 @@
 #include <cstdio>
 
 namespace atomix::testing {
+namespace {
+
+// Such frames only pass a call on, and would be most of each stack.
+bool is_call_wrapper(std::string_view function) {
+  if (!function.starts_with("std::") && !function.starts_with("absl::")) return false;
+  return std::ranges::any_of(
+      std::array{"invoke", "InvokeObject", "std::function<", "coroutine_handle<"},
+      [function](const char* part) { return function.find(part) != std::string_view::npos; });
+}
+
+}  // namespace
 
 void accident::locate(const void* caller) {
   step = steps_so_far();
@@ -28,14 +39,17 @@ void accident::locate(const void* caller) {
 }
 
 void accident::write_stack(absl::FunctionRef<void(std::string_view)> out) const {
-  for (std::size_t i = 0; i < depth; ++i) {
+  constexpr std::size_t lines_max = 16;
+  std::size_t lines = 0;
+  for (std::size_t i = 0; i < depth && lines < lines_max; ++i) {
     // A return address may be the first byte of the next function.
     const char* const place = static_cast<const char*>(frames[i]) - (i == 0 ? 0 : 1);
     std::array<char, 200> name{};
     if (!absl::Symbolize(place, name.data(), static_cast<int>(name.size())))
       std::snprintf(name.data(), name.size(), "%p", frames[i]);
+    if (is_call_wrapper(name.data())) continue;
     std::array<char, 240> line{};
-    std::snprintf(line.data(), line.size(), "    #%zu %s\n", i, name.data());
+    std::snprintf(line.data(), line.size(), "    #%zu %s\n", lines++, name.data());
     out(line.data());
   }
 }

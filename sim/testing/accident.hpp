@@ -26,7 +26,7 @@ struct accident {
   /// Fills in the place from the calling thread. The stack begins below the frame of `caller`.
   /// Requires: `prepare_accidents` was called.
   void locate(const void* caller);
-  /// One line for each frame.
+  /// One line for each of the innermost functions.
   void write_stack(absl::FunctionRef<void(std::string_view)> out) const;
 };
 

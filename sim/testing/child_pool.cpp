@@ -26,7 +26,7 @@ namespace atomix::testing {
 namespace {
 
 /// Enough for the report of a sanitizer.
-constexpr std::size_t errors_size_max = 16'384;
+constexpr std::size_t errors_size_max = 131'072;
 
 std::shared_mutex fork_turns;
 thread_local std::size_t turns_of_this_thread = 0;

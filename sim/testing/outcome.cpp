@@ -2,9 +2,12 @@
 #include "sim/testing/outcome.hpp"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <iterator>
@@ -13,6 +16,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace atomix::testing {
 namespace {
@@ -139,6 +143,20 @@ std::string cause_of_death(const child_end& end) {
   return absl::StrCat("ended its process with exit code ", WEXITSTATUS(end.status));
 }
 
+// A sanitizer's report has the cause at its start; other output has it at its end.
+std::string excerpt_of_errors(const std::string& errors) {
+  constexpr std::size_t lines_max = 20;
+  constexpr std::size_t line_size_max = 300;
+  const std::vector<std::string> lines = absl::StrSplit(errors, '\n', absl::SkipEmpty());
+  auto line = std::ranges::find_if(
+      lines, [](const std::string& each) { return absl::StrContains(each, "Sanitizer: "); });
+  if (line == lines.end()) line -= static_cast<std::ptrdiff_t>(std::min(lines.size(), lines_max));
+  std::string text;
+  for (std::size_t count = 0; count < lines_max && line != lines.end(); ++count, ++line)
+    absl::StrAppend(&text, "    ", line->substr(0, line_size_max), "\n");
+  return text;
+}
+
 sim::violation violation_of_death(const child_end& end) {
   const accident& seen = end.seen;
   sim::violation v{
@@ -148,7 +166,7 @@ sim::violation violation_of_death(const child_end& end) {
       seen.node.front() == '\0' ? "the experiment" : seen.node.data()};
   if (seen.depth != 0) v.sentence += "  stack:\n";
   seen.write_stack([&v](std::string_view line) { v.sentence += line; });
-  if (!end.errors.empty()) absl::StrAppend(&v.sentence, "  standard error:\n", end.errors);
+  if (!end.errors.empty()) v.sentence += "  standard error:\n" + excerpt_of_errors(end.errors);
   absl::StripTrailingAsciiWhitespace(&v.sentence);
   if (seen.step == 0) {
     // The moment is unknown, so the shrinker must play each run to its end.

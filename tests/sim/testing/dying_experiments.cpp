@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -21,7 +22,8 @@ namespace dying {
 namespace simulated = atomix::testing;
 using main_task = atomix::task<absl::Status>;
 
-volatile bool goes_on = true;
+// ThreadSanitizer delivers signals at atomic operations.
+std::atomic<bool> goes_on = true;
 
 [[gnu::noinline]] int overflow_the_stack(int depth) {
   const std::array<volatile int, 64> frame{depth};

@@ -75,7 +75,8 @@ class Replay(InAFolder):
         """Nor do two programs at once; and a test that fails again replaces its own file."""
         other = self.work / "another test"
         os.link(self.program, other)
-        both = [self.start(), subprocess.Popen([other], cwd=self.work, env=ENVIRONMENT, stdout=subprocess.PIPE, text=True)]
+        both = [self.start(), subprocess.Popen([other], cwd=self.work, env=ENVIRONMENT, stdout=subprocess.PIPE,
+                                               stderr=subprocess.DEVNULL, text=True)]
         named = [name for each in both for name in re.findall(r"ATOMIX_REPLAY=(\S+)", each.communicate()[0])]
         files = sorted(self.work.glob("pay_seed_1*.json"))
         self.assertEqual(len(files), 2 * 6)
@@ -190,7 +191,7 @@ class Dying(InAFolder):
 
     def test_the_file_and_the_report_of_a_crash_show_it(self) -> None:
         text = self.doom("in_check", "terminate", ATOMIX_JOBS="all", ATOMIX_REPORT="store").stdout.read()
-        self.assertRegex(text, r"standard error:\ndying in process")
+        self.assertRegex(text, r"standard error:\n    dying in process")
         page = self.work / re.search(r"^report: (.*)$", text, re.M)[1]
         self.assertIn("std::terminate", page.read_text())
         again = self.doom("in_check", "terminate", ATOMIX_JOBS="2", ATOMIX_REPLAY="server_seed_41.json")
