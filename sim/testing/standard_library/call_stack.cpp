@@ -24,7 +24,7 @@ std::string function_before(const void* return_address) {
 // The frames from here on differ between the first play, shrinking and a replay.
 bool is_below_node(std::string_view function) {
   return function.starts_with("atomix::actors::") || function.starts_with("atomix::sim::")
-         || function.starts_with("caf::");
+         || function.starts_with("atomix::coroutines::") || function.starts_with("caf::");
 }
 
 }  // namespace
@@ -40,6 +40,9 @@ std::string call_stack_from(const void* return_address) {
     if (lines.size() == lines_max || is_below_node(function)) break;
     if (!function.empty()) lines.push_back("    in " + function);
   }
+  // These only lead from the simulator to the node's code.
+  while (!lines.empty() && lines.back().starts_with("    in std::"))
+    lines.pop_back();
   if (lines.empty()) return "    in a function without a name: build with -O0, and do not strip";
   return absl::StrJoin(lines, "\n");
 }

@@ -333,7 +333,7 @@ task<absl::Status> count_in_cluster(context& c) {
   co_return absl::OkStatus();
 }
 
-TEST(standard_library, sessions_make_no_real_call_and_draw_nothing) {
+TEST(standard_library, sessions_make_no_real_call_and_plays_are_equal) {
   testing::options how = one_run();
   how.runs = 10;
   how.faults = "all";
