@@ -120,7 +120,9 @@ void event_reader::on_line(const std::string& line) {
     fields.pop_back();
   }
   const auto found = processes_.find(e.machine + " " + e.program);
-  if (found != processes_.end()) on_event(found->second, e);
+  if (found == processes_.end()) return;
+  known_process& p = found->second;
+  findings_.where().run_for(p.lane, [&] { on_event(p, e); });
 }
 
 void event_reader::on_event(known_process& p, const event& e) {

@@ -109,7 +109,7 @@ TEST_F(real_nodes, a_partition_and_a_kill_by_tag_expose_a_wrong_register) {
   };
   simulated::result r = play(what, "none");
   ASSERT_TRUE(r.found) << r;
-  EXPECT_EQ(r.found->claim, "linearizability") << r;
+  EXPECT_EQ(r.found->claim, "linearizability of register") << r;
   EXPECT_EQ(r.sums.faults, (std::map<std::string, std::uint64_t>{{"cut", 1}, {"killed", 1}}));
   EXPECT_EQ(r.sums.sometimes.size(), 4U);
   for (const auto& [claim, count] : r.sums.sometimes)
