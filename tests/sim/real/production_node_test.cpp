@@ -83,7 +83,7 @@ class ProductionHistory : public testing::Test {
     std::ifstream file{directory_ / "history.edn"};
     const std::string text{std::istreambuf_iterator<char>{file}, {}};
     const checker::history calls = checker::read_history(text, "history.edn").value();
-    return checker::check(calls, *checker::make_model("register").value()).value().answer;
+    return checker::check(calls, *checker::make_model("cas-register").value()).value().answer;
   }
 
  private:
