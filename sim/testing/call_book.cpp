@@ -8,6 +8,16 @@
 #include <absl/strings/str_cat.h>
 
 namespace atomix::testing {
+namespace {
+
+/// "key/a write 7".
+std::string words_of_call(const sim::call_bar& call) {
+  const checker::operation& op = call.op;
+  const std::string more = op.argument.is_nil() ? "" : " " + checker::brief(op.argument);
+  return absl::StrCat(checker::brief_text(call.object()), " ", checker::brief_text(op.f), more);
+}
+
+}  // namespace
 
 /// A call may outlive its run, and its `observed` may be copied.
 class call_book::pending_call {
@@ -45,11 +55,8 @@ observed call_book::begin(
   call.op.call = position_++;
   call.op.call_time_ns = static_cast<std::int64_t>(now());
   const std::uint64_t names = (std::uint64_t{crc32c(object)} << 32U) | crc32c(call.op.f);
-  const checker::operation& op = call.op;
-  world_.note(sim::trace_kind::workload, world_.running(), names ^ hash_of(op.argument), [&] {
-    const std::string more = op.argument.is_nil() ? "" : " " + checker::brief(op.argument);
-    return absl::StrCat(
-        "calls ", checker::brief_text(object), " ", checker::brief_text(op.f), more);
+  world_.note(sim::trace_kind::workload, world_.running(), names ^ hash_of(call.op.argument), [&] {
+    return "calls " + words_of_call(call);
   });
   const auto pending = std::make_shared<pending_call>(while_open_, calls_.size() - 1);
   return observed{[pending](bool happened, checker::value result) {
@@ -64,7 +71,8 @@ void call_book::end(std::size_t number, checker::certainty known, checker::value
   idle_[{call.caller, call.object()}].insert(*call.op.process.as<std::int64_t>());
   const std::uint64_t fingerprint = hash_of(call.op.result) + 2 * number + (call.is_ok() ? 1U : 0U);
   world_.note(sim::trace_kind::workload, world_.running(), fingerprint, [&] {
-    return "ends " + checker::short_text(call.op);
+    const std::string more = call.op.result.is_nil() ? "" : " -> " + checker::brief(call.op.result);
+    return absl::StrCat(call.is_ok() ? "ends " : "fails ", words_of_call(call), more);
   });
 }
 

@@ -27,6 +27,7 @@ checker::search_limits limits_for(const checker::history& h) {
     if (op.known == checker::certainty::unknown) kinds.emplace(op.f, op.argument);
   checker::search_limits limits;
   limits.configurations = 10 * h.operations.size() + limits.configurations / (1 + kinds.size() / 4);
+  limits.steps = 4'000'000;
   return limits;
 }
 

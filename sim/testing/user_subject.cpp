@@ -40,7 +40,7 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
   return all;
 }
 
-// Objects may have drawn names, so there is a limit for all runs together.
+// A run may have any number of objects, so only the first few get a warning.
 void warn_of_no_model(const std::string& object, const declared_models& models, tally& sums) {
   constexpr std::ptrdiff_t objects_max = 5;
   const std::string start = no_model_warning;

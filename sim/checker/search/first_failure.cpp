@@ -77,7 +77,8 @@ beginning::beginning(const model& m, const part& whole, std::size_t position) {
 
 first_failure find_first_failure(
     model& m, const part& p, std::size_t reached, const search_limits& limits) {
-  const search_limits own{std::min(limits.configurations, configurations_max), limits.stop};
+  search_limits own = limits;
+  own.configurations = std::min(limits.configurations, configurations_max);
   const std::vector<std::size_t> returns = returns_of(p);
   const std::size_t at = first_impossible(m, p, returns, reached, own);
   const beginning until{m, p, returns[at]};

@@ -272,6 +272,7 @@ class searcher {
   [[nodiscard]] bool out_of_limits() {
     // A search that skips leaves half to the next one.
     if (seen_.size() >= limits_.configurations / (has_skipped_ ? 2 : 1)) return true;
+    if (transitions_.size() >= limits_.steps) return true;
     constexpr std::size_t rounds = 1024;  // may be a system call
     return ++round_ % rounds == 0 && limits_.stop && limits_.stop();
   }

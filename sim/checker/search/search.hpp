@@ -22,6 +22,9 @@ struct search_limits {
   std::size_t configurations = 5'000'000;
   /// Asked every few thousand configurations; true ends the search. No clock is read here.
   std::function<bool()> stop;
+  /// Of each search: the steps of the model that it remembers, each in some 20 bytes. A new state
+  /// counts as ten steps.
+  std::size_t steps = ~std::size_t{0};
 };
 
 struct search_outcome {

@@ -36,6 +36,8 @@ class transitions {
   [[nodiscard]] bool is_possible(state_number from, class_number c) const {
     return model_.step(states_[from], part_.at(representatives_[c])).has_value();
   }
+  /// What has been remembered, in the unit of `search_limits::steps`.
+  [[nodiscard]] std::size_t size() const { return sparse_.size() + 10 * states_.size(); }
   /// See `model::overwrites`.
   [[nodiscard]] bool overwrites(class_number c) const { return overwrites_[c] != 0; }
 

@@ -9,7 +9,9 @@ function readRecord(text) {
     plan: raw.plan, repro: raw.repro, valid: raw.valid, statistics: raw.statistics, texts: t,
     planted: raw.planted, reproSize: raw.reproSize, reproReport: raw.reproReport, leftOut: raw.leftOut.map(([what]) => what),
     duration: Math.max(raw.duration, 1), calm: raw.calm,
-    findings: raw.findings.map(([check, sentence, where, at]) => ({check, sentence, where, at})),
+    // The picture takes the place of the checker's drawing in text.
+    findings: raw.findings.map(([check, sentence, where, at]) =>
+      ({check, sentence: check.startsWith('linearizability of ') ? sentence.split('\n')[0] : sentence, where, at})),
     lanes: raw.lanes.map(([name, replica, node], i) => ({name, replica: replica === 1, node: node === 1, i})),
     roles: raw.roles.map(([lane, from, to, role, term, tags]) => ({lane, from, to, role: t[role], term, tags: t[tags]})),
     disk: raw.disk.map(([lane, from, to, what, label]) => ({lane, from, to, what: t[what], label: t[label]})),

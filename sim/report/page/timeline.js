@@ -33,7 +33,7 @@ function headline() {
   return broken || 'A claim of the program under test is violated: “' + f.check + '”.';
 }
 
-// The sentence about a user's object has its name in front, and a drawing behind.
+// The sentence about a user's object has its name in front.
 function isToldAbove(f) {
   const [c] = record.blamed;
   return c !== undefined && (c.why === f.sentence || f.check.startsWith('linearizability of ') && f.sentence.includes(c.why));
@@ -106,7 +106,7 @@ const statistics = () => record.statistics.map(([key, value]) =>
 function figures() {
   return [['virtual time', showDuration(record.duration)], ['messages', showCount(record.messages.length)],
     ['calls', showCount(record.calls.length)], ['faults', showCount(record.faults.length)],
-    ...statistics()].slice(0, 9);
+    ...statistics().filter(([name]) => record.hasCluster || name !== 'events')].slice(0, 9);
 }
 
 function fillAbout() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs an experiment without a cluster, for browser_test.py. ATOMIX_REPORT says where its report
 // goes.
-#include <iostream>
+#include <cstdio>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -31,5 +31,5 @@ int main(int count, char** arguments) {
     if (fails_a_claim) what.nodes("auditor", 1, object_late, {.after_faults = true});
     return what;
   };
-  std::cout << atomix::testing::check(make, store::one_run()).report << "\n";
+  std::puts(atomix::testing::check(make, store::one_run()).report.c_str());
 }

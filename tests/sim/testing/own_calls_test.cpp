@@ -66,6 +66,13 @@ verdict verdict_of_file(const sim::run_report& report) {
   return verdict::valid;
 }
 
+std::vector<std::string> without_model(const result& r) {
+  std::vector<std::string> warnings;
+  for (const std::string& warning : r.sums.warnings)
+    if (warning.starts_with(no_model_warning)) warnings.push_back(warning);
+  return warnings;
+}
+
 void write_and_lose(context& c) {
   c.call("key/a/x", "write", 1).returned();
   c.call("key/a/x", "read").returned(2);
@@ -98,7 +105,7 @@ TEST(own_calls, each_object_of_a_pattern_is_checked_by_itself) {
   EXPECT_EQ(r.sums.acknowledged, 4U);
   EXPECT_EQ(r.sums.failed, 1U);
   EXPECT_EQ(r.sums.unknown, 1U);
-  EXPECT_TRUE(r.sums.warnings.empty());
+  EXPECT_TRUE(without_model(r).empty());
 }
 
 TEST(own_calls, a_violation_has_the_moment_and_the_node_of_its_call) {
@@ -117,8 +124,8 @@ TEST(own_calls, calls_without_a_model_get_a_few_warnings) {
   };
   const experiment what = scripted(script).linearizable("key/*", "register");
   const result r = run_once(what);
-  ASSERT_EQ(r.sums.warnings.size(), 5U);
-  EXPECT_HAS(*r.sums.warnings.begin(), "'kye/0': the experiment has models for 'key/*'");
+  ASSERT_EQ(without_model(r).size(), 5U);
+  EXPECT_HAS(without_model(r).front(), "'kye/0': the experiment has models for 'key/*'");
   EXPECT_EQ(
       recorded(what).record->statistics.at("history"), "not checked: 100 calls have no model");
 }

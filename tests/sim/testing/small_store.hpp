@@ -36,14 +36,16 @@ inline task<absl::Status> serve(context& c) {
 }
 
 /// Reads and writes two keys, and waits 5 ms for each answer. Each value is written once.
-inline task<absl::Status> use(context& c) {
+/// With `reads_first`, a call without an answer is followed by a read.
+inline task<absl::Status> use(context& c, bool reads_first) {
   const std::shared_ptr<datagram_socket> socket = *c.open_datagrams(c.self().address);
   const std::string server = c.hosts("server").front().address;
+  bool may_write = true;
   while (!c.stopping()) {
     const int number = 1 + static_cast<int>(c.random().below(1'000'000'000));
     const std::string id = absl::StrCat(number, " ");
     const std::string key = c.random().chance(1, 2) ? "key/a" : "key/b";
-    const bool writes = c.random().chance(1, 2);
+    const bool writes = may_write && c.random().chance(1, 2);
     const checker::value argument = writes ? number : checker::value{};
     observed call = c.call(key, writes ? "write" : "read", argument);
     socket->send(server, absl::StrCat(id, key, writes ? absl::StrCat(" ", number) : ""))
@@ -53,21 +55,25 @@ inline task<absl::Status> use(context& c) {
       got = co_await c.within(std::chrono::milliseconds{5}, socket->receive());
     if (got.ok())
       call.returned(writes ? checker::value{} : std::stoi(got->bytes.substr(id.size())));
+    may_write = got.ok() || !reads_first;
     static_cast<void>(co_await c.after(std::chrono::milliseconds{got.ok() ? 10 : 0}));
   }
   co_return absl::OkStatus();
 }
 
 /// Without a model.
-inline experiment nodes() {
-  return experiment{}.nodes("server", 1, serve).nodes("user", 2, use);
+inline experiment nodes(bool reads_first = false) {
+  const auto user = [reads_first](context& c) {
+    return use(c, reads_first);
+  };
+  return experiment{}.nodes("server", 1, serve).nodes("user", 2, user);
 }
 
 /// The server is killed after 1 s.
 inline experiment forgetful() {
   const std::chrono::milliseconds at{1'000};
   const fault_step kill{.fault = "kill", .targets = {"primary"}, .at = at, .length = at / 5};
-  return nodes().without_cluster().linearizable("key/*", "register", 0).step(kill);
+  return nodes(true).without_cluster().linearizable("key/*", "register", 0).step(kill);
 }
 
 /// One run without drawn faults.
