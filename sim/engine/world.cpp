@@ -101,8 +101,10 @@ void world::catch_up(process_id who, std::uint64_t pause) {
     process_entry& late = entry(who);
     if (late.pauses != pause || late.stalled) return;
     late.behind = late.busy || !late.actors.empty();
-    if (late.behind)
-      after(step_time_ + 1, process_id{}, [this, who, pause] { catch_up(who, pause); });
+    if (!late.behind) return;
+    // A user's program can block in a file call for seconds.
+    const sim_time from = late.environment == nullptr ? now_ : std::max(now_, late.blocked_until);
+    at(from + step_time_ + 1, process_id{}, [this, who, pause] { catch_up(who, pause); });
   });
 }
 
