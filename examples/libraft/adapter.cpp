@@ -12,8 +12,8 @@ auto forward_to(raft_io* io, Arguments... arguments) {
 
 }  // namespace
 
-adapter::adapter(atomix::context& c, variant kind, std::function<void()> after_step)
-    : context_(c), kind_(kind), after_step_(std::move(after_step)), storage_(c) {
+adapter::adapter(atomix::context& c, variant kind, hooks server)
+    : context_(c), kind_(kind), server_(std::move(server)), storage_(c) {
   io_.version = 1;
   io_.impl = this;
   io_.init = forward_to<&adapter::init>;
@@ -37,7 +37,7 @@ void adapter::enter(const std::function<void()>& step) {
   step();
   for (; status_.ok() && !completions_.empty(); completions_.pop_front())
     completions_.front()();
-  if (status_.ok()) after_step_();
+  if (status_.ok()) server_.after_step();
 }
 
 int adapter::code_of(const absl::Status& result) {
@@ -93,6 +93,7 @@ int adapter::start(unsigned tick_ms, raft_io_tick_cb tick, raft_io_recv_cb recei
     if (!message.ParseFromString(arrived.bytes)) return;
     enter([&] {
       raft_message converted = to_raft(message);
+      server_.before_receive(converted);
       receive(&io_, &converted);
     });
   });
@@ -113,7 +114,9 @@ int adapter::random(int least, int most) {
 
 int adapter::send(raft_io_send* request, const raft_message* message, raft_io_send_cb done) {
   if (!status_.ok() || message->server_address == nullptr) return RAFT_NOCONNECTION;
-  wire::Message out = to_wire(*message);
+  raft_message copy = *message;
+  server_.before_send(copy);
+  wire::Message out = to_wire(copy);
   out.set_sender(id_);
   out.set_sender_address(address_);
   if (!socket_->send(message->server_address, out.SerializeAsString()).ok()) return RAFT_TOOBIG;

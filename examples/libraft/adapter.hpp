@@ -17,8 +17,13 @@ namespace libraft_example {
 // and asks the program to stop.
 class adapter {
  public:
-  // `after_step` is called whenever the library may have changed its state.
-  adapter(atomix::context& c, variant kind, std::function<void()> after_step);
+  struct hooks {
+    std::function<void(raft_message&)> before_receive;
+    std::function<void(raft_message&)> before_send;
+    std::function<void()> after_step;  // the library may have changed its state
+  };
+
+  adapter(atomix::context& c, variant kind, hooks server);
 
   raft_io* io() { return &io_; }
   // Runs `step`, which calls the library. All calls of the library go through here.
@@ -47,7 +52,7 @@ class adapter {
 
   atomix::context& context_;
   variant kind_;
-  std::function<void()> after_step_;
+  hooks server_;
   heap heap_;
   storage storage_;
   raft_io io_{};

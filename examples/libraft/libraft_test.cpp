@@ -25,9 +25,29 @@ auto servers_agree(const char* format) {
   };
 }
 
+// Drawn faults hit every run. These steps add the moments that are hard for Raft.
+void aim_faults(testing::experiment& e) {
+  // In the first elections the voters restart, and the winner is not heard.
+  e.step({.fault = "kill", .targets = {"voter"}, .when = "voter", .length = 10ms, .times = 4});
+  e.step(
+      {.fault = "isolate", .targets = {"leader"}, .when = "leader", .length = 600ms, .times = 2});
+  // New leaders take a few calls, and lose their followers.
+  e.step(
+      {.fault = "partition",
+       .targets = {"leader"},
+       .others = {"server"},
+       .when = "leader",
+       .after = 120ms,
+       .length = 500ms,
+       .times = 16});
+  // The power fails while writes wait for slow disks.
+  e.step({.fault = "slow-disk", .targets = {"server"}, .at = 17s, .length = 1s});
+  e.step({.fault = "power-cut", .targets = {"server"}, .at = 17'900ms, .length = 100ms});
+}
+
 testing::experiment replicated_register(variant kind) {
-  return testing::experiment{}
-      .without_cluster()
+  testing::experiment e;
+  e.without_cluster()
       .nodes("server", 3, [kind](atomix::context& c) { return serve(c, kind); })
       .nodes("user", 3, use, {.faults = false})
       .nodes("checker", 1, check_recovery, {.faults = false, .after_faults = true})
@@ -39,10 +59,12 @@ testing::experiment replicated_register(variant kind) {
       .sometimes("a log is truncated")
       .sometimes("a snapshot is installed")
       .sometimes("a server starts from a snapshot");
+  aim_faults(e);
+  return e;
 }
 
-testing::result check(variant kind) {
-  return testing::check([kind] { return replicated_register(kind); }, {.runs = 200});
+testing::result check(variant kind, std::size_t runs = 200) {
+  return testing::check([kind] { return replicated_register(kind); }, {.runs = runs});
 }
 
 TEST(libraft, survives_faults) {
@@ -59,6 +81,17 @@ TEST(wrong_adapter, DISABLED_confirms_before_sync) {
 
 TEST(wrong_adapter, DISABLED_forgets_its_vote) {
   const testing::result r = check(variant::forgets_its_vote);
+  ASSERT_TRUE(r.ok()) << r;
+}
+
+// The library's own bugs: see README.md.
+TEST(library_bug, DISABLED_commits_an_entry_of_an_earlier_term) {
+  const testing::result r = check(variant::without_commit_guard, 1000);
+  ASSERT_TRUE(r.ok()) << r;
+}
+
+TEST(library_bug, DISABLED_acknowledges_stale_entries) {
+  const testing::result r = check(variant::without_reply_guard, 1000);
   ASSERT_TRUE(r.ok()) << r;
 }
 

@@ -3,8 +3,10 @@
 #include <absl/strings/str_cat.h>
 
 #include "adapter.hpp"
+#include "commit_guard.hpp"
 #include "programs.hpp"
 #include "register_machine.hpp"
+#include "reply_guard.hpp"
 
 namespace libraft_example {
 namespace {
@@ -14,7 +16,7 @@ using namespace std::chrono_literals;
 class server {
  public:
   server(atomix::context& c, variant kind)
-      : context_(c), machine_(c), adapter_(c, kind, [this] { observe(); }) {}
+      : context_(c), kind_(kind), machine_(c), adapter_(c, kind, hooks()) {}
 
   absl::Status start() {
     int error = 0;
@@ -48,6 +50,17 @@ class server {
       reply.set(message.SerializeAsString());
     }
   };
+
+  adapter::hooks hooks() {
+    const auto before_receive = [this](raft_message& message) {
+      commit_guard_.filter(message);
+      reply_guard_.on_receive(message);
+    };
+    const auto before_send = [this](raft_message& message) {
+      if (kind_ != variant::without_reply_guard) reply_guard_.filter(message);
+    };
+    return {before_receive, before_send, std::bind_front(&server::observe, this)};
+  }
 
   int start_library() {
     const std::vector<atomix::node_address> servers = context_.hosts("server");
@@ -85,22 +98,37 @@ class server {
       pending.end(wire::Reply::UNKNOWN);
   }
 
-  // Faults aim at the tags, and claims.hpp reads the log lines.
+  // The test aims faults at the tags, and checks the log lines.
   void observe() {
     const int state = raft_state(&raft_);
-    context_.require(state != RAFT_UNAVAILABLE, "libraft does not shut itself down");
+    context_.require(
+        state != RAFT_UNAVAILABLE,
+        "libraft does not shut itself down",
+        "it does so if the leader's log conflicts with a committed entry");
+    const bool has_voted = raft_.voted_for != 0 && raft_.voted_for != raft_.id;
+    const bool awaits_leader =
+        state == RAFT_FOLLOWER && raft_.follower_state.current_leader.id == 0;
+    context_.tag("voter", has_voted && awaits_leader);
     context_.tag("leader", state == RAFT_LEADER);
-    if (state == RAFT_LEADER
-        && std::exchange(led_term_, raft_.current_term) != raft_.current_term) {
-      context_.log(absl::StrCat("term ", led_term_, " is led by ", raft_.id));
-      context_.sometimes(raft_last_applied(&raft_) > 1, "a new leader takes over");
-    }
+    if (state == RAFT_LEADER && led_term_ != raft_.current_term) on_elected();
+  }
+
+  void on_elected() {
+    led_term_ = raft_.current_term;
+    context_.log(absl::StrCat("term ", led_term_, " is led by ", raft_.id));
+    context_.sometimes(raft_last_applied(&raft_) > 1, "a new leader takes over");
+    if (kind_ == variant::without_commit_guard) return;
+    adapter_.enter(
+        [this] { context_.require(commit_guard_.on_elected() == 0, "a leader can append"); });
   }
 
   atomix::context& context_;
+  variant kind_;
   register_machine machine_;
   adapter adapter_;
   struct raft raft_ = {};
+  commit_guard commit_guard_{raft_};
+  reply_guard reply_guard_;
   raft_term led_term_ = 0;
 };
 

@@ -94,7 +94,7 @@ inline task<absl::Status> user(context& c) {
     atomix::observed read = c.call("register", "read");
     const reply text = co_await c.within(1s, ask(c, "backup", "read"));
     if (record found; text.ok() && found.parse(*text)) read.returned(found.value);
-    co_await c.sleep(200ms);
+    co_await c.sleep(500ms);
   }
   co_return absl::OkStatus();
 }

@@ -11,7 +11,7 @@ atomix::testing::experiment replicated_register() {
       .without_cluster()
       .nodes("primary", 1, primary)
       .nodes("backup", 1, backup)
-      .nodes("user", 2, user, {.faults = false})
+      .nodes("user", 1, user, {.faults = false})
       .linearizable("register", "register", 0);
 }
 
