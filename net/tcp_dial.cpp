@@ -6,6 +6,7 @@
 #include <asio/connect.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <utility>
@@ -70,8 +71,7 @@ void dial_attempt::try_next() {
   if (!done_) return;
   const auto left = deadline_ - std::chrono::steady_clock::now();
   const auto share = left / static_cast<std::ptrdiff_t>(endpoints_.size() - next_);
-  std::error_code ignored;
-  socket_.close(ignored);
+  open_socket(endpoints_[next_].protocol());
   const std::size_t turn = ++next_;
   timer_.expires_after(share);
   timer_.async_wait([weak = weak_from_this(), turn](const std::error_code& error) {
@@ -86,8 +86,22 @@ void dial_attempt::try_next() {
       });
 }
 
+// No child process may inherit it, also not while it connects. If it cannot be opened, the connect
+// tries that again, and reports the error.
+void dial_attempt::open_socket(const tcp& protocol) {
+  socket_mark_ = closed_in_children{};
+  std::error_code error;
+  socket_.close(error);
+  const int descriptor = ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (descriptor < 0) return;
+  socket_.assign(protocol, descriptor, error);
+  if (error) ::close(descriptor);
+  if (!error) socket_mark_ = closed_in_children{descriptor};
+}
+
 void dial_attempt::tried(const std::error_code& result) {
   if (!done_) return;
+  socket_mark_ = closed_in_children{};
   std::error_code error = result;
   if (!error) {
     // A port in the ephemeral range on which nobody listens may be chosen as the source port as
@@ -106,6 +120,7 @@ void dial_attempt::tried(const std::error_code& result) {
 void dial_attempt::finish(const absl::Status& status) {
   if (!done_) return;
   timer_.cancel();
+  socket_mark_ = closed_in_children{};
   if (!status.ok()) {
     std::error_code ignored;
     socket_.close(ignored);

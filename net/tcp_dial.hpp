@@ -6,6 +6,8 @@
 #include "net/address.hpp"
 #include "net/tcp_lookup.hpp"
 
+#include "raft/base/forks.hpp"
+
 #include <absl/status/status.h>
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
@@ -30,10 +32,12 @@ class dial_attempt : public std::enable_shared_from_this<dial_attempt> {
  private:
   void look_up();
   void try_next();
+  void open_socket(const asio::ip::tcp& protocol);
   void tried(const std::error_code& result);
   void finish(const absl::Status& status);
 
   asio::ip::tcp::socket socket_;
+  closed_in_children socket_mark_;
   asio::steady_timer timer_;
   address remote_;
   std::unique_ptr<tcp_lookup> lookup_;  // if the host is a name

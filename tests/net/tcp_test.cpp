@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "net/tcp_dial.hpp"
+
 #include <asio/post.hpp>
 #include <asio/write.hpp>
+#include <fcntl.h>
 
 #include "tests/net/tcp_fixture.hpp"
 
@@ -25,6 +28,23 @@ bool has_ipv6_loopback(asio::io_context& loop) {
 
 TEST_F(Tcp, EchoesOverIpv4) {
   expect_echo(listen());
+}
+
+TEST_F(Tcp, NoProgramInheritsASocketThatIsStillConnecting) {
+  const auto count_descriptors = [](int flags) {
+    int count = 0;
+    for (int descriptor = 0; descriptor < 256; ++descriptor)
+      count += ::fcntl(descriptor, F_GETFD) == flags ? 1 : 0;
+    return count;
+  };
+  const auto attempt = std::make_shared<dial_attempt>(loop, listen(), [](auto&&...) {});
+  const int inherited = count_descriptors(0);
+  const int own = count_descriptors(FD_CLOEXEC);
+  attempt->start(std::chrono::seconds{10});
+  while (count_descriptors(0) == inherited && count_descriptors(FD_CLOEXEC) == own)
+    ASSERT_GT(loop.run_one_for(std::chrono::seconds{10}), 0U);
+  EXPECT_EQ(count_descriptors(0), inherited);
+  EXPECT_EQ(count_descriptors(FD_CLOEXEC), own + 1);
 }
 
 TEST_F(Tcp, AFrameWakesTheDiallerOnlyOnce) {
