@@ -235,8 +235,11 @@ class WithCluster(unittest.TestCase):
     def test_commands_get_the_signal_mask_of_the_start_and_no_socket(self):
         self.addCleanup(signal.pthread_sigmask, signal.SIG_SETMASK, signal.pthread_sigmask(signal.SIG_SETMASK, {signal.SIGUSR1}))
         # No shell, which may change the mask. `bus serve` takes standard output for the answer.
+        # The thread sanitizer leaves the pipes to its symbolizer open.
+        left_out = "pipe:" if "TSAN_OPTIONS" in os.environ else "nothing"
         script = ("import os, signal, sys; print('found', [s.name for s in signal.pthread_sigmask(signal.SIG_BLOCK, [])], "
-                  "[f for f in range(3, 256) if os.path.exists(f'/proc/self/fd/{f}')], file=sys.stderr)")
+                  "[f for f in range(3, 256) if os.path.exists(path := f'/proc/self/fd/{f}') "
+                  f"and not os.readlink(path).startswith('{left_out}')], file=sys.stderr)")
         verbs = [verb for verb, text in help_by_verb().items() if "COMMAND..." in text]
         self.assertLessEqual({"lock run", *TRIGGERS}, set(verbs))
         for verb in verbs:

@@ -2,6 +2,7 @@
 """Every verb of every resource, as a user would type it."""
 
 import json
+import os
 import signal
 import unittest
 
@@ -145,6 +146,7 @@ class Verbs(unittest.TestCase):
             self.assertEqual(done.returncode, 0)
             self.assertIn("--help", done.stdout)
 
+    @unittest.skipIf("TSAN_OPTIONS" in os.environ, "with the thread sanitizer, so large an answer outlasts the silence that a client allows")
     def test_lists_larger_than_one_answer_are_read_in_parts(self):
         large = "x" * 4_000_000  # an answer has at most 32 MiB
         for i in range(9):
