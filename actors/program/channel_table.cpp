@@ -37,6 +37,7 @@ class channel_table::open_channel final : public channel {
     if (table->network_->unsent_bytes(id_) > unsent_bytes_max)
       return absl::ResourceExhaustedError("more than 32 MiB have not left yet: send again later");
     std::string frame;
+    frame.reserve(net::frame_header_bytes + message.size());
     net::append_frame(frame, net::frame_type::user_message, message);
     table->network_->send(id_, std::move(frame));
     return absl::OkStatus();
@@ -108,7 +109,9 @@ class channel_table::handler final : public net::connection_handler {
     table_.calls_.soon([this, id] { table_.on_opened(id, listener_.lock()); });
   }
   void received(net::connection_id id, std::vector<net::frame> frames) override {
-    table_.calls_.soon([this, id, all = std::move(frames)] { table_.on_frames(id, all); });
+    // Not in the closure, which would then need memory of its own.
+    table_.arrived_.push_back(std::move(frames));
+    table_.calls_.soon([this, id] { table_.on_frames(id); });
   }
   void closed(net::connection_id id, const absl::Status& why) override {
     table_.calls_.soon([this, id, why] { table_.on_closed(id, why); });
@@ -159,7 +162,9 @@ void channel_table::on_opened(
   dialled.mapped().set(made);
 }
 
-void channel_table::on_frames(net::connection_id id, const std::vector<net::frame>& frames) {
+void channel_table::on_frames(net::connection_id id) {
+  const std::vector<net::frame> frames = std::move(arrived_.front());
+  arrived_.pop_front();
   for (const net::frame& frame : frames)
     if (const auto to = find(id)) to->on_frame(frame);
 }

@@ -7,6 +7,7 @@
 
 #include "net/transport.hpp"
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <vector>
@@ -35,7 +36,7 @@ class channel_table : public std::enable_shared_from_this<channel_table> {
   class open_listener;
 
   void on_opened(net::connection_id id, const std::shared_ptr<open_listener>& accepted_by);
-  void on_frames(net::connection_id id, const std::vector<net::frame>& frames);
+  void on_frames(net::connection_id id);
   void on_closed(net::connection_id id, const absl::Status& why);
   [[nodiscard]] std::shared_ptr<open_channel> find(net::connection_id id) const;
   [[nodiscard]] bool is_sending(net::connection_id id) const;
@@ -45,6 +46,7 @@ class channel_table : public std::enable_shared_from_this<channel_table> {
   scheduled_calls& calls_;
   std::vector<std::unique_ptr<handler>> handlers_;  // the first one dials; then one per listener
   std::map<net::connection_id, std::weak_ptr<open_channel>> open_;
+  std::deque<std::vector<net::frame>> arrived_;  // one element for each due `on_frames`
   std::vector<net::connection_id> closing_;
   std::map<net::connection_id, promise<std::shared_ptr<channel>>> dialling_;
 };

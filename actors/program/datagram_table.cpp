@@ -24,10 +24,14 @@ class datagram_table::open_socket final : public datagram_socket {
       return absl::InvalidArgumentError(absl::StrCat(
           "a datagram of ", bytes.size(), " bytes is larger than 65,507: use a channel"));
     }
-    const auto remote = net::parse_address(to);
-    if (!remote.ok()) return remote.status();
+    if (to != last_text_ || to.empty()) {
+      auto parsed = net::parse_address(to);
+      if (!parsed.ok()) return parsed.status();
+      last_remote_ = *std::move(parsed);
+      last_text_ = to;
+    }
     if (port_ == nullptr) return absl::FailedPreconditionError("the program has ended");
-    port_->send(*remote, bytes);
+    port_->send(last_remote_, bytes);
     return absl::OkStatus();
   }
 
@@ -53,6 +57,8 @@ class datagram_table::open_socket final : public datagram_socket {
 
   std::unique_ptr<net::datagram_port> port_;
   std::string address_;
+  std::string last_text_;  // the last receiver, which is not parsed again
+  net::address last_remote_;
   inbox<datagram> arrived_;
   std::size_t unread_bytes_ = 0;
 };

@@ -13,7 +13,7 @@ template <class T>
 class inbox {
  public:
   /// False if a call has taken it.
-  bool put(T arrived) {
+  bool put(T&& arrived) {
     forget_cancelled();
     if (waiting_.empty()) {
       unread_.push_back(std::move(arrived));

@@ -22,7 +22,7 @@ class loop_alarm {
 
   [[nodiscard]] virtual duration now() const = 0;
   /// The alarm rings at `due` or earlier, but never inside this call. Set it again after each
-  /// ring. Requires: `due` is at most an hour ahead.
+  /// ring. Zero is due at once. Requires: `due` is at most an hour ahead.
   virtual void set(duration due) = 0;
   void on_ring(std::function<void()> listener) { listener_ = std::move(listener); }
 

@@ -42,7 +42,7 @@ void scheduled_calls::end_timeouts() {
 
 void scheduled_calls::set_alarm() {
   if (is_ringing_ || is_stopped_) return;
-  if (!soon_.empty()) return alarm_->set(now());
+  if (!soon_.empty()) return alarm_->set(duration::zero());
   if (timed_.empty()) return;
   alarm_->set(std::min<duration>(timed_.begin()->first.first, now() + std::chrono::hours{1}));
 }

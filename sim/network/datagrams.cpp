@@ -52,7 +52,8 @@ absl::StatusOr<std::unique_ptr<net::datagram_port>> datagram_network::endpoint::
 }
 
 host_id datagram_network::host_at(host_id from, const net::address& remote) const {
-  if (!is_loopback(remote) && !is_wildcard(remote)) return links_.find(remote.host);
+  const host_id named = links_.find(remote.host);
+  if (named != links_.hosts() || (!is_loopback(remote) && !is_wildcard(remote))) return named;
   if (links_.is_apart(from) || ports_.contains({from, remote.port})) return from;
   for (const auto& [at, port] : ports_)
     if (at.second == remote.port && !links_.is_apart(at.first)) return at.first;

@@ -5,12 +5,14 @@
 
 namespace atomix::sim {
 
+using std::string_view_literals::operator""sv;
+
 bool is_wildcard(const net::address& at) {
-  return at.host == "0.0.0.0" || at.host == "::";
+  return at.host == "0.0.0.0"sv || at.host == "::"sv;
 }
 
 bool is_loopback(const net::address& at) {
-  return at.host.starts_with("127.") || at.host == "::1" || at.host == "localhost";
+  return at.host.starts_with("127.") || at.host == "::1"sv || at.host == "localhost"sv;
 }
 
 host_id links::add_host(const std::string& name) {
@@ -18,7 +20,7 @@ host_id links::add_host(const std::string& name) {
   by_name_[name] = added;
   names_.push_back(name);
   apart_.push_back(false);
-  up_.push_back(true);
+  up_.push_back(1);
   directions_.emplace_back();
   for (auto& row : directions_) {
     while (row.size() < up_.size()) {
@@ -56,7 +58,7 @@ const link_quality& links::quality(host_id from, host_id to) const {
 }
 
 bool links::passes(host_id from, host_id to) const {
-  return directions_[from][to].blocks == 0 && up_[from] && up_[to];
+  return directions_[from][to].blocks == 0 && up_[from] != 0 && up_[to] != 0;
 }
 
 prng links::noise(host_id from, host_id to) {

@@ -71,7 +71,7 @@ class links {
 
   void block(host_id from, host_id to) { ++direction(from, to).blocks; }
   void unblock(host_id from, host_id to) { --direction(from, to).blocks; }
-  void set_power(host_id host, bool on) { up_[host] = on; }
+  void set_power(host_id host, bool on) { up_[host] = on ? 1 : 0; }
 
   /// Whether bytes get through at this moment.
   [[nodiscard]] bool passes(host_id from, host_id to) const;
@@ -110,7 +110,7 @@ class links {
   std::map<std::string, host_id> by_name_;
   std::vector<std::string> names_;
   std::vector<bool> apart_;
-  std::vector<bool> up_;
+  std::vector<std::uint8_t> up_;                          // not bits: every message reads two
   std::vector<std::vector<direction_state>> directions_;  // [from][to]
 };
 

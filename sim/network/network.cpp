@@ -258,17 +258,6 @@ void network::tell_closed(end_ref end, sim_duration wait, const absl::Status& wh
   });
 }
 
-network::side* network::find(end_ref end) {
-  if (end.connection >= connections_.size()) return nullptr;
-  connection* const found = connections_[end.connection].get();
-  return found == nullptr ? nullptr : &found->ends[end.which];
-}
-
-network::side* network::find_open(end_ref end) {
-  side* const found = find(end);
-  return found != nullptr && found->owner != nullptr ? found : nullptr;
-}
-
 void network::forget_if_over(std::uint64_t number) {
   if (number >= connections_.size() || connections_[number] == nullptr) return;
   const auto& ends = connections_[number]->ends;
@@ -295,6 +284,7 @@ void network::keep_alive(end_ref end) {
 
 absl::StatusOr<net::address> endpoint::listen(
     const net::address& local, net::connection_handler& handler) {
+  if (detached_) return absl::AbortedError("The process has ended.");
   return network_.listen(*this, local, handler);
 }
 

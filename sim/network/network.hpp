@@ -169,7 +169,7 @@ class network {
   [[nodiscard]] sim_duration harm_channel(end_ref from, std::string& bytes);
   [[nodiscard]] std::size_t unsent_bytes(end_ref from);
   void post_delivery(end_ref to, sim_time at, std::string bytes, message_fate fate);
-  void arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, message_fate fate);
+  void arrive(end_ref to, std::string bytes, std::uint64_t arrow, message_fate fate);
   // For the record of the run, if there is one.
   std::uint64_t draw(end_ref to, sim_time at, std::string_view bytes);
   void draw_dropped(end_ref to, std::string_view bytes, message_fate fate);
@@ -181,8 +181,15 @@ class network {
 
   void tell_closed(end_ref end, sim_duration wait, const absl::Status& why);
   void end_other(end_ref gone, const absl::Status& why, sim_time not_before);
-  [[nodiscard]] side* find(end_ref end);
-  [[nodiscard]] side* find_open(end_ref end);
+  [[nodiscard]] side* find(end_ref end) {
+    if (end.connection >= connections_.size()) return nullptr;
+    connection* const found = connections_[end.connection].get();
+    return found == nullptr ? nullptr : &found->ends[end.which];
+  }
+  [[nodiscard]] side* find_open(end_ref end) {
+    side* const found = find(end);
+    return found != nullptr && found->owner != nullptr ? found : nullptr;
+  }
   void forget_if_over(std::uint64_t number);
   void keep_alive(end_ref end);
 

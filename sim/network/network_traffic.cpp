@@ -32,6 +32,19 @@ bool is_of_channel(std::string_view bytes) {
   return bytes.size() > 4 && bytes[4] == static_cast<char>(net::frame_type::user_message);
 }
 
+/// Requires: whole frames that nothing has altered. The parser would only check that.
+std::vector<net::frame> frames_in(std::string bytes) {
+  const shared_bytes all{std::move(bytes)};
+  std::vector<net::frame> frames;
+  for (std::size_t at = 0, size = 0; at < all.size(); at += size) {
+    size = first_frame_size(all.view().substr(at));
+    frames.push_back(
+        {net::frame_type::user_message,
+         all.slice(at + net::frame_header_bytes, size - net::frame_header_bytes)});
+  }
+  return frames;
+}
+
 void flip_a_bit(std::string& frame, prng& chance) {
   // Every other time in the header, where a parser has the least to go by.
   const std::size_t header = std::min(net::frame_header_bytes, frame.size());
@@ -55,7 +68,7 @@ void network::send(endpoint& owner, net::connection_id id, std::string frames) {
   if (sender->flush_posted) return;
   sender->flush_posted = true;
   // Actors run before events: whatever else is sent at this moment leaves in the same write.
-  world_.at(world_.now(), sender->process, [this, from] { flush_after_step(from); });
+  world_.at(world_.now(), sender->process, [this, id] { flush_after_step(ref_of(id)); });
 }
 
 // What a program sends leaves when its blocking calls have returned.
@@ -210,12 +223,12 @@ void network::post_delivery(end_ref to, sim_time at, std::string bytes, message_
   const side& receiver = *find(to);
   const process_id owner = receiver.owner == nullptr ? process_id{} : receiver.process;
   const process_id judge = world_.is_alive(receiver.process) ? owner : process_id{};
-  world_.at(at, judge, [this, to, content = std::move(bytes), arrow, fate] {
-    arrive(to, content, arrow, fate);
+  world_.at(at, judge, [this, to, content = std::move(bytes), arrow, fate]() mutable {
+    arrive(to, std::move(content), arrow, fate);
   });
 }
 
-void network::arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, message_fate fate) {
+void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message_fate fate) {
   side* const receiver = find(to);
   if (receiver == nullptr) return;
   side& sender = *find(to.other());
@@ -239,6 +252,8 @@ void network::arrive(end_ref to, const std::string& bytes, std::uint64_t arrow, 
     return absl::StrCat(
         bytes.size(), " bytes from host ", sender.host, " on connection ", to.id().value());
   });
+  if (sender.is_channel && !receiver->altered)
+    return receiver->handler->received(to.id(), frames_in(std::move(bytes)));
   // One time in eight several reads find the parts of what was one write.
   prng chance = links_.noise(sender.host, receiver->host);
   std::string_view rest = bytes;

@@ -18,7 +18,7 @@ class program_alarm final : public actors::loop_alarm, private actor_runner {
 
   void set(duration due) override {
     const auto wanted = static_cast<sim_time>(due.count());
-    if (wanted <= shown()) return wake();
+    if (wanted == 0 || wanted <= shown()) return wake();
     if (wanted >= armed_) return;
     armed_ = wanted;
     world_.at(owner_.clock().global(wanted), owner_.id(), [this, number = ++events_] {
