@@ -118,7 +118,7 @@ BANS = [
     Ban("poll", ("tests/",), (TEST_TIME,),
         r"this_thread::yield\b|\bsched_yield\b|\b(while|for) \(.*(\bstopwatch\b|\.elapsed\(\))",
         f"an event, or wait_until of {TEST_TIME}"),
-    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/shrinking.cpp"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/campaign/shrinking.cpp"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]

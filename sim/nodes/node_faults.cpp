@@ -15,6 +15,8 @@ void node_faults::begin(const fault& f) {
     case fault_kind::corrupting:
     case fault_kind::slow_link:
       return actions_.worsen_links(f);
+    case fault_kind::hunted_leader:
+      return actions_.effects().count_fired(f.kind);
     case fault_kind::half_open:
       for (const host_id host : hosts_in(f.group))
         actions_.open_half(f, host);

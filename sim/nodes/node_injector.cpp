@@ -122,7 +122,12 @@ void node_injector::strike(hunt& h, host_id host, const std::string& tag) {
   const sim_duration wait = h.chance.below(millisecond << h.chance.below(10)) * h.chance.below(2);
   blow.start = hooks_.now() + wait;
   h.struck[host] = blow.start + blow.duration;
-  hooks_.after(wait, [this, blow] { hooks_.begin(blow); });
+  fault hunted = h.planned.with_duration(0);
+  hunted.group = blow.group;
+  hooks_.after(wait, [this, hunted, blow] {
+    hooks_.begin(hunted);
+    hooks_.begin(blow);
+  });
 }
 
 }  // namespace atomix::sim

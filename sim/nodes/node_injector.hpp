@@ -19,7 +19,8 @@ class node_injector {
     std::function<sim_time()> now;
     /// Runs the function after that time, between two steps, unless the faults have ended by then.
     std::function<void(sim_duration, std::function<void()>)> after;
-    /// Gets a fault that is due now, without tags and trigger. Its aim need not be `hosts`.
+    /// Gets a fault that is due now, without tags and trigger. Its aim need not be `hosts`. A
+    /// `hunted_leader` comes before each blow of a hunt, and only needs to be counted.
     std::function<void(const fault&)> begin;
   };
 

@@ -3,7 +3,7 @@
 
 #include "sim/faults/plan_file.hpp"
 #include "sim/faults/run_hosts.hpp"
-#include "sim/testing/call_models.hpp"
+#include "sim/testing/calls/call_models.hpp"
 #include "sim/testing/standard_library/standard_library.hpp"
 
 #include "raft/base/check.hpp"

@@ -4,9 +4,9 @@
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/check_names.hpp"
-#include "sim/testing/chosen_faults.hpp"
-#include "sim/testing/repro_file.hpp"
-#include "sim/testing/running_test.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
+#include "sim/testing/campaign/repro_file.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/user_subject.hpp"
 
 #include <absl/strings/ascii.h>

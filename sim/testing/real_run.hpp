@@ -4,7 +4,7 @@
 
 #include "sim/engine/violations.hpp"
 #include "sim/faults/fitted_plan.hpp"
-#include "sim/testing/environment.hpp"
+#include "sim/testing/campaign/environment.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/testing/result.hpp"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/testing.hpp"
 
-#include "sim/testing/campaign.hpp"
-#include "sim/testing/environment.hpp"
+#include "sim/testing/campaign/campaign.hpp"
+#include "sim/testing/campaign/environment.hpp"
+#include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/real_run.hpp"
-#include "sim/testing/running_test.hpp"
-#include "sim/testing/verdicts.hpp"
 
 #include <absl/strings/str_cat.h>
 

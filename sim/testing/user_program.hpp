@@ -2,7 +2,7 @@
 /// \file A client program of the user's as a program of the workload.
 #pragma once
 
-#include "sim/testing/call_book.hpp"
+#include "sim/testing/calls/call_book.hpp"
 #include "sim/testing/client.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/workload/workload.hpp"

@@ -3,9 +3,9 @@
 
 #include "sim/checker/history/brief.hpp"
 #include "sim/engine/numbered_names.hpp"
-#include "sim/testing/call_book.hpp"
-#include "sim/testing/call_verdict.hpp"
-#include "sim/testing/chosen_faults.hpp"
+#include "sim/testing/calls/call_book.hpp"
+#include "sim/testing/calls/call_verdict.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/user_program.hpp"
 
 #include "raft/base/visible_text.hpp"

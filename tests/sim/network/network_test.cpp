@@ -113,6 +113,14 @@ TEST_F(network_test, who_waits_for_a_paused_listener_hears_of_its_end) {
   EXPECT_EQ(hears_a.ends.size(), 1U);
 }
 
+// A program whose power fails in a file call runs to the end of its step.
+TEST_F(network_test, a_process_that_has_ended_takes_no_port) {
+  end_b->detach_now(false);
+  EXPECT_FALSE(end_b->listen({"b", 1}, hears_b).ok());
+  end_b = wires.attach(b, at.add_process("b"));
+  connect();
+}
+
 TEST_F(network_test, nothing_is_heard_from_inside_a_call) {
   connect();
   send(0, 1);

@@ -16,6 +16,7 @@ atomix_test(
           bank_test.cpp
           bug_test.cpp
           campaign_test.cpp
+          documented_test.cpp
           etcd_test.cpp
           hosting_test.cpp
           machine_test.cpp

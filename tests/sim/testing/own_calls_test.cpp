@@ -5,7 +5,7 @@
 #include "sim/checker/self_described.hpp"
 #include "sim/report/history.hpp"
 #include "sim/run/run.hpp"
-#include "sim/testing/chosen_faults.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/user_subject.hpp"
 
 #include "resources/counter/counter.hpp"

@@ -4,7 +4,7 @@
 
 #include "sim/engine/violations.hpp"
 #include "sim/history/checked_calls.hpp"
-#include "sim/testing/call_models.hpp"
+#include "sim/testing/calls/call_models.hpp"
 
 #include <string>
 #include <vector>

@@ -3,7 +3,7 @@
 /// does not depend on what ran before it or beside it.
 #pragma once
 
-#include "sim/testing/accident.hpp"
+#include "sim/testing/accidents/accident.hpp"
 
 #include <absl/status/statusor.h>
 

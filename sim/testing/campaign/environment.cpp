@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/environment.hpp"
+#include "sim/testing/campaign/environment.hpp"
 
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>

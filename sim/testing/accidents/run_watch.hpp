@@ -2,9 +2,9 @@
 /// \file Names the seed when a run crashes, hangs or is interrupted.
 #pragma once
 
-#include "sim/testing/accident.hpp"
-#include "sim/testing/process_hooks.hpp"
-#include "sim/testing/seed_note.hpp"
+#include "sim/testing/accidents/accident.hpp"
+#include "sim/testing/accidents/process_hooks.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
 
 #include <sys/types.h>
 

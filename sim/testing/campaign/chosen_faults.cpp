@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/chosen_faults.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
 
 #include "sim/faults/node_fault_plan.hpp"
 #include "sim/report/escape.hpp"

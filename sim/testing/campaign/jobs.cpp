@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/jobs.hpp"
+#include "sim/testing/campaign/jobs.hpp"
 
-#include "sim/testing/child_pool.hpp"
-#include "sim/testing/running_test.hpp"
+#include "sim/testing/campaign/child_pool.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 
 #include <algorithm>
 #include <map>

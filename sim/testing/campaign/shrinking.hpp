@@ -2,8 +2,8 @@
 /// \file Shrinks the failure of a test, and shows the progress.
 #pragma once
 
-#include "sim/testing/outcome.hpp"
-#include "sim/testing/player.hpp"
+#include "sim/testing/campaign/outcome.hpp"
+#include "sim/testing/campaign/player.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/verdicts.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 
 #include "sim/testing/user_subject.hpp"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/shrinking.hpp"
+#include "sim/testing/campaign/shrinking.hpp"
 
 #include "sim/run/shrink.hpp"
-#include "sim/testing/jobs.hpp"
-#include "sim/testing/seed_note.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/jobs.hpp"
 
 #include <absl/strings/str_format.h>
 

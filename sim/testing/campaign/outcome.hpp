@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/engine/violations.hpp"
-#include "sim/testing/child_pool.hpp"
+#include "sim/testing/campaign/child_pool.hpp"
 #include "sim/testing/result.hpp"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/outcome.hpp"
+#include "sim/testing/campaign/outcome.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>

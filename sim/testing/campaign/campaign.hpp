@@ -2,13 +2,13 @@
 /// \file Runs of one experiment, adding up to one result.
 #pragma once
 
-#include "sim/testing/child_pool.hpp"
-#include "sim/testing/environment.hpp"
-#include "sim/testing/player.hpp"
+#include "sim/testing/accidents/run_watch.hpp"
+#include "sim/testing/campaign/child_pool.hpp"
+#include "sim/testing/campaign/environment.hpp"
+#include "sim/testing/campaign/player.hpp"
+#include "sim/testing/campaign/shrinking.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/result.hpp"
-#include "sim/testing/run_watch.hpp"
-#include "sim/testing/shrinking.hpp"
-#include "sim/testing/verdicts.hpp"
 
 #include <absl/status/status.h>
 

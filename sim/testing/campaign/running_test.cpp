@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/running_test.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 
 #include "sim/report/escape.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/process_hooks.hpp"
+#include "sim/testing/accidents/process_hooks.hpp"
 
 #include <pthread.h>
 #include <sys/resource.h>

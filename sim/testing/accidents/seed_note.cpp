@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/seed_note.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
 
 #include <unistd.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/child_pool.hpp"
+#include "sim/testing/campaign/child_pool.hpp"
 
-#include "sim/testing/run_watch.hpp"
-#include "sim/testing/seed_note.hpp"
+#include "sim/testing/accidents/run_watch.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/player.hpp"
+#include "sim/testing/campaign/player.hpp"
 
 #include "sim/run/divergence.hpp"
-#include "sim/testing/chosen_faults.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/real_run.hpp"
 #include "sim/testing/user_subject.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/call_book.hpp"
+#include "sim/testing/calls/call_book.hpp"
 
 #include "sim/checker/history/brief.hpp"
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "sim/run/run.hpp"
+#include "sim/testing/campaign/outcome.hpp"
 #include "sim/testing/experiment.hpp"
-#include "sim/testing/outcome.hpp"
 
 #include <absl/status/status.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/call_models.hpp"
+#include "sim/testing/calls/call_models.hpp"
 
 #include "sim/checker/history/brief.hpp"
 

@@ -2,7 +2,7 @@
 /// \file Runs in child processes: a crash or an endless loop is a violation like any other.
 #pragma once
 
-#include "sim/testing/outcome.hpp"
+#include "sim/testing/campaign/outcome.hpp"
 
 #include <absl/status/statusor.h>
 

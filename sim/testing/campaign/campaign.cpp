@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/campaign.hpp"
+#include "sim/testing/campaign/campaign.hpp"
 
 #include "sim/report/store.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/testing/jobs.hpp"
+#include "sim/testing/campaign/jobs.hpp"
+#include "sim/testing/campaign/repro_file.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
-#include "sim/testing/repro_file.hpp"
-#include "sim/testing/running_test.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

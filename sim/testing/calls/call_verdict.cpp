@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/call_verdict.hpp"
+#include "sim/testing/calls/call_verdict.hpp"
 
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/accident.hpp"
+#include "sim/testing/accidents/accident.hpp"
 
 #include "sim/engine/program_environment.hpp"
 #include "sim/engine/world.hpp"
