@@ -53,6 +53,11 @@ void node_disk::on_blocking_call(bool is_sync) {
       is_sync ? 50 * microsecond + draw_exponential(chance_, 100 * microsecond) : 2 * microsecond;
   const sim_time began = world_.now_for_actor();
   world_.block_for(std::min(usual * manner_.slower, longest_call));
+  if (faults_end_ != 0 && world_.now_for_actor() >= faults_end_) {
+    faults_end_ = 0;
+    media().forget_faults();
+    manner_.slower = 1;
+  }
   if (!is_sync) return;
   media().complete_syncs();
   if (recorder* const record = world_.recording())

@@ -40,6 +40,9 @@ class node_disk {
   /// `kind` is bit_rot, stray_write or bad_sector. Returns what happened; empty without any data.
   [[nodiscard]] std::string damage(fault_kind kind);
 
+  /// Errors, lack of space and slowness end then, also for a program that keeps making blocking
+  /// calls, so that no event of the world can end them.
+  void end_faults_after(sim_duration wait) { faults_end_ = world_.now() + wait; }
   /// Ends all faults. Flipped bits stay.
   void heal();
 
@@ -54,6 +57,7 @@ class node_disk {
   std::vector<std::unique_ptr<disk>> disks_;  // the last one is in use
   std::unique_ptr<disk> after_cut_;           // what `cut_power_in_step` has left
   disk_manner manner_;
+  sim_time faults_end_ = 0;  // 0: not set
   std::uint64_t life_ = 0;
   std::uint64_t calls_to_skip_ = 0;
   std::function<void(bool)> at_call_;

@@ -131,11 +131,21 @@ void node_faults::strike(user_process& one, const fault& f) {
   actions_.schedule(f.duration, [&one] { one.storage().at_call(0, nullptr); });
 }
 
-void node_faults::damage_disk(user_process& one, const fault& f) {
-  if (f.kind == fault_kind::lost_disk) {
-    count(one, f.with_duration(permanently), "is lost, with its disk");
-    return one.end(ending::power_loss);
+// More than half of a role stays.
+void node_faults::lose(user_process& one, const fault& f) {
+  int margin = 0;
+  for (const user_process* each : processes_.on(~std::uint64_t{0})) {
+    if (each->program().name == one.program().name)
+      margin += each->is_wanted() && each != &one ? 1 : -1;
   }
+  if (margin <= 0) return;
+  count(one, f.with_duration(permanently), "is lost, with its disk");
+  one.end(ending::power_loss);
+}
+
+void node_faults::damage_disk(user_process& one, const fault& f) {
+  if (!one.is_wanted()) return;
+  if (f.kind == fault_kind::lost_disk) return lose(one, f);
   hold_down(one, f);
   one.crash(ending::power_loss);
   if (f.kind == fault_kind::emptied_disk) {
@@ -193,6 +203,7 @@ void node_faults::harm_disk(user_process& one, fault_kind effect, const fault& f
     describe(one, f, absl::StrCat("has a disk ", one.storage().manner().slower, " times as slow"));
     mattered = has_changed(media.counts().writes);
   }
+  one.storage().end_faults_after(f.duration);
   actions_.undo_later(f, std::move(mattered), [&one, &media] {
     media.forget_faults();
     one.storage().manner().slower = 1;

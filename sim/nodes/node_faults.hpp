@@ -23,6 +23,7 @@ class node_faults {
   void hit(user_process& one, fault_kind effect, const fault& f);
   void take_down(user_process& one, ending how, const fault& f);
   void strike(user_process& one, const fault& f);
+  void lose(user_process& one, const fault& f);
   void damage_disk(user_process& one, const fault& f);
   void suspend(user_process& one, const fault& f);
   void change_clock(user_process& one, const fault& f);

@@ -24,9 +24,36 @@ process_environment::process_environment(
       on_tag_(std::move(on_tag)),
       chance_(parts.world.chance_of_life(owner.id(), "standard library")) {}
 
+void process_environment::when_unblocked(std::function<void()> act) {
+  world& w = parts_.world;
+  const sim_time due = w.now_for_actor();
+  held_back_.emplace_back(due, std::move(act));
+  if (due == w.now()) return release_held_back();
+  w.at(due, owner_.id(), [this, due] { release_up_to(due); });
+}
+
+void process_environment::release_up_to(sim_time due) {
+  while (!held_back_.empty() && held_back_.front().first <= due) {
+    const std::function<void()> act = std::move(held_back_.front().second);
+    held_back_.pop_front();
+    act();
+  }
+}
+
+// A call must not seem shorter than it was. So its outcome waits for the blocking calls before it,
+// and stays unknown if the process dies meanwhile.
 observed process_environment::begin_call(
     std::string_view object, const std::string& f, const checker::value& argument) {
-  return parts_.system.begin_call(computer(), object, f, argument);
+  return observed{[&w = parts_.world,
+                   id = owner_.id(),
+                   call = parts_.system.begin_call(computer(), object, f, argument)](
+                      bool happened, checker::value result) mutable {
+    auto end = [call = std::move(call), happened, result = std::move(result)]() mutable {
+      happened ? call.returned(std::move(result)) : call.failed();
+    };
+    if (w.now_for_actor() == w.now()) return end();
+    w.at(w.now_for_actor(), id, std::move(end));
+  }};
 }
 
 void process_environment::on_sometimes(std::string_view claim, bool holds) {

@@ -7,6 +7,7 @@
 #include "sim/engine/program_environment.hpp"
 #include "sim/nodes/process_parts.hpp"
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <string>
@@ -26,6 +27,11 @@ class process_environment final : public actors::program_observer, public progra
   void step_time_of_day_back(sim_duration by) { day_ahead_ -= by; }
   /// From now on `rarely` is false.
   void heal() { is_healed_ = true; }
+  /// Calls `act` when the blocking calls that the program has made so far have taken their time.
+  /// All of these keep their order.
+  void when_unblocked(std::function<void()> act);
+  /// Calls at once what `when_unblocked` still holds back: the program ends.
+  void release_held_back() { release_up_to(~sim_time{0}); }
 
   [[nodiscard]] observed begin_call(
       std::string_view object, const std::string& f, const checker::value& argument) override;
@@ -48,6 +54,7 @@ class process_environment final : public actors::program_observer, public progra
     prng chance;
   };
 
+  void release_up_to(sim_time due);
   [[nodiscard]] const std::string& computer() const { return parts_.world.name_of(owner_.id()); }
 
   process_parts parts_;
@@ -61,6 +68,7 @@ class process_environment final : public actors::program_observer, public progra
   sim_time last_read_at_ = 0;  // by the world's clock
   std::uint64_t reads_at_that_moment_ = 0;
   std::map<std::string, rare_path, std::less<>> rare_paths_;
+  std::deque<std::pair<sim_time, std::function<void()>>> held_back_;
   bool is_healed_ = false;
 };
 

@@ -114,17 +114,16 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
   setup.directory = node_directory;
   if (parts_.cluster.replicas() != 0) open_session(outside, setup);
   setup.log = [this](std::string_view line) {
-    note(visible(line));
-    parts_.system.on_log(place_.computer.name(), std::string{line});
+    life_->environment->when_unblocked([this, text = std::string{line}] {
+      note(visible(text));
+      parts_.system.on_log(place_.computer.name(), text);
+    });
   };
   setup.on_result = [this](const absl::Status& result) {
-    note("returns " + visible(result.ToString()));
-    life_->has_failed = !result.ok();
-    has_succeeded_ = result.ok();
-    health_.on_result(result);
+    life_->environment->when_unblocked([this, result] { on_result(result); });
   };
   setup.on_end = [this, id = life_->host->id()] {
-    parts_.world.after(0, process_id{}, [this, id] {
+    parts_.world.at(parts_.world.now_for_actor(), process_id{}, [this, id] {
       if (parts_.world.is_alive(id)) on_exit();
     });
   };
@@ -154,6 +153,19 @@ void user_process::open_session(const actors::world& outside, actors::program_se
 void user_process::note(const std::string& text) const {
   const std::string prefix = program_.is_role ? "" : program_.name + ": ";
   log_to_trace(parts_.world, life_->host->id(), prefix)(actors::severity::info, text);
+}
+
+void user_process::on_result(const absl::Status& result) {
+  note("returns " + visible(result.ToString()));
+  life_->has_failed = !result.ok();
+  has_succeeded_ = result.ok();
+  health_.on_result(result);
+  const bool has_no_cause = is_healed_ && !life_->is_stopping && !program_.after_faults;
+  if (!result.ok() && has_no_cause && parts_.findings.empty()) {
+    parts_.system.on_warning(
+        program_.name
+        + " returned an error after the faults had ended: " + visible(result.ToString()));
+  }
 }
 
 void user_process::on_tag(const std::string& tag, bool is_set) {
@@ -234,6 +246,7 @@ void user_process::interrupt(ending how) {
 
 void user_process::destroy_life(bool has_power) {
   if (!is_running()) return;
+  if (!parts_.world.halted()) life_->environment->release_held_back();
   const muted_callbacks muted;
   clock_ = life_->host->clock();
   day_ahead_ = life_->environment->time_of_day_ns() - life_->environment->monotonic_ns();

@@ -68,6 +68,8 @@ class user_process {
   void heal();
 
   [[nodiscard]] bool is_running() const { return life_ != nullptr; }
+  /// The run wants it to run, whatever the faults do to it meanwhile.
+  [[nodiscard]] bool is_wanted() const { return is_wanted_; }
   /// It is paused or stalled, and has work waiting.
   [[nodiscard]] bool is_held_up() const;
   /// It is not wanted, or has run for a while without an error. One that runs after the faults has
@@ -88,6 +90,7 @@ class user_process {
   [[nodiscard]] actors::program_setup setup_of_life(const actors::world& outside);
   void open_session(const actors::world& outside, actors::program_setup& setup);
   void note(const std::string& text) const;
+  void on_result(const absl::Status& result);
   void on_tag(const std::string& tag, bool is_set);
   void on_clock_changed();
   /// Null unless the run is recorded, and the computer is this program's own.

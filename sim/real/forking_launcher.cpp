@@ -64,6 +64,28 @@ own_computer computer_of(const local_process& self, const host_counts& hosts) {
   return {self, {all, all.host_named(self.name).value_or(0), fronts}, servers};
 }
 
+// As in the simulator, an exception that leaves a callback of the program fails the test.
+class callback_watch final : public callback_listener {
+ public:
+  explicit callback_watch(context& c) : context_(c), before_(listen_to_callbacks(this)) {}
+  callback_watch(const callback_watch&) = delete;
+  callback_watch& operator=(const callback_watch&) = delete;
+  ~callback_watch() override { listen_to_callbacks(before_); }
+
+  void on_thrown(const std::string& sentence) override {
+    context_.require(false, "callbacks do not throw", sentence);
+  }
+
+ private:
+  context& context_;
+  callback_listener* before_;
+};
+
+task<absl::Status> run_watched(const program_function& main, context& c) {
+  const callback_watch watch{c};
+  co_return co_await main(c);
+}
+
 void supervise(const own_computer& at, const placed_program& placed, const future<void>& stop) {
   const local_process& self = at.self;
   const process_program& program = placed.program;
@@ -87,7 +109,8 @@ void supervise(const own_computer& at, const placed_program& placed, const futur
   const std::chrono::milliseconds pause{restart_after_error / millisecond};
   for (bool goes_on = true; goes_on;) {
     events->on_start();
-    const absl::Status result = actors::run_with_hooks(options, program.main, hooks);
+    const absl::Status result = actors::run_with_hooks(
+        options, std::bind_front(run_watched, std::cref(program.main)), hooks);
     events->on_result(result);
     goes_on = !result.ok() && !stop.get_for(pause);
   }

@@ -87,6 +87,9 @@ void real_faults::begin(const fault& f) {
   switch (f.kind) {
     case fault_kind::half_open:
       return open_half(f);
+    case fault_kind::hunted_leader:
+      ++fired_[f.kind];
+      return;
     case fault_kind::power_loss:  // only in a hunt for tags, where a kill stands in for it
       return begin({fault_kind::killed, f.start, f.duration, 0, f.group, 0, false, f.aim});
     case fault_kind::killed:

@@ -19,7 +19,10 @@ class callback_check final : public callback_listener {
   ~callback_check() override { listen_to_callbacks(before_); }
 
   void on_thrown(const std::string& sentence) override {
-    findings_.add("callbacks do not throw", sentence, "clients");
+    const world& w = findings_.where();
+    const bool is_of_user = w.environment_of(w.running()) != nullptr;
+    findings_.add(
+        "callbacks do not throw", sentence, is_of_user ? w.name_of(w.running()) : "clients");
   }
 
  private:

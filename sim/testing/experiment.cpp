@@ -6,7 +6,6 @@
 #include "sim/testing/calls/call_models.hpp"
 #include "sim/testing/standard_library/standard_library.hpp"
 
-#include "raft/base/check.hpp"
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/ascii.h>
@@ -109,8 +108,6 @@ experiment& experiment::in_the_end(last_look look) {
 
 experiment& experiment::linearizable(
     std::string object, std::string_view model, const std::optional<checker::value>& initial) {
-  const auto made = checker::make_model(model, initial);
-  ATOMIX_CHECK(made.ok(), std::string(made.status().message()));
   return linearizable(std::move(object), built_in_model{std::string(model), initial});
 }
 
@@ -147,6 +144,14 @@ std::string experiment::mistake() const {
   if (programs_.empty() && processes_.empty() && roles_.empty())
     return "an experiment needs a program that makes calls, or nodes";
   if (std::string wrong = mistake_in_roles(roles_); !wrong.empty()) return wrong;
+  for (const auto& [object, make] : models_) {
+    const auto* const ours = make.target<built_in_model>();
+    const absl::Status known = ours == nullptr
+                                   ? absl::OkStatus()
+                                   : checker::make_model(ours->name, ours->initial).status();
+    if (!known.ok())
+      return "the model of '" + visible(object) + "': " + std::string{known.message()};
+  }
   for (const auto& [id, type] : classes_) {
     const std::string name{type->name()};
     const bool is_older = older_types_.contains(name) && older_types_.at(name) == type;

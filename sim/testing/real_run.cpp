@@ -94,6 +94,10 @@ result run_for_real(const experiment_maker& what, const options& how, const envi
   r.sums.simulated = std::chrono::nanoseconds{report.duration};
   for (const auto& [kind, count] : report.fired)
     r.sums.faults[std::string{sim::to_string(kind)}] = count;
+  for (const sim::fault& planned : real.planned_faults().faults)
+    r.sums.planned_faults.emplace(sim::to_string(planned.kind));
+  if (r.sums.faults.empty() && (real.plan || real.steps || !real.faults.empty()))
+    r.sums.warnings.insert("no fault changed anything. Play another seed, a longer run, or a plan");
   if (!report.doubts.empty())
     r.found = finding{inconclusive_claim, report.doubts.front(), "the experiment"};
   if (!report.violations.empty()) r.found = finding_of(report.violations.front());

@@ -47,7 +47,8 @@ result simulate(const experiment_maker& what, const options& how, environment ch
   isolation where{how.jobs};
   if (chosen.hang_ms) where.hang_limit = std::chrono::milliseconds{*chosen.hang_ms};
   campaign all{what, where};
-  if (chosen.repro && all.is_for_another(*chosen.repro)) chosen.repro.reset();
+  const bool ignores_file = chosen.repro && all.is_for_another(*chosen.repro);
+  if (ignores_file) chosen.repro.reset();
   if (chosen.repro) {
     play_file(all, chosen);
   } else if (chosen.seed) {
@@ -58,7 +59,10 @@ result simulate(const experiment_maker& what, const options& how, environment ch
   }
   all.tell_again(chosen);
   if (chosen.repro || chosen.seed || all.is_over()) all.write_report(chosen.report, !chosen.seed);
-  return all.take();
+  result all_runs = all.take();
+  if (ignores_file)
+    all_runs.sums.warnings.insert("ATOMIX_REPLAY is for another experiment, so seeds were played");
+  return all_runs;
 }
 
 result carry_out(

@@ -166,11 +166,34 @@ class user_subject final : public sim::system_under_test {
       if (known == checker::certainty::failed) ++sums_->failed;
       if (known == checker::certainty::unknown) ++sums_->unknown;
     }
-    if (has_success || of_nodes_.empty()) return;
+    if (of_nodes_.empty()) return;
+    if (has_success) return doubt_long_silence();
     doubt_ = absl::StrCat(
         "none of the ",
         of_nodes_.size(),
         " calls of the nodes succeeded. Do they call returned() when they get an answer?");
+  }
+
+  void doubt_long_silence() {
+    constexpr sim::sim_duration usual_wait = 3 * sim::second;
+    constexpr std::size_t usual_failures = 3;
+    const auto start_of = [this](std::size_t number) {
+      return static_cast<sim::sim_time>(ended_->at(number).op.call_time_ns);
+    };
+    const sim::sim_duration span = start_of(of_nodes_.back()) - start_of(of_nodes_.front());
+    sim::sim_time since = start_of(of_nodes_.front());
+    std::size_t failures = 0;
+    for (const std::size_t number : of_nodes_) {
+      const sim::sim_duration silence = start_of(number) - since;
+      if (failures >= usual_failures && silence > std::max(usual_wait, span / 10 * 9)) {
+        doubt_ = "no call of the nodes that began from " + sim::show_time(since) + " to "
+                 + sim::show_time(start_of(number))
+                 + " succeeded, which is over nine tenths of the time in which they made calls";
+      }
+      const bool is_ok = ended_->at(number).is_ok();
+      failures = is_ok ? 0 : failures + 1;
+      if (is_ok) since = start_of(number);
+    }
   }
 
   void count_checked_calls() {

@@ -221,8 +221,15 @@ int check_self_described(const check_flags& flags, const checker::history& h) {
         ":model :map"));
   }
   int code = exit_valid;
-  for (checker::modelled_part& part : parts)
+  std::size_t left_out = h.operations.size();
+  for (checker::modelled_part& part : parts) {
+    left_out -= part.numbers.size();
     code = worse(code, check_by(flags, std::move(part.operations), part.model, part.initial));
+  }
+  if (left_out != 0) {
+    std::cerr << h.source << ": " << left_out << " of " << h.operations.size()
+              << " operations name no model, and were not checked\n";
+  }
   return code;
 }
 

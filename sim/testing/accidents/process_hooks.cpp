@@ -46,6 +46,7 @@ std::array<hooked_signal, 9> hooked_signals{{
 
 std::mutex hooks_guard;
 std::size_t hooks_users = 0;
+std::atomic<pid_t> hooked_process = 0;  // 0: there are no users
 std::atomic<process_listener> hooks_listener = nullptr;
 std::atomic<std::terminate_handler> earlier_terminate = nullptr;
 
@@ -88,6 +89,17 @@ void on_exit_call() {
   tell_listener(hooked_event::crash, "called exit()", __builtin_return_address(0));
 }
 
+// A test that ends in the middle of a run has not passed, whatever code it gives.
+void on_exit_with(int code, void* /*unused*/) {
+  if (code != 0 || hooked_process != ::getpid()) return;
+  std::fflush(nullptr);
+  ::_exit(1);
+}
+
+void on_quick_exit() {
+  on_exit_with(0, nullptr);
+}
+
 void on_sanitizer_death() {
   tell_listener(hooked_event::crash, "was stopped by a sanitizer", __builtin_return_address(0));
 }
@@ -113,6 +125,8 @@ void restore(const hooked_signal& hooked) {
 
 // These cannot be taken back. Sanitizers have one such callback, and do not tell the earlier one.
 void install_for_good() {
+  ::on_exit(on_exit_with, nullptr);  // the last one that is added runs first
+  std::at_quick_exit(on_quick_exit);
   std::atexit(on_exit_call);
   std::at_quick_exit(on_exit_call);
   if (atomix_on_sanitizer_death != nullptr) atomix_on_sanitizer_death(on_sanitizer_death);
@@ -142,6 +156,7 @@ process_hooks::process_hooks(process_listener listener)
   const std::lock_guard lock{hooks_guard};
   if (hooks_listener.exchange(listener) == nullptr) install_for_good();
   if (hooks_users++ != 0) return;
+  hooked_process = ::getpid();
   for (hooked_signal& each : hooked_signals)
     install(each);
   earlier_terminate = std::set_terminate(on_terminate);
@@ -151,6 +166,7 @@ process_hooks::~process_hooks() {
   ::sigaltstack(&stack_->earlier, nullptr);
   const std::lock_guard lock{hooks_guard};
   if (--hooks_users != 0) return;
+  hooked_process = 0;
   for (const hooked_signal& each : hooked_signals)
     restore(each);
   if (std::get_terminate() == on_terminate) std::set_terminate(earlier_terminate);

@@ -215,6 +215,7 @@ TEST(roles, with_mistakes_are_refused) {
       {servers(41, stay), "at most 40 nodes"},
       {servers(1, stay).nodes("Server", 1, stay), "is there twice"},
       {servers(1, stay).nodes("my role", 1, stay), "must begin with a letter"},
+      {servers(1, stay).linearizable("r", "regster"), "the model of 'r': "},
       {servers(1, stay).process("p", stay), "without a cluster"}};
   for (const auto& one : cases) {
     const auto r = simulated::check([&one] { return one.first; }, runs_with("none"));

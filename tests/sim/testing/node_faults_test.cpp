@@ -171,8 +171,84 @@ TEST(nodes, lose_synced_data_only_if_their_role_allows_it) {
     EXPECT_EQ(hit.found.value_or(simulated::finding{}).claim, "a reported count is durable")
         << kind;
   }
-  const auto r = simulated::check(counting(true, {.disk_damage = true}), runs_with("lost-disk"));
-  EXPECT_TRUE(r.ok() && r.sums.faults.contains("lost-disk")) << r;
+}
+
+TEST(nodes, are_lost_once_and_only_as_a_minority) {
+  const auto what = [] {
+    return simulated::experiment{}.without_cluster().nodes(
+        "server", 3, stay, {.disk_damage = true});
+  };
+  auto r = simulated::check(what, runs_with("lost-disk", 5));
+  EXPECT_EQ(r.sums.faults["lost-disk"], 5U) << r;
+}
+
+// Writes from 2.5 s on, while a step harms the disk, until one write and sync succeed.
+main_task write_until_done(context& c) {
+  const auto file = *c.files().open(c.directory() + "/f", atomix::raft::open_mode::create);
+  co_await c.sleep(2500ms);
+  atomix::observed write = c.call("r", "write", 1);
+  while (!file->write(0, "x").ok()) {
+  }
+  for (const auto until = c.now() + 500ms; c.now() < until;)
+    file->sync().IgnoreError();
+  write.returned();
+  c.log("written");
+  co_return absl::OkStatus();
+}
+
+TEST(blocking_calls, delay_outcomes_and_log_lines_and_outlast_faults) {
+  const auto read = [](context& c) -> main_task {
+    co_await c.sleep(2800ms);
+    c.call("r", "read").returned(0);
+    c.log("read");
+    co_return absl::OkStatus();
+  };
+  for (const char* fault : {"slow-disk", "full-disk"}) {
+    const auto what = [&] {
+      const auto in_order = [is_read = false](const simulated::log_line& line) mutable {
+        is_read = is_read || line.text == "read";
+        return is_read;
+      };
+      return servers(1, write_until_done)
+          .nodes("user", 1, read)
+          .step({.fault = fault, .targets = {"server1"}, .length = 1s})
+          .linearizable("r", "register", 0)
+          .log_invariant("the read comes first", in_order);
+    };
+    const auto r = simulated::check(what, runs_with("none", 1));
+    EXPECT_TRUE(r.ok()) << r;
+    EXPECT_TRUE(absl::StrContains(r.text(), "2 acknowledged")) << r;
+  }
+}
+
+TEST(nodes, that_serve_almost_nothing_or_keep_failing_are_named) {
+  const auto stuck = [](context& c) -> main_task {
+    for (c.call("r", "write", 1).returned(); !c.stopping(); c.call("r", "write", 2).failed())
+      co_await c.sleep(100ms);
+    co_return absl::OkStatus();
+  };
+  const auto idle = simulated::check(
+      [&] { return servers(1, stuck).linearizable("r", "register"); }, runs_with("none", 2));
+  EXPECT_EQ(idle.found.value_or(simulated::finding{}).claim, simulated::inconclusive_claim) << idle;
+  const auto failing = [](context& c) -> main_task {
+    co_await c.sleep(1500ms);
+    co_return c.stopping() ? absl::OkStatus() : absl::InternalError("again");
+  };
+  const auto r = check_servers(1, failing, runs_with("none", 1));
+  EXPECT_TRUE(absl::StrContains(r.text(), "returned an error after the faults had ended")) << r;
+}
+
+TEST(nodes, are_hunted_when_they_get_a_tag) {
+  const auto main = [](context& c) -> main_task {
+    co_await c.sleep(500ms);
+    for (bool leads = c.name() == "server1"; !c.stopping(); co_await c.sleep(300ms)) {
+      c.tag("primary", false);
+      c.tag("primary", leads);
+    }
+    co_return absl::OkStatus();
+  };
+  const auto r = check_servers(3, main, runs_with("hunted-leader"));
+  EXPECT_TRUE(r.sums.faults.contains("hunted-leader") && r.sums.faults.contains("killed")) << r;
 }
 
 // server2 is elected a second after each of its starts.

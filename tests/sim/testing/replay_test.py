@@ -139,6 +139,8 @@ class Dying(InAFolder):
                 self.assertNotIn("[  PASSED  ]", text)
                 if death in deaths and "Sanitizer" not in text:
                     self.assertEqual(started.wait(), -death)
+                if death == "exit":
+                    self.assertEqual(started.wait(), 1)
 
     def test_the_command_crashes_again(self) -> None:
         for test in ("in_check", "in_run", "in_rapidcheck"):
