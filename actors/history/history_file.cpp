@@ -28,9 +28,10 @@ std::string text_of_function(const std::string& f) {
 absl::StatusOr<std::unique_ptr<history_file>> history_file::open(
     const std::string& path, const std::string& caller, error_listener on_error) {
   const int descriptor = ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
-  if (descriptor >= 0)
+  if (descriptor >= 0) {
     return std::unique_ptr<history_file>{
         new history_file{descriptor, path, caller, std::move(on_error)}};
+  }
   const std::string cause = std::generic_category().message(errno);
   return absl::InvalidArgumentError(absl::StrCat(
       "run_options::history: cannot open '",

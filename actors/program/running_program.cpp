@@ -108,9 +108,10 @@ future<void> running_program::spawn(task<> work) {
 }
 
 std::function<void()> running_program::spawn_revocable(task<> work) {
-  if (has_result_)
+  if (has_result_) {
     return [] {
     };
+  }
   return [this, life = std::weak_ptr{calls_}, number = add_task(std::move(work))] {
     if (!life.expired()) revoke_task(number);
   };

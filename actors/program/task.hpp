@@ -168,7 +168,7 @@ class [[nodiscard]] task {
     return true;
   }
   /// For `co_await`. Returns the task's result, or rethrows its exception.
-  T await_resume() const {
+  T await_resume() const {  // NOLINT(modernize-use-nodiscard): a caller may ignore the result
     if (frame_.promise().failure) std::rethrow_exception(frame_.promise().failure);
     return frame_.promise().take();
   }

@@ -56,7 +56,7 @@ bool fault_pools::can_hit(fault_kind kind) const {
   return std::ranges::any_of(pools_, [kind](const pool& each) { return each.takes(kind); });
 }
 
-fault fault_pools::aim(prng& chance, fault drawn) const {
+fault fault_pools::aim(prng& chance, const fault& drawn) const {
   std::uint64_t all = 0;
   for (const pool& each : pools_)
     all |= each.takes(drawn.kind) ? each.hosts : 0;

@@ -24,7 +24,7 @@ class fault_pools {
   /// Whether a drawn fault of this kind can hit one of them.
   [[nodiscard]] bool can_hit(fault_kind kind) const;
   /// `drawn`, aimed at some of them. Requires: `can_hit(drawn.kind)`.
-  [[nodiscard]] fault aim(prng& chance, fault drawn) const;
+  [[nodiscard]] fault aim(prng& chance, const fault& drawn) const;
   /// Adds faults of those `limits.kinds` that can hit them.
   void add_faults(prng chance, plan_limits limits, fault_plan& plan) const;
 

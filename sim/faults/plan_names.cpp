@@ -68,12 +68,15 @@ bool resolve_name(plan_target& t, const plan_world& w) {
 }  // namespace
 
 absl::Status resolve_names(plan_file& file, const plan_world& w) {
+  const auto stays_unknown = [&w](auto& target) {
+    return !resolve_name(target, w);
+  };
   for (plan_step& step : file.steps) {
     if (!step.when.empty() && !w.has_tags())
       return plan_error(file.path, step.line, "'when' needs an experiment whose nodes have tags");
     if (step.when.starts_with(tag_prefix)) step.when.erase(0, tag_prefix.size());
     for (auto& list : step.lists) {
-      const auto wrong = std::ranges::find_if(list, [&w](auto& t) { return !resolve_name(t, w); });
+      const auto wrong = std::ranges::find_if(list, stays_unknown);
       if (wrong == list.end()) continue;
       const std::string said =
           "nobody is called '" + wrong->name + "'; there are " + known_names(w);

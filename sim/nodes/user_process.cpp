@@ -54,7 +54,8 @@ void user_process::start() {
 }
 
 void user_process::release() {
-  if (holds_ != 0 && --holds_ == 0) launch_if_due();
+  if (holds_ == 0) return;
+  if (--holds_ == 0) launch_if_due();
 }
 
 void user_process::launch_if_due() {
@@ -286,8 +287,8 @@ void user_process::stall() {
 }
 
 void user_process::unstall() {
-  if (is_running() && life_->stalls != 0 && --life_->stalls == 0)
-    parts_.world.unstall(life_->host->id());
+  if (!is_running() || life_->stalls == 0) return;
+  if (--life_->stalls == 0) parts_.world.unstall(life_->host->id());
 }
 
 void user_process::step_clock(const clock_step& step) {

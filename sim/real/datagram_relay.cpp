@@ -16,8 +16,9 @@ datagram_relay::datagram_relay(network_paths& paths, const run_addresses& addres
 
 absl::Status datagram_relay::open() {
   auto bound = udp_->bind(addresses_.relay(), std::bind_front(&datagram_relay::on_packet, this));
-  if (bound.ok()) port_ = *std::move(bound);
-  return bound.status();
+  if (!bound.ok()) return bound.status();
+  port_ = *std::move(bound);
+  return absl::OkStatus();
 }
 
 void datagram_relay::on_packet(const net::address& sender, std::string bytes) {

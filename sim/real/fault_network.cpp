@@ -159,9 +159,8 @@ bool fault_network::lose_end(host_id member, lost_end which, std::chrono::millis
   return parts_->ask([&p = *parts_, member, which, silence] {
     bool has_hit = false;
     for (const auto& c : p.connections) {
-      for (host_id other = 0; other < p.paths.all.size(); ++other)
-        has_hit |=
-            other != member && c->joins(member, other) && c->lose_end(member, which, silence);
+      for (host_id to = 0; to < p.paths.all.size(); ++to)
+        has_hit |= to != member && c->joins(member, to) && c->lose_end(member, which, silence);
     }
     return has_hit;
   });

@@ -21,7 +21,7 @@ class routed_transport final : public net::transport, private net::connection_ha
     auto bound = routes_.to_bind(local);
     if (bound.ok()) bound = tcp_.listen(*bound, handler);
     if (!bound.ok()) return bound;
-    const net::address shown{local.host, bound->port};
+    net::address shown{local.host, bound->port};
     listeners_.emplace(shown, *bound);
     if (routes_.is_node() || !is_wildcard(local)) return shown;
     // All addresses include the shared loopback. The first computer to ask gets the port there.

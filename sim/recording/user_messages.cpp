@@ -52,7 +52,7 @@ std::string user_message_words(std::string_view message, const message_describer
   if (message.empty()) return "(empty)";
   const bool is_text = reads_as_text(head_of_message(message));
   const std::string head{is_text ? head_of_message(message) : message.substr(0, message_hex_max)};
-  const std::string shown = is_text ? visible(head) : "0x" + absl::BytesToHexString(head);
+  std::string shown = is_text ? visible(head) : "0x" + absl::BytesToHexString(head);
   if (head.size() == message.size()) return shown;
   return absl::StrCat(shown, "... (", message.size(), " bytes)");
 }

@@ -224,7 +224,7 @@ std::string frame_words(
       return "answer of another client";
     case net::frame_type::user_message:
       // A channel begins with an empty frame, which is no message of the user's.
-      return user_message_words(f.payload.view(), f.payload.size() == 0 ? nullptr : describe);
+      return user_message_words(f.payload.view(), f.payload.empty() ? nullptr : describe);
     case net::frame_type::requests:
       return batch_words(
           f, wire::RequestBatch{}, [&](const wire::Request& r) { return request_words(r, more); });

@@ -39,6 +39,15 @@ constexpr int uses(resources::op_list<Operations...> /*all*/) {
   return (0 + ... + (generates<Part, Operations> || calls<Part, Handle, Operations>));
 }
 
+template <class Answer>
+future<void> without_result(const Answer& answer) {
+  if constexpr (std::is_same_v<Answer, future<void>>) {
+    return answer;
+  } else {
+    return transform<void>(answer, [](const auto& result) { return result.status(); });
+  }
+}
+
 template <class Handle, class Operation, class Part>
 void add_part(operation_recipe& recipe, const Part& part) {
   if constexpr (generates<Part, Operation>) {
@@ -48,13 +57,8 @@ void add_part(operation_recipe& recipe, const Part& part) {
     };
   } else if constexpr (calls<Part, Handle, Operation>) {
     recipe.call = [part](void* handle, const operation_recipe::message& operation) {
-      const auto answer =
-          part(*static_cast<Handle*>(handle), static_cast<const Operation&>(operation));
-      if constexpr (std::is_same_v<decltype(answer), const future<void>>) {
-        return answer;
-      } else {
-        return transform<void>(answer, [](const auto& result) { return result.status(); });
-      }
+      return without_result(
+          part(*static_cast<Handle*>(handle), static_cast<const Operation&>(operation)));
     };
   }
 }

@@ -27,9 +27,10 @@ std::string size_of(const sim::scenario& s) {
 
 std::vector<plan> plan::smaller() const {
   std::vector<plan> all;
-  for (sim::scenario& each : sim::smaller_ones(*what_))
+  for (sim::scenario& each : sim::smaller_ones(*what_)) {
     all.emplace_back(
         plan{std::make_shared<const sim::scenario>(std::move(each))}, rapidcheck_seed_);
+  }
   return all;
 }
 

@@ -65,7 +65,7 @@ inline std::string framed(std::string_view payload) {
   return out;
 }
 
-class Tcp : public testing::Test {
+class Tcp : public testing::Test {  // NOLINT(readability-identifier-naming): a test suite
  protected:
   /// Runs the loop until `condition` holds. False: it took ten seconds.
   bool run_until(const std::function<bool()>& condition) {

@@ -11,7 +11,7 @@
 namespace atomix::net {
 namespace {
 
-class Udp : public Tcp {
+class Udp : public Tcp {  // NOLINT(readability-identifier-naming): a test suite
  protected:
   std::unique_ptr<datagram_transport> udp = make_udp_transport(loop);
 };

@@ -177,9 +177,10 @@ class searcher {
     consider(index_.possible_in(state_));
     if (!index_.has_writes() || stack_.back().by) return first;  // a write would undo that step
     consider(index_.writes_before_endless());
-    for (const open_operation& o : timeline_.open(at_))
+    for (const open_operation& o : timeline_.open(at_)) {
       if (!in_order(o.slot) && !transitions_.overwrites(o.kind))
         consider(index_.writes_before(o.kind));
+    }
     return first;
   }
   bool makes_way(class_number kind, class_number wanted) {

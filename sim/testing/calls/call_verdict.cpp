@@ -109,9 +109,10 @@ class object_judge {
     if (ours != nullptr) name_model(*ours);
     // The orders of two parts of an object are no order of it. Each key of a map is shown apart.
     if (report->parts.size() > 1 && (ours == nullptr || ours->name != "map")) return;
-    for (const checker::part_report& part : report->parts)
+    for (const checker::part_report& part : report->parts) {
       for (std::size_t k = 0; k < part.order.size(); ++k)
         if (!call(part.order[k]).impossible) call(part.order[k]).order = k + 1;
+    }
   }
 
   void note_doubt() {

@@ -54,14 +54,16 @@ absl::StatusOr<kind_set> parse_kinds(const std::string& text, const sim::topic& 
     const auto named = word == "all" ? usual_kinds(about)
                                      : sim::parse_fault_kinds(word.substr(is_left_out ? 1 : 0));
     if (!named.ok()) return named.status();
-    if (is_left_out && chosen.empty())
+    if (is_left_out && chosen.empty()) {
       return absl::InvalidArgumentError(
-          "'" + word + "' leaves out nothing: write \"all," + word + "\"");
-    for (const sim::fault_kind kind : *named) {
-      if (is_left_out) {
+          absl::StrCat("'", word, "' leaves out nothing: write \"all,", word, "\""));
+    }
+    if (is_left_out) {
+      for (const sim::fault_kind kind : *named)
         chosen.erase(kind);
-        continue;
-      }
+      continue;
+    }
+    for (const sim::fault_kind kind : *named) {
       if (absl::Status hits = check_can_hit(kind, about); !hits.ok()) return hits;
       chosen.insert(kind);
     }

@@ -43,10 +43,10 @@ class ordered_children {
 
  private:
   absl::Status fill() {
+    const auto answer = [this] {
+      return answer_of([this] { return runs_.play(started_); });
+    };
     for (; started_ < needed_ && pool_.running() < runs_.jobs; ++started_) {
-      const auto answer = [this] {
-        return answer_of([this] { return runs_.play(started_); });
-      };
       if (absl::Status s = pool_.start(started_, {answer, runs_.hang_limit}); !s.ok()) return s;
     }
     return absl::OkStatus();

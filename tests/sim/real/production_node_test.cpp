@@ -67,7 +67,7 @@ TEST(ProductionNode, WrongOptionsAreRefused) {
 }
 
 // Each call of `life` is one life of the same node.
-class ProductionHistory : public testing::Test {
+class production_history : public testing::Test {
  protected:
   void life(const std::function<void(context&)>& calls) {
     run_options options = alone();
@@ -79,7 +79,7 @@ class ProductionHistory : public testing::Test {
     EXPECT_TRUE(result.ok()) << result;
   }
 
-  checker::verdict verdict() const {
+  [[nodiscard]] checker::verdict verdict() const {
     std::ifstream file{directory_ / "history.edn"};
     const std::string text{std::istreambuf_iterator<char>{file}, {}};
     const checker::history calls = checker::read_history(text, "history.edn").value();
@@ -90,7 +90,7 @@ class ProductionHistory : public testing::Test {
   temporary_directory directory_;
 };
 
-TEST_F(ProductionHistory, SpansRestartsAndKeepsCallsWithoutAnOutcomeOpen) {
+TEST_F(production_history, SpansRestartsAndKeepsCallsWithoutAnOutcomeOpen) {
   life([](context& c) {
     observed first = c.call("a", "write", 1);
     const observed unknown = c.call("a", "write", 2);

@@ -167,12 +167,13 @@ TEST(jobs, find_a_static_variable) {
 }
 
 TEST(jobs, take_a_long_run_for_no_hang) {
-  const auto make = [] {
-    return stepping([](context&) {
-      const std::clock_t end = std::clock() + (CLOCKS_PER_SEC / 250);
-      while (std::clock() < end) {
-      }
-    });
+  const auto compute = [](context&) {
+    const std::clock_t end = std::clock() + (CLOCKS_PER_SEC / 250);
+    while (std::clock() < end) {
+    }
+  };
+  const auto make = [&] {
+    return stepping(compute);
   };
   const variable jobs{"ATOMIX_JOBS", "1"};
   const variable limit{"ATOMIX_HANG_MS", "200"};

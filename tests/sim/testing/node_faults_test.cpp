@@ -203,12 +203,12 @@ TEST(blocking_calls, delay_outcomes_and_log_lines_and_outlast_faults) {
     c.log("read");
     co_return absl::OkStatus();
   };
+  const auto in_order = [is_read = false](const simulated::log_line& line) mutable {
+    is_read = is_read || line.text == "read";
+    return is_read;
+  };
   for (const char* fault : {"slow-disk", "full-disk"}) {
     const auto what = [&] {
-      const auto in_order = [is_read = false](const simulated::log_line& line) mutable {
-        is_read = is_read || line.text == "read";
-        return is_read;
-      };
       return servers(1, write_until_done)
           .nodes("user", 1, read)
           .step({.fault = fault, .targets = {"server1"}, .length = 1s})

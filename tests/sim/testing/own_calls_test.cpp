@@ -302,9 +302,10 @@ TEST(own_calls, of_nodes_processes_and_clients_are_one_history) {
   std::set<std::pair<std::string, std::string>> seen;
   for (const sim::call_bar& call : report.record->calls)
     seen.emplace(call.caller, call.object());
-  for (const char* caller : {"user1", "c1"})
+  for (const char* caller : {"user1", "c1"}) {
     for (const char* object : {"visitors", "visitors (own)"})
       EXPECT_TRUE(seen.contains({caller, object})) << caller << " " << object;
+  }
   EXPECT_EQ(verdict_of_file(report), verdict::valid);
 }
 
