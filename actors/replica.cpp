@@ -6,7 +6,7 @@
 #include "actors/replica_parts.hpp"
 #include "actors/runtime/reactor.hpp"
 
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 #include "resources/handle/callback_guard.hpp"
 
 #include "raft/base/permanent_error.hpp"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/tcp.hpp"
 
-#include "net/tcp_connection.hpp"
-#include "net/tcp_errors.hpp"
-#include "net/tcp_listener.hpp"
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_connection.hpp"
+#include "net/tcp/tcp_errors.hpp"
+#include "net/tcp/tcp_listener.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 
 #include <map>
 #include <utility>

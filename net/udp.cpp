@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/udp.hpp"
 
-#include "net/tcp_connection.hpp"
+#include "net/tcp/tcp_connection.hpp"
 #include "net/udp_names.hpp"
 
 #include <asio/io_context.hpp>

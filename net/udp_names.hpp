@@ -2,7 +2,7 @@
 /// \file The addresses of the names that datagrams go to, kept for some seconds.
 #pragma once
 
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 
 #include <chrono>
 #include <cstddef>

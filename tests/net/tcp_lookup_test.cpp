@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names, with a resolver that the test controls.
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 
 #include <arpa/inet.h>
 #include <dlfcn.h>

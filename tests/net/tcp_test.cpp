@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_dial.hpp"
+#include "net/tcp/tcp_dial.hpp"
 
 #include <asio/post.hpp>
 #include <asio/write.hpp>

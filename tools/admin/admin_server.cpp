@@ -5,7 +5,7 @@
 #include "actors/replica_options.hpp"
 
 #include "net/address.hpp"
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 #include "net/tls_credentials.hpp"
 
 #include "raft/base/permanent_error.hpp"

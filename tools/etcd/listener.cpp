@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/listener.hpp"
 
-#include "net/tcp_errors.hpp"
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_errors.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 #include "net/tls_credentials.hpp"
 
 #include <absl/strings/str_cat.h>

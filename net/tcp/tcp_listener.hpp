@@ -2,7 +2,7 @@
 /// \file One listening socket. Internal to the TCP transport.
 #pragma once
 
-#include "net/tcp_connection.hpp"
+#include "net/tcp/tcp_connection.hpp"
 
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>

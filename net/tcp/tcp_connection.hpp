@@ -7,7 +7,7 @@
 #include "net/frame.hpp"
 #include "net/send_queue.hpp"
 #include "net/tcp.hpp"
-#include "net/tcp_dial.hpp"
+#include "net/tcp/tcp_dial.hpp"
 #include "net/unfinished_frames.hpp"
 
 #include "raft/base/forks.hpp"

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "net/address.hpp"
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 
 #include "raft/base/forks.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_lookup.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 
 #include "raft/base/forks.hpp"
 #include "raft/base/threads.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_dial.hpp"
+#include "net/tcp/tcp_dial.hpp"
 
-#include "net/tcp_errors.hpp"
+#include "net/tcp/tcp_errors.hpp"
 
 #include <asio/connect.hpp>
 #include <asio/io_context.hpp>

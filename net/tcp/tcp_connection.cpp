@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_connection.hpp"
+#include "net/tcp/tcp_connection.hpp"
 
-#include "net/tcp_errors.hpp"
-#include "net/tcp_silence.hpp"
+#include "net/tcp/tcp_errors.hpp"
+#include "net/tcp/tcp_silence.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <asio/buffer.hpp>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_listener.hpp"
+#include "net/tcp/tcp_listener.hpp"
 
-#include "net/tcp_errors.hpp"
+#include "net/tcp/tcp_errors.hpp"
 
 #include <fcntl.h>
 #include <sys/resource.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_errors.hpp"
+#include "net/tcp/tcp_errors.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <asio/error.hpp>

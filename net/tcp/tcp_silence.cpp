@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/tcp_silence.hpp"
+#include "net/tcp/tcp_silence.hpp"
 
 #include <linux/sockios.h>
 #include <netinet/in.h>

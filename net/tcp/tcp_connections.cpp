@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What all connections of a transport share.
-#include "net/tcp_connection.hpp"
+#include "net/tcp/tcp_connection.hpp"
 
 #include <asio/post.hpp>
 
