@@ -3,7 +3,11 @@
 add_library(atomix_options INTERFACE)
 
 if(ATOMIX_SANITIZER)
-  add_compile_options(-fsanitize=${ATOMIX_SANITIZER} -fno-omit-frame-pointer -fno-sanitize-recover=all)
+  set(ATOMIX_SANITIZER_FLAGS -fsanitize=${ATOMIX_SANITIZER})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+    list(APPEND ATOMIX_SANITIZER_FLAGS -fno-sanitize=function)  # with this check, inline coroutines do not compile
+  endif()
+  add_compile_options(${ATOMIX_SANITIZER_FLAGS} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${ATOMIX_SANITIZER})
 endif()
 

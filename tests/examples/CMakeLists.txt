@@ -7,10 +7,7 @@ endforeach()
 add_test(NAME examples.projects CONFIGURATIONS Full
          COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore LibraftCampaign)
 
-set(atomix_link_flags "")
-if(ATOMIX_SANITIZER)
-  set(atomix_link_flags "-fsanitize=${ATOMIX_SANITIZER}")
-endif()
+list(JOIN ATOMIX_SANITIZER_FLAGS " " atomix_link_flags)
 set_tests_properties(
   examples.installed examples.subproject examples.headers examples.mistakes examples.projects
   PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
