@@ -37,8 +37,3 @@ atomix_library(
 # Users' programs. Only one that embeds a replica gets the code of the server.
 atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_actors atomix_history PRIVATE_DEPENDS atomix::asio)
 set_source_files_properties(run_with_replica.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-if(ATOMIX_SANITIZER AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  # clang 14 cannot mark coroutines for this check ("Cannot represent a difference across sections").
-  set_source_files_properties(${of_programs} PROPERTIES COMPILE_OPTIONS -fno-sanitize=function SKIP_PRECOMPILE_HEADERS ON)
-  target_compile_options(atomix_context INTERFACE $<BUILD_INTERFACE:-fno-sanitize=function>)
-endif()

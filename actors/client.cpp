@@ -126,12 +126,13 @@ absl::StatusOr<client> client::open(std::unique_ptr<parts> p) {
   if (p->session->state() == session_state::closed)
     return absl::FailedPreconditionError(absl::StrCat("no session: ", server_errors));
   parts::end(std::move(p));
-  return absl::UnavailableError(absl::StrCat(
-      "no session within ",
-      timeout.count(),
-      " ms: ",
-      server_errors.empty() ? "no server answered" : absl::StripSuffix(server_errors, "."),
-      ". Are a majority of the replicas running, and are these their addresses?"));
+  return absl::UnavailableError(
+      absl::StrCat(
+          "no session within ",
+          timeout.count(),
+          " ms: ",
+          server_errors.empty() ? "no server answered" : absl::StripSuffix(server_errors, "."),
+          ". Are a majority of the replicas running, and are these their addresses?"));
 }
 
 absl::StatusOr<client> client::connect(std::string_view servers) {

@@ -28,8 +28,12 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
   }
   out.timeout_ms = static_cast<std::uint64_t>(timeout);
   if (options.outstanding_max < 1 || options.outstanding_max > outstanding_limit) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "outstanding_max is ", options.outstanding_max, ", not within 1 and ", outstanding_limit));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "outstanding_max is ",
+            options.outstanding_max,
+            ", not within 1 and ",
+            outstanding_limit));
   }
   out.outstanding_max = options.outstanding_max;
   if (!options.read_from.empty()) {

@@ -54,10 +54,11 @@ absl::Status check_backup_loads(
   const resources::machine_registry machines = all_machines(options.machines.get());
   const std::vector<std::string> missing = actors::missing_features(c, machines);
   if (missing.empty()) return actors::load_state(backups, options.backup, machines).status();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "The backup uses '",
-      absl::StrJoin(missing, "', '"),
-      "', which this program does not have. Restore it with a program that does."));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "The backup uses '",
+          absl::StrJoin(missing, "', '"),
+          "', which this program does not have. Restore it with a program that does."));
 }
 
 }  // namespace

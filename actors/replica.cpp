@@ -136,10 +136,7 @@ actors::reachability_check::parts replica::parts::what_to_watch(
           },
       .hears = [member = actors.get()](
                    const std::string& name) { return member->view().heard.contains(name); },
-      .what_is_missing =
-          [member = actors.get()] {
-            return member->view().missing;
-          }};
+      .what_is_missing = [member = actors.get()] { return member->view().missing; }};
 }
 
 absl::Status replica::parts::start_runtime(bool is_in_memory) {

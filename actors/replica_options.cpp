@@ -30,13 +30,14 @@ absl::Status check_timing(const replica_options& options) {
         absl::StrCat("an election timeout of ", election, " ms is outside of 50 ms to 60 s"));
   }
   if (heartbeat < 10 || heartbeat * 2 >= election) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "a heartbeat of ",
-        heartbeat,
-        " ms must be at least 10 ms and less than half of the "
-        "election timeout (",
-        election,
-        " ms)"));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "a heartbeat of ",
+            heartbeat,
+            " ms must be at least 10 ms and less than half of the "
+            "election timeout (",
+            election,
+            " ms)"));
   }
   return absl::OkStatus();
 }

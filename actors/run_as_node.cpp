@@ -15,11 +15,12 @@ namespace atomix {
 namespace {
 
 absl::Status wrong_host(const node_address& entry, const std::string& cause) {
-  return absl::InvalidArgumentError(absl::StrCat(
-      "run_options::hosts: ",
-      visible(absl::StrCat("{'", entry.name, "', '", entry.role, "', '", entry.address, "'}")),
-      " ",
-      cause));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "run_options::hosts: ",
+          visible(absl::StrCat("{'", entry.name, "', '", entry.role, "', '", entry.address, "'}")),
+          " ",
+          cause));
 }
 
 absl::Status check_hosts(const std::vector<node_address>& hosts) {

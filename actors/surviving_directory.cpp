@@ -24,11 +24,12 @@ namespace atomix::actors {
 namespace {
 
 absl::Status needs_other_program(const char* who_uses, const std::string& what) {
-  return absl::FailedPreconditionError(absl::StrCat(
-      who_uses,
-      " '",
-      what,
-      "', which this program does not have. Call atomix::recover in the program that has it."));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          who_uses,
+          " '",
+          what,
+          "', which this program does not have. Call atomix::recover in the program that has it."));
 }
 
 }  // namespace
@@ -99,10 +100,11 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
   auto state = replay_log(machines_, *std::move(snapshot), std::move(log_.entries));
   if (!state.ok()) return state.status();
   if (!state->unsavable_type.empty()) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "Resources of type '",
-        state->unsavable_type,
-        "' cannot be saved: add state() to their machine."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            "Resources of type '",
+            state->unsavable_type,
+            "' cannot be saved: add state() to their machine."));
   }
   // From here on the directory never starts as a member of the old cluster.
   const raft::origin from{raft::origin_kind::recovery, as.begins_behind};

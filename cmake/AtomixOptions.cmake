@@ -40,7 +40,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # not there; clang's -Wnull-dereference, used by the sanitizer presets, does not.
   target_compile_options(atomix_options INTERFACE -Wno-restrict)
 else()
-  target_compile_options(atomix_options INTERFACE -Wnull-dereference)
+  # New versions of Clang report what libstdc++ 12 itself uses inside std::stable_sort. g++ checks for deprecated calls.
+  target_compile_options(atomix_options INTERFACE -Wnull-dereference -Wno-deprecated-declarations)
 endif()
 
 include("${CMAKE_CURRENT_LIST_DIR}/AtomixLauncher.cmake")

@@ -66,11 +66,12 @@ TEST(bank, keeps_its_money_whatever_happens) {
 }
 
 TEST(bank, is_linearizable) {
-  const testing::result r = testing::check(testing::linearizability_of<bank::machine, bank::handle>(
-      [](bank::handle& h, const bank::proto::Deposit& op) {
-        return h.deposit(op.account(), op.cents());
-      },
-      [](bank::handle& h, const bank::proto::Balance& op) { return h.balance(op.account()); }));
+  const testing::result r = testing::check(
+      testing::linearizability_of<bank::machine, bank::handle>(
+          [](bank::handle& h, const bank::proto::Deposit& op) {
+            return h.deposit(op.account(), op.cents());
+          },
+          [](bank::handle& h, const bank::proto::Balance& op) { return h.balance(op.account()); }));
   ASSERT_TRUE(r.ok()) << r;
 }
 

@@ -12,12 +12,13 @@ namespace atomix::net {
 namespace {
 
 absl::Status bad_address(std::string_view text, std::string_view cause) {
-  return absl::InvalidArgumentError(absl::StrCat(
-      "\"",
-      std::string{text},
-      "\" is not an address: ",
-      std::string{cause},
-      "; expected HOST:PORT, such as db1.example.org:5000, 10.0.0.1:5000 or [::1]:5000."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "\"",
+          std::string{text},
+          "\" is not an address: ",
+          std::string{cause},
+          "; expected HOST:PORT, such as db1.example.org:5000, 10.0.0.1:5000 or [::1]:5000."));
 }
 
 bool is_name_character(char c) {

@@ -81,10 +81,11 @@ std::string_view foreign_protocol(std::string_view bytes) {
 }
 
 absl::Status foreign_error(std::string_view protocol) {
-  return absl::InvalidArgumentError(absl::StrCat(
-      "The other side speaks ",
-      std::string{protocol},
-      ", not the Atomix protocol: check the port, and whether both sides agree on TLS."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "The other side speaks ",
+          std::string{protocol},
+          ", not the Atomix protocol: check the port, and whether both sides agree on TLS."));
 }
 
 /// The checksum first: a damaged version is no other release. Its place is the same in all
@@ -97,12 +98,13 @@ absl::Status check_whole_header(std::string_view bytes) {
   }
   const unsigned version = byte_at(bytes, version_offset);
   if (version == wire_version) return absl::OkStatus();
-  return absl::UnimplementedError(absl::StrCat(
-      "The other side sends frames of version ",
-      version,
-      ", this program knows version ",
-      unsigned{wire_version},
-      ": run the same release on both sides."));
+  return absl::UnimplementedError(
+      absl::StrCat(
+          "The other side sends frames of version ",
+          version,
+          ", this program knows version ",
+          unsigned{wire_version},
+          ": run the same release on both sides."));
 }
 
 /// Looks at as much of a header as is there, so that a stranger is refused at its first bytes.
@@ -114,12 +116,13 @@ absl::Status check_header(std::string_view bytes, bool first, std::size_t bytes_
     // Four letters read as a length are always beyond the limit.
     const std::string_view protocol = foreign_protocol(bytes);
     if (first && !protocol.empty()) return foreign_error(protocol);
-    return absl::DataLossError(absl::StrCat(
-        "A frame claims ",
-        length,
-        " bytes, more than the limit of ",
-        bytes_max,
-        ": the bytes were damaged on their way, or the other side is no Atomix process."));
+    return absl::DataLossError(
+        absl::StrCat(
+            "A frame claims ",
+            length,
+            " bytes, more than the limit of ",
+            bytes_max,
+            ": the bytes were damaged on their way, or the other side is no Atomix process."));
   }
   return bytes.size() < crc_offset ? absl::OkStatus() : check_whole_header(bytes);
 }
@@ -199,17 +202,19 @@ absl::Status frame_parser::push(std::string_view bytes, std::vector<frame>& out)
     const std::uint32_t crc =
         crc32c(ahead.substr(frame_header_bytes, size), crc32c(ahead.substr(0, crc_offset)));
     if (crc != load_u32(ahead, crc_offset)) {
-      return absl::DataLossError(absl::StrCat(
-          "The checksum of a frame of ",
-          size,
-          " bytes is wrong: it was damaged on its way; connect again."));
+      return absl::DataLossError(
+          absl::StrCat(
+              "The checksum of a frame of ",
+              size,
+              " bytes is wrong: it was damaged on its way; connect again."));
     }
     const std::uint8_t type = byte_at(ahead, type_offset);
     if (!is_known(type)) {
-      return absl::UnimplementedError(absl::StrCat(
-          "The other side sends frames of type ",
-          unsigned{type},
-          ", which this program does not know: run the same release on both sides."));
+      return absl::UnimplementedError(
+          absl::StrCat(
+              "The other side sends frames of type ",
+              unsigned{type},
+              ", which this program does not know: run the same release on both sides."));
     }
     out.push_back({static_cast<frame_type>(type), buffer.slice(at + frame_header_bytes, size)});
     at += frame_header_bytes + size;

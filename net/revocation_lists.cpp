@@ -109,8 +109,9 @@ absl::Status revocation_lists::check_complete(const certificates& authorities) c
       return has_issuer(l, issuer) && !is_delta(l);
     };
     if (std::ranges::none_of(lists_, is_full)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "it has only a delta list of ", distinguished_name(issuer), ": add the full list"));
+      return absl::InvalidArgumentError(
+          absl::StrCat(
+              "it has only a delta list of ", distinguished_name(issuer), ": add the full list"));
     }
     const auto has_signed = [&](const certificate& c) {
       return is_signed_by(each, c);
@@ -126,8 +127,11 @@ absl::Status revocation_lists::check_complete(const certificates& authorities) c
     if (std::ranges::any_of(authorities, has_signed)) continue;
     if (std::ranges::any_of(authorities, is_left_without)
         || std::ranges::any_of(authorities, is_claimed)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "the list of ", distinguished_name(issuer), " is not signed with the key of that CA"));
+      return absl::InvalidArgumentError(
+          absl::StrCat(
+              "the list of ",
+              distinguished_name(issuer),
+              " is not signed with the key of that CA"));
     }
   }
   return absl::OkStatus();
@@ -142,10 +146,11 @@ absl::Status revocation_lists::check_replaces(
     const revocation_lists& earlier, const certificates& authorities) const {
   for (const certificate& authority : authorities) {
     if (has_list_of(authority) || !earlier.has_list_of(authority)) continue;
-    return absl::InvalidArgumentError(absl::StrCat(
-        "it no longer has the list of ",
-        distinguished_name(X509_get_subject_name(authority.get())),
-        ", which is still trusted: add that list, or an empty one"));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "it no longer has the list of ",
+            distinguished_name(X509_get_subject_name(authority.get())),
+            ", which is still trusted: add that list, or an empty one"));
   }
   return absl::OkStatus();
 }

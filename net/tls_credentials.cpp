@@ -15,7 +15,7 @@ namespace atomix::net {
 namespace {
 
 std::string stamp_of(const std::string& path) {
-  struct stat file {};
+  struct stat file{};
   ::stat(path.c_str(), &file);
   return absl::StrCat(
       file.st_ino, " ", file.st_size, " ", file.st_ctim.tv_sec, ".", file.st_ctim.tv_nsec, " ");
@@ -43,8 +43,9 @@ void note_attempt(tls_credentials::reload& last, bool has_changed, absl::Status 
 absl::StatusOr<std::shared_ptr<tls_credentials>> tls_credentials::open(const tls_options& options) {
   if (options.loaded || !options.is_on()) return options.loaded;
   if (options.certificate.empty() || options.key.empty() || options.ca.empty()) {
-    return permanent(absl::InvalidArgumentError(
-        "TLS needs a certificate, its key and a CA: --tls-cert, --tls-key, --tls-ca"));
+    return permanent(
+        absl::InvalidArgumentError(
+            "TLS needs a certificate, its key and a CA: --tls-cert, --tls-key, --tls-ca"));
   }
   std::shared_ptr<tls_credentials> made{new tls_credentials};
   made->options_ = options;

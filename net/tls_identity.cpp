@@ -89,8 +89,9 @@ bool depends_on_time(int verdict) {
 }  // namespace
 
 absl::Status unusable_file(const char* what, const std::string& path, absl::string_view why) {
-  return permanent(absl::InvalidArgumentError(
-      absl::StrCat("the TLS ", what, " '", path, "' cannot be used: ", why)));
+  return permanent(
+      absl::InvalidArgumentError(
+          absl::StrCat("the TLS ", what, " '", path, "' cannot be used: ", why)));
 }
 
 absl::StatusOr<tls_identity> read_identity(const tls_options& files) {

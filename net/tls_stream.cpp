@@ -118,13 +118,15 @@ class tls_stream final : public byte_stream {
           "it does not use TLS. Turn TLS on there, or leave out the --tls options here.");
     }
     if (const long verdict = SSL_get_verify_result(ssl_.get()); verdict != X509_V_OK) {
-      return absl::UnauthenticatedError(absl::StrCat(
-          other_certificate_refused, ": ", X509_verify_cert_error_string(verdict), "."));
+      return absl::UnauthenticatedError(
+          absl::StrCat(
+              other_certificate_refused, ": ", X509_verify_cert_error_string(verdict), "."));
     }
-    return absl::UnauthenticatedError(absl::StrCat(
-        is_alert ? "it refused our TLS handshake: " : "the TLS handshake failed: ",
-        reason,
-        ". Check the certificates and CAs of both sides."));
+    return absl::UnauthenticatedError(
+        absl::StrCat(
+            is_alert ? "it refused our TLS handshake: " : "the TLS handshake failed: ",
+            reason,
+            ". Check the certificates and CAs of both sides."));
   }
 
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;

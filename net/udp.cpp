@@ -106,9 +106,8 @@ void send_to_one(
     std::uint16_t port,
     std::string_view bytes) {
   const auto try_sending = [&](const asio::ip::address& number) {
-    return std::ranges::any_of(from, [&](const auto& socket) {
-      return socket->send({number, port}, bytes);
-    });
+    return std::ranges::any_of(
+        from, [&](const auto& socket) { return socket->send({number, port}, bytes); });
   };
   for (const bool is_v4 : {true, false}) {
     for (const asio::ip::address& number : to)

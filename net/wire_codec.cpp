@@ -45,8 +45,9 @@ absl::Status malformed() {
 }
 
 absl::Status unknown_kind(std::uint64_t kind) {
-  return absl::InvalidArgumentError(absl::StrCat(
-      "An entry is of kind ", kind, ", which this program does not know: update this node."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "An entry is of kind ", kind, ", which this program does not know: update this node."));
 }
 
 // ---- append_request, by hand -------------------------------------------------------------------

@@ -23,7 +23,7 @@ namespace {
 /// The replies or events of all resources, each with the number of its resource.
 template <class Item>
 std::vector<std::pair<resource_number, Item*>> in_log_order(
-    std::vector<resource_results>& results, std::vector<Item> resources::batch_results::*items) {
+    std::vector<resource_results>& results, std::vector<Item> resources::batch_results::* items) {
   std::vector<std::pair<resource_number, Item*>> all;
   if (!results.empty()) all.reserve((results.front().results.*items).size());
   for (resource_results& one : results) {

@@ -29,9 +29,7 @@ class replay_outcome {
 };
 
 caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
-  return {[result](const state_encoded& in) {
-    result->set(std::move(*in.state));
-  }};
+  return {[result](const state_encoded& in) { result->set(std::move(*in.state)); }};
 }
 
 /// A thread that calls the result reports broken invariants to the listener of this thread.

@@ -46,8 +46,10 @@ absl::Status check_list_is_given(
     const replica_setup& setup, const raft::opened_log& found, const log_of_members& known) {
   if (!format_1::has_created(found.made_in) || known.first || !setup.members.empty())
     return absl::OkStatus();
-  return permanent(absl::InvalidArgumentError(absl::StrCat(
-      "the list of members is empty, and ", setup.directory, " does not know them yet")));
+  return permanent(
+      absl::InvalidArgumentError(
+          absl::StrCat(
+              "the list of members is empty, and ", setup.directory, " does not know them yet")));
 }
 
 // The log is cut by whole segments, so a small disk needs small ones.
@@ -156,10 +158,10 @@ void running_replica::give_up(const absl::Status& why) {
       absl::IsFailedPrecondition(why) || absl::IsUnknown(why)
           ? absl::StrCat(text, ". It stops.")
           : absl::StrCat(
-              "the log cannot be read or written: ",
-              text,
-              ". This replica stops; no vote and no acknowledged write is lost. Start it again "
-              "once the cause is removed."));
+                "the log cannot be read or written: ",
+                text,
+                ". This replica stops; no vote and no acknowledged write is lost. Start it again "
+                "once the cause is removed."));
   view_->raft.role = raft::role_name::follower;
   view_->raft.leader = {};
   stop();
@@ -225,11 +227,12 @@ absl::Status running_replica::open_log(raft::opened_log& found, std::shared_ptr<
     opened = raft::log::open(*world_.files, options, found = {});
   if (!opened.ok()) return opened.status();
   if (const auto sound = raft::check_recovered(found.recovered); !sound.ok()) {
-    return raft::damaged(absl::StrCat(
-        setup_.directory,
-        " holds an entry that no member writes: ",
-        std::string(sound.message()),
-        "."));
+    return raft::damaged(
+        absl::StrCat(
+            setup_.directory,
+            " holds an entry that no member writes: ",
+            std::string(sound.message()),
+            "."));
   }
   for (const auto& note : found.notes)
     say(severity::warning, note);

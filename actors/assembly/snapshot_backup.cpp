@@ -166,8 +166,11 @@ absl::Status restore_snapshot(
   auto from = raft::snapshot_reader::open(backups, path);
   if (!from.ok()) return from.status();
   if (as.begins_behind <= (*from)->start().id.index) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "the log must begin behind entry ", (*from)->start().id.index.value(), ", the last one"));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "the log must begin behind entry ",
+            (*from)->start().id.index.value(),
+            ", the last one"));
   }
   if (planted(bug::unfinished_restore_starts)) return restore_identity_first(files, **from, as);
   const auto tables =

@@ -15,13 +15,14 @@ namespace atomix::actors {
 /// They travel as text of Protobuf, which is UTF-8. `what`: "cluster" or "member".
 [[nodiscard]] inline absl::Status check_name(const char* what, const std::string& name) {
   if (is_utf8(name)) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "the name of the ",
-      what,
-      " '",
-      absl::CHexEscape(name),
-      "' is not UTF-8: write it in a terminal or file that uses UTF-8, or with ASCII letters "
-      "only"));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "the name of the ",
+          what,
+          " '",
+          absl::CHexEscape(name),
+          "' is not UTF-8: write it in a terminal or file that uses UTF-8, or with ASCII letters "
+          "only"));
 }
 
 }  // namespace atomix::actors

@@ -39,8 +39,9 @@ absl::StatusOr<std::string> read_settings_file(const std::string& path) {
   std::ifstream file{path};
   file.peek();  // an empty file is one, too; a directory is none
   if (!file.is_open() || file.bad()) {
-    return absl::NotFoundError(absl::StrCat(
-        "The configuration file '", path, "' cannot be read: ", std::strerror(errno), "."));
+    return absl::NotFoundError(
+        absl::StrCat(
+            "The configuration file '", path, "' cannot be read: ", std::strerror(errno), "."));
   }
   std::ostringstream text;
   text << file.rdbuf();

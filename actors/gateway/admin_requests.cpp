@@ -29,8 +29,9 @@ void transfer_leadership(gateway_self self, net::connection_id connection, const
   if (!to.empty() && member == members.end()) {
     const auto names = absl::StrJoin(
         members, ", ", [](std::string* out, const known_member& m) { out->append(m.name); });
-    return done(absl::NotFoundError(
-        absl::StrCat("there is no member '", escaped(to), "'; there are ", names)));
+    return done(
+        absl::NotFoundError(
+            absl::StrCat("there is no member '", escaped(to), "'; there are ", names)));
   }
   const node_id successor = member == members.end() ? node_id{} : member->id;
   self->send(self->state.actors.node, hand_over{successor, done});

@@ -35,13 +35,14 @@ std::string_view bounded_error(std::string_view error) {
 void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
   const auto code = static_cast<std::uint32_t>(plain_code(r.reply.code, r.reply.error));
   if (!r.reply.error.empty()) r.reply.error = plain_error(std::move(r.reply.error));
-  responses_to(self, to).add(net::command_reply{
-      .session = r.session.value(),
-      .sequence = r.reply.sequence,
-      .index = r.reply.index.value(),
-      .code = code,
-      .error = bounded_error(r.reply.error),
-      .result = r.reply.result});
+  responses_to(self, to).add(
+      net::command_reply{
+          .session = r.session.value(),
+          .sequence = r.reply.sequence,
+          .index = r.reply.index.value(),
+          .code = code,
+          .error = bounded_error(r.reply.error),
+          .result = r.reply.result});
 }
 
 // The session must end if the event may be neither delivered nor skipped.
@@ -185,14 +186,15 @@ void on_answers(gateway_self self, query_answers& in) {
     if (!self->state.reads.complete(a.connection, a.id)) continue;
     if (must_be_asked_again(self->state, a)) continue;
     responses_to(self, a.connection)
-        .add(net::query_reply{
-            .id = a.id,
-            .index = a.index.value(),
-            .code = static_cast<std::uint32_t>(a.result.code),
-            .error = bounded_error(a.result.error),
-            .result = a.result.result,
-            .last_event = a.last_event,
-            .is_declined = a.is_declined});
+        .add(
+            net::query_reply{
+                .id = a.id,
+                .index = a.index.value(),
+                .code = static_cast<std::uint32_t>(a.result.code),
+                .error = bounded_error(a.result.error),
+                .result = a.result.result,
+                .last_event = a.last_event,
+                .is_declined = a.is_declined});
   }
 }
 

@@ -34,17 +34,19 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   const auto hello = parse<wire::ClientHello>(f);
   if (!hello) return absl::InvalidArgumentError("malformed hello");
   if (!hello->cluster().empty() && hello->cluster() != s.setup.cluster) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "this is cluster '",
-        s.setup.cluster,
-        "', not '",
-        escaped(hello->cluster()),
-        "': check the client's servers and cluster name"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            "this is cluster '",
+            s.setup.cluster,
+            "', not '",
+            escaped(hello->cluster()),
+            "': check the client's servers and cluster name"));
   }
   const std::string& uuid = s.roster.cluster;
   if (!hello->cluster_uuid().empty() && !uuid.empty() && hello->cluster_uuid() != uuid) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        s.setup.name, " belongs to another cluster now, which does not know this session"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            s.setup.name, " belongs to another cluster now, which does not know this session"));
   }
   client.has_hello = true;
   client.hears_denials = hello->hears_denials();

@@ -62,10 +62,10 @@ void add_other_silence(
     const std::string text =
         absl::IsUnauthenticated(why)
             ? StrCat(
-                "The server at ",
-                at,
-                " runs, but TLS fails: ",
-                escaped(std::string{why.message()}, sentence_bytes_max))
+                  "The server at ",
+                  at,
+                  " runs, but TLS fails: ",
+                  escaped(std::string{why.message()}, sentence_bytes_max))
             : StrCat("No server answers at ", at, ". Start it, or correct the address.");
     to.problems.push_back({health_issue::silent, "", each.first, text});
   }

@@ -33,12 +33,13 @@ absl::StatusOr<std::unique_ptr<history_file>> history_file::open(
         new history_file{descriptor, path, caller, std::move(on_error)}};
   }
   const std::string cause = std::generic_category().message(errno);
-  return absl::InvalidArgumentError(absl::StrCat(
-      "run_options::history: cannot open '",
-      path,
-      "': ",
-      cause,
-      ". Name a file in a directory that exists and can be written."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "run_options::history: cannot open '",
+          path,
+          "': ",
+          cause,
+          ". Name a file in a directory that exists and can be written."));
 }
 
 history_file::history_file(
@@ -95,12 +96,14 @@ void history_file::append(
   if (written == std::ssize(line)) return;
   has_failed_ = true;
   const std::string cause = std::generic_category().message(written < 0 ? errno : ENOSPC);
-  on_error_(absl::DataLossError(absl::StrCat(
-      "cannot write the history '",
-      path_,
-      "': ",
-      cause,
-      ". It lacks calls now: do not check it.")));
+  on_error_(
+      absl::DataLossError(
+          absl::StrCat(
+              "cannot write the history '",
+              path_,
+              "': ",
+              cause,
+              ". It lacks calls now: do not check it.")));
 }
 
 }  // namespace atomix::actors

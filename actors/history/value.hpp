@@ -80,7 +80,8 @@ class value {
   value(int n) : held_(std::int64_t{n}) {}
   /// An unsigned integer, such as a count or an index. Requires: below 2^63.
   template <std::unsigned_integral Number>
-  requires(sizeof(Number) >= sizeof(int)) value(Number n) : held_(static_cast<std::int64_t>(n)) {}
+    requires(sizeof(Number) >= sizeof(int))
+  value(Number n) : held_(static_cast<std::int64_t>(n)) {}
   /// A string. For a keyword, use `word`.
   value(std::string text) : held_(shared{std::move(text)}) {}
   /// A string, copied from a literal. Requires: not null.

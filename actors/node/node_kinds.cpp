@@ -29,10 +29,11 @@ std::optional<absl::Status> advance_kind_change(
   const bool lacks_vote = order.kind == member_kind::active && !next->voters.contains(id);
   const bool is_recorded = *next == s.core->members();
   if (lacks_vote && s.told_absent.contains(id)) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        order.name,
-        " is out of reach: ",
-        is_recorded ? "it votes once it has caught up" : "start it first"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            order.name,
+            " is out of reach: ",
+            is_recorded ? "it votes once it has caught up" : "start it first"));
   }
   if (is_recorded) return lacks_vote ? std::nullopt : std::optional{absl::OkStatus()};
   // As for a removal, only answers from after the request count.
@@ -40,10 +41,11 @@ std::optional<absl::Status> advance_kind_change(
   if (s.core->can_carry(*next, since_ms)) {
     step(self, raft::reconfigure{*std::move(next)});
   } else if (since_ms > 3 * s.parts.members.election_timeout_ms) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "a majority of the ",
-        next->voters.size(),
-        " voters that would remain must be running and up to date"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            "a majority of the ",
+            next->voters.size(),
+            " voters that would remain must be running and up to date"));
   }
   return std::nullopt;
 }

@@ -160,8 +160,11 @@ bool may_go_on(node_self self) {
   if (lacking.empty()) return true;
   fail(
       self,
-      absl::FailedPreconditionError(absl::StrCat(
-          "the cluster uses '", lacking, "', which this program does not have: run a newer one")));
+      absl::FailedPreconditionError(
+          absl::StrCat(
+              "the cluster uses '",
+              lacking,
+              "', which this program does not have: run a newer one")));
   return false;
 }
 

@@ -30,8 +30,9 @@ absl::Status start_hand_over(node_self self, node_id to) {
     return absl::FailedPreconditionError(name(to) + " cannot lead: it is not an active member");
   // One that refuses its vote would keep the successor from being elected.
   if (const std::string old = s.members->who_lacks(feature_takes_over); !old.empty()) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        old, " runs an older program that cannot hand over leadership: upgrade it first"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            old, " runs an older program that cannot hand over leadership: upgrade it first"));
   }
   step(self, raft::transfer{planted(bug::transfer_ignores_name) ? node_id{} : to});
   if (!s.core->view().successor.is_none()) return absl::OkStatus();
@@ -58,10 +59,12 @@ void end_hand_over(node_self self) {
   if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
   const auto done = std::exchange(s.handing_over, nullptr);
   if (!leads) return done(absl::OkStatus());
-  done(absl::DeadlineExceededError(absl::StrCat(
-      "no other member took over within an election timeout; ",
-      s.parts.name_of(now.self),
-      " still leads")));
+  done(
+      absl::DeadlineExceededError(
+          absl::StrCat(
+              "no other member took over within an election timeout; ",
+              s.parts.name_of(now.self),
+              " still leads")));
 }
 
 // The others can commit without this leader's disk, but whoever leads next should have one that

@@ -35,16 +35,17 @@ absl::Status check_hello(
     const peer_hello& hello) {
   const std::string& me = roster.mine.name;
   if (raw.cluster() != cluster_name) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "node ",
-        escaped(hello.name),
-        " belongs to cluster '",
-        escaped(raw.cluster()),
-        "', ",
-        me,
-        " to '",
-        cluster_name,
-        "': check the addresses in its list of members"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            "node ",
+            escaped(hello.name),
+            " belongs to cluster '",
+            escaped(raw.cluster()),
+            "', ",
+            me,
+            " to '",
+            cluster_name,
+            "': check the addresses in its list of members"));
   }
   if (format_1::is_old_program(hello)) {
     const char* const why = format_1::refusal_of_old_program(

@@ -23,13 +23,14 @@ bool may_be_copies(const peer_hello& a, const peer_hello& b) {
 }
 
 absl::Status copy_error(const std::string& name, const std::string& kept, const std::string& copy) {
-  return absl::UnavailableError(absl::StrCat(
-      escaped(name),
-      " is still connected from ",
-      escaped(kept),
-      ". If the server at ",
-      escaped(copy),
-      " has a copy of its data directory, stop that server"));
+  return absl::UnavailableError(
+      absl::StrCat(
+          escaped(name),
+          " is still connected from ",
+          escaped(kept),
+          ". If the server at ",
+          escaped(copy),
+          " has a copy of its data directory, stop that server"));
 }
 
 }  // namespace
@@ -38,13 +39,14 @@ caller_conflict peer_callers::resolve(const peer_hello& hello, const roster& ros
   // A newcomer that is called by members of two clusters joins neither.
   for (const auto& [connection, other] : accepted_) {
     if (!roster.mine.is_new || !are_of_two_clusters(hello, other.caller.hello)) continue;
-    const absl::Status why = absl::FailedPreconditionError(absl::StrCat(
-        escaped(hello.name),
-        " and ",
-        escaped(other.caller.hello.name),
-        " belong to two clusters, and ",
-        roster.mine.name,
-        " cannot join both: correct its list of members"));
+    const absl::Status why = absl::FailedPreconditionError(
+        absl::StrCat(
+            escaped(hello.name),
+            " and ",
+            escaped(other.caller.hello.name),
+            " belong to two clusters, and ",
+            roster.mine.name,
+            " cannot join both: correct its list of members"));
     return {.why = why, .evict = connection, .refuse = refusal_kind::plain};
   }
   // Two processes with copies of one data directory would vote twice. The one at the recorded

@@ -49,12 +49,13 @@ absl::Status check_caller_name(
   for (const known_member& m : roster.members)
     if (m.id == hello.id && m.name != principal) claimed = m.name;
   if (!principal.empty() && claimed == principal) return absl::OkStatus();
-  return absl::PermissionDeniedError(absl::StrCat(
-      "the certificate of '",
-      escaped(principal),
-      "' cannot greet as member '",
-      escaped(claimed),
-      "'"));
+  return absl::PermissionDeniedError(
+      absl::StrCat(
+          "the certificate of '",
+          escaped(principal),
+          "' cannot greet as member '",
+          escaped(claimed),
+          "'"));
 }
 
 absl::Status check_caller_certificate(
@@ -76,13 +77,14 @@ absl::Status check_caller_certificate(
     return network.member_defects(connection, host).empty();
   };
   if (std::ranges::any_of(hosts, fits)) return absl::OkStatus();
-  return absl::PermissionDeniedError(absl::StrCat(
-      "the certificate of '",
-      escaped(hello.name),
-      "' is not that of a member: ",
-      escaped(
-          absl::StrJoin(network.member_defects(connection, hosts.front()), ", and "),
-          sentence_bytes_max)));
+  return absl::PermissionDeniedError(
+      absl::StrCat(
+          "the certificate of '",
+          escaped(hello.name),
+          "' is not that of a member: ",
+          escaped(
+              absl::StrJoin(network.member_defects(connection, hosts.front()), ", and "),
+              sentence_bytes_max)));
 }
 
 absl::Status check_non_member(
@@ -90,22 +92,24 @@ absl::Status check_non_member(
   const bool knows_rules = !access.term.is_none();
   if (knows_rules && access.rules.is_administrator(hello.name)) return absl::OkStatus();
   if (!hello.is_new) {
-    return absl::PermissionDeniedError(absl::StrCat(
-        my_name,
-        " does not know ",
-        escaped(hello.name),
-        " as a member. If it has become one, and this lasts, restart ",
-        my_name,
-        " with the present members in --cluster"));
+    return absl::PermissionDeniedError(
+        absl::StrCat(
+            my_name,
+            " does not know ",
+            escaped(hello.name),
+            " as a member. If it has become one, and this lasts, restart ",
+            my_name,
+            " with the present members in --cluster"));
   }
   if (!knows_rules) {
     return absl::UnavailableError(
         absl::StrCat(my_name, " admits new members once it has caught up"));
   }
-  return absl::PermissionDeniedError(absl::StrCat(
-      "'",
-      escaped(hello.name),
-      "' is no member, and only administrators may join: allow it to own the empty prefix"));
+  return absl::PermissionDeniedError(
+      absl::StrCat(
+          "'",
+          escaped(hello.name),
+          "' is no member, and only administrators may join: allow it to own the empty prefix"));
 }
 
 }  // namespace atomix::actors

@@ -75,20 +75,20 @@ class context {
   }
   /// `after` for a coarser unit, whose longest duration means for ever.
   template <std::integral Count, class Unit>
-  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
-      [[nodiscard]] future<void> after(std::chrono::duration<Count, Unit> duration) {
+    requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
+  [[nodiscard]] future<void> after(std::chrono::duration<Count, Unit> duration) {
     return after(saturated(duration));
   }
   /// `sleep` for a coarser unit.
   template <std::integral Count, class Unit>
-  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0) task<> sleep(
-      std::chrono::duration<Count, Unit> duration) {
+    requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
+  task<> sleep(std::chrono::duration<Count, Unit> duration) {
     return this->sleep(saturated(duration));
   }
   /// `within` for a coarser unit.
   template <class T, std::integral Count, class Unit>
-  requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
-      [[nodiscard]] future<T> within(std::chrono::duration<Count, Unit> patience, future<T> call) {
+    requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
+  [[nodiscard]] future<T> within(std::chrono::duration<Count, Unit> patience, future<T> call) {
     return within(saturated(patience), std::move(call));
   }
 

@@ -21,8 +21,9 @@ class datagram_table::open_socket final : public datagram_socket {
 
   absl::Status send(std::string_view to, std::string_view bytes) override {
     if (bytes.size() > bytes_max) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "a datagram of ", bytes.size(), " bytes is larger than 65,507: use a channel"));
+      return absl::InvalidArgumentError(
+          absl::StrCat(
+              "a datagram of ", bytes.size(), " bytes is larger than 65,507: use a channel"));
     }
     if (to != last_text_ || to.empty()) {
       auto parsed = net::parse_address(to);

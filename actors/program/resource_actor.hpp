@@ -160,9 +160,8 @@ auto request(
   using reply = typename decltype(resources::reply_for(std::declval<returned>(), {}))::result;
   const auto steps = std::make_shared<resources::call_steps>([] {});
   if (timeout) {
-    caf::delayed_anon_send(resource, *timeout, resource_call<Handle>{[steps](auto&&...) {
-                             steps->cancel();
-                           }});
+    caf::delayed_anon_send(
+        resource, *timeout, resource_call<Handle>{[steps](auto&&...) { steps->cancel(); }});
   }
   const auto run = [call, steps](
                        const Handle& h, const caf::strong_actor_ptr& to, caf::message_id id) {

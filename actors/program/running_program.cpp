@@ -42,8 +42,9 @@ running_program::running_program(
       setup_(std::move(setup)),
       main_(std::move(main)),
       random_(prng{world.seed}.fork()),
-      calls_(std::make_shared<scheduled_calls>(
-          setup_.alarm ? std::move(setup_.alarm) : make_actor_alarm(system))),
+      calls_(
+          std::make_shared<scheduled_calls>(
+              setup_.alarm ? std::move(setup_.alarm) : make_actor_alarm(system))),
       channels_(std::make_shared<channel_table>(*world.network, *calls_)),
       sockets_(*setup_.datagrams, *calls_) {
   if (setup_.session == nullptr) setup_.calls = std::make_shared<no_cluster>();
@@ -170,10 +171,12 @@ void running_program::request_stop() {
 void running_program::on_stop() {
   if (std::exchange(is_stopping_, true)) return;
   calls_->after(setup_.stop_timeout, [this] {
-    finish(absl::DeadlineExceededError(absl::StrCat(
-        "the program has not returned ",
-        setup_.stop_timeout.count(),
-        " ms after the request to stop")));
+    finish(
+        absl::DeadlineExceededError(
+            absl::StrCat(
+                "the program has not returned ",
+                setup_.stop_timeout.count(),
+                " ms after the request to stop")));
   });
   calls_->end_timeouts();
   for (const promise<void>& each : std::exchange(stop_waiters_, {}))

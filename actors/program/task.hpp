@@ -53,9 +53,8 @@ struct future_awaiter {
 
   [[nodiscard]] bool await_ready() const { return source.is_ready() && life->may_go_on(); }
   void await_suspend(std::coroutine_handle<>) const {
-    life->outermost().wait = {&source, [](const void* awaited) {
-                                static_cast<const future<T>*>(awaited)->cancel();
-                              }};
+    life->outermost().wait = {
+        &source, [](const void* awaited) { static_cast<const future<T>*>(awaited)->cancel(); }};
     source.then([waiting = life](const auto&) {
       waiting->outermost().wait = {};
       if (waiting->may_go_on()) waiting->frame.resume();

@@ -16,13 +16,14 @@ using rule_commands = resources::access::machine::commands;
 using resources::access::system_name;
 
 absl::Status denial(const std::string& principal, const std::string& what) {
-  return absl::PermissionDeniedError(absl::StrCat(
-      "permission denied: ",
-      principal.empty() ? "a client without a certificate"
-                        : absl::StrCat("'", escaped(principal), "'"),
-      " ",
-      what,
-      " (see atomix access --help)"));
+  return absl::PermissionDeniedError(
+      absl::StrCat(
+          "permission denied: ",
+          principal.empty() ? "a client without a certificate"
+                            : absl::StrCat("'", escaped(principal), "'"),
+          " ",
+          what,
+          " (see atomix access --help)"));
 }
 
 absl::Status check_command(

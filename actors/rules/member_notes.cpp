@@ -47,10 +47,11 @@ absl::StatusOr<note_values> member_notes::read(note which) const {
   note_values values;
   if (!text->has_value()) return values;
   if (!raft::matches_checksum(**text)) {
-    return absl::DataLossError(absl::StrCat(
-        path_of(which),
-        " is damaged: it does not match its own checksum. Start this member with an empty data "
-        "directory: it gets the data from the others."));
+    return absl::DataLossError(
+        absl::StrCat(
+            path_of(which),
+            " is damaged: it does not match its own checksum. Start this member with an empty data "
+            "directory: it gets the data from the others."));
   }
   const std::vector<absl::string_view> lines = absl::StrSplit(**text, '\n');
   if (lines.front() != absl::StrCat("uuid ", uuid_)) return values;

@@ -195,8 +195,9 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
   if (format_1::is_in_use(next)) {
     const std::string old = who_lacks(feature_format_2);
     if (!old.empty()) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          old, " runs an older program, with which members cannot change: upgrade it first"));
+      return absl::FailedPreconditionError(
+          absl::StrCat(
+              old, " runs an older program, with which members cannot change: upgrade it first"));
     }
     for (const known_member& m : own_.listed)
       next.members[m.id].name = m.name;
@@ -215,10 +216,11 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
   for (const node_id id : leaving)
     erase_member(next, id);
   if (next.voters.empty()) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        name,
-        next.spares.empty() ? " is the last member: stop it instead"
-                            : " is the last voter: make another member active first"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            name,
+            next.spares.empty() ? " is the last member: stop it instead"
+                                : " is the last voter: make another member active first"));
   }
   // Right after another change, or an election, healthy members may not have answered yet.
   const bool is_recent = !to_remove_.contains(name)
@@ -227,13 +229,14 @@ absl::Status membership::check_removal(const raft::core& core, const std::string
                             return id == own_.self || is_connected(id);
                           });
   if (core.can_carry(next) || may_answer) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "without ",
-      name,
-      " a majority of the remaining ",
-      next.voters.size(),
-      " members must be running and up to date: ",
-      names_of_active(next)));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "without ",
+          name,
+          " a majority of the remaining ",
+          next.voters.size(),
+          " members must be running and up to date: ",
+          names_of_active(next)));
 }
 
 std::set<std::string> membership::heard() const {

@@ -46,8 +46,9 @@ node_id voter_of(const raft::configuration& c, const std::set<node_id>& holders)
 absl::Status check_features(const peer_hello& g, const raft::configuration& c) {
   for (const std::string& feature : c.features) {
     if (g.features.contains(feature)) continue;
-    return absl::FailedPreconditionError(absl::StrCat(
-        g.name, " runs a program without '", feature, "', which the cluster uses: upgrade it"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            g.name, " runs a program without '", feature, "', which the cluster uses: upgrade it"));
   }
   return absl::OkStatus();
 }
@@ -68,11 +69,12 @@ absl::Status check_place(
   // It was taken in, and removed again before it knew.
   if (!g.is_new->is_blank)
     return absl::AbortedError(absl::StrCat(g.name, " was removed from the cluster"));
-  return absl::FailedPreconditionError(absl::StrCat(
-      g.name,
-      " is no member of this cluster of ",
-      names_of(c),
-      ": start it with --join to add it"));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          g.name,
+          " is no member of this cluster of ",
+          names_of(c),
+          ": start it with --join to add it"));
 }
 
 }  // namespace
@@ -117,14 +119,15 @@ absl::Status membership::check_name(const raft::core& core, const peer_hello& g)
   for (const node_id id : members_called(c, g.name)) {
     const std::string& address = c.members.at(id).address;
     if (address == g.address || !is_running(core, id)) continue;
-    return absl::AlreadyExistsError(absl::StrCat(
-        "the member ",
-        g.name,
-        " is running at ",
-        address,
-        ", so the server at ",
-        g.address,
-        " cannot have that name: give it another --id, or stop the member first"));
+    return absl::AlreadyExistsError(
+        absl::StrCat(
+            "the member ",
+            g.name,
+            " is running at ",
+            address,
+            ", so the server at ",
+            g.address,
+            " cannot have that name: give it another --id, or stop the member first"));
   }
   return absl::OkStatus();
 }
@@ -144,17 +147,19 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
   if (absl::Status taken = admit(g, next); !taken.ok()) return taken;
   const std::string without_connection = who_cannot_reach(core, g);
   if (!without_connection.empty() && now >= later(since, time_to_reach_ms)) {
-    return absl::UnavailableError(absl::StrCat(
-        g.name,
-        " is not taken in, because ",
-        without_connection,
-        " cannot reach it at ",
-        g.address,
-        ": correct its --address, or let connections to that address through"));
+    return absl::UnavailableError(
+        absl::StrCat(
+            g.name,
+            " is not taken in, because ",
+            without_connection,
+            " cannot reach it at ",
+            g.address,
+            ": correct its --address, or let connections to that address through"));
   }
   if (core.can_carry(next)) return absl::OkStatus();
-  return absl::UnavailableError(absl::StrCat(
-      "too few members of ", names_of(core.members()), " are running to take in ", g.name));
+  return absl::UnavailableError(
+      absl::StrCat(
+          "too few members of ", names_of(core.members()), " are running to take in ", g.name));
 }
 
 absl::Status membership::admit(const peer_hello& g, raft::configuration& c) const {
@@ -166,8 +171,9 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
     return id == own_.self || greeted_.contains(id);
   };
   if (std::any_of(holders.begin(), holders.end(), is_there)) {
-    return absl::UnavailableError(absl::StrCat(
-        place, " is still connected with another data directory: ", g.name, " has to wait"));
+    return absl::UnavailableError(
+        absl::StrCat(
+            place, " is still connected with another data directory: ", g.name, " has to wait"));
   }
   // A voter that lacks the log tolerates no failure: it learns first. Older leaders would promote
   // it beside the member that it replaces, so with them it takes the place at once.

@@ -129,8 +129,10 @@ absl::Status check_members(const replica_setup& setup) {
     }
   }
   if (names.empty() || names.contains(setup.name)) return absl::OkStatus();
-  return permanent(absl::InvalidArgumentError(
-      absl::StrCat("'", setup.name, "' is not in the list of members: it must name itself there")));
+  return permanent(
+      absl::InvalidArgumentError(
+          absl::StrCat(
+              "'", setup.name, "' is not in the list of members: it must name itself there")));
 }
 
 absl::Status check_start(const world& world, const replica_setup& setup) {
@@ -139,10 +141,12 @@ absl::Status check_start(const world& world, const replica_setup& setup) {
   if (!known.ok()) return known.status();
   if (known->has_value()) return absl::OkStatus();
   if (auto s = raft::check_no_restore_began(*world.files, setup.directory); !s.ok()) return s;
-  return permanent(absl::InvalidArgumentError(absl::StrCat(
-      "the list of members is empty, and ",
-      setup.directory,
-      " is no data directory yet: a new member needs the list, or members to join")));
+  return permanent(
+      absl::InvalidArgumentError(
+          absl::StrCat(
+              "the list of members is empty, and ",
+              setup.directory,
+              " is no data directory yet: a new member needs the list, or members to join")));
 }
 
 std::string fresh_uuid(std::uint64_t seed) {

@@ -22,20 +22,22 @@ namespace {
 
 absl::Status shape_mismatch(
     const std::string& path, const std::string& what, const char* remedy = "") {
-  return absl::FailedPreconditionError(absl::StrCat(
-      path,
-      ": this program describes the state of ",
-      what,
-      " in another way than the one that wrote the snapshot. Use that program",
-      remedy));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          path,
+          ": this program describes the state of ",
+          what,
+          " in another way than the one that wrote the snapshot. Use that program",
+          remedy));
 }
 
 absl::Status missing_feature(const std::string& path, const std::string& feature) {
-  return absl::FailedPreconditionError(absl::StrCat(
-      path,
-      ": the snapshot needs '",
-      feature,
-      "', which this program does not have. Run a program that has it"));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          path,
+          ": the snapshot needs '",
+          feature,
+          "', which this program does not have. Run a program that has it"));
 }
 
 absl::Status malformed(const std::string& path) {

@@ -23,8 +23,7 @@ listening cluster_tracker::add(
   to.push_back(owned);
   for (const News& news : first)
     queue<News>({owned}, news);
-  return listening{[owned] {
-  }};
+  return listening{[owned] {}};
 }
 
 // One thread at a time, which keeps the order.

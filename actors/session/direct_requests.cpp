@@ -27,8 +27,12 @@ std::optional<std::uint64_t> direct_requests::send(send_request&& order, std::ui
   constexpr std::size_t content_bytes_max = 4U << 20U;
   auto to = net::parse_address(order.address);
   if (to.ok() && order.content.size() > content_bytes_max) {
-    to = absl::InvalidArgumentError(absl::StrCat(
-        "a message of ", order.content.size(), " bytes exceeds the limit of ", content_bytes_max));
+    to = absl::InvalidArgumentError(
+        absl::StrCat(
+            "a message of ",
+            order.content.size(),
+            " bytes exceeds the limit of ",
+            content_bytes_max));
   }
   if (!to.ok()) {
     order.done(to.status());

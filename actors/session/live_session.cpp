@@ -29,12 +29,13 @@ void live_session::add(session_call&& call, std::uint64_t now) {
   if (bytes > limits.operation_bytes_max) {
     return complete_call(
         call.done,
-        absl::InvalidArgumentError(absl::StrCat(
-            "an operation of ",
-            bytes,
-            " bytes exceeds the limit of ",
-            limits.operation_bytes_max,
-            ": store large things elsewhere and keep their place here")));
+        absl::InvalidArgumentError(
+            absl::StrCat(
+                "an operation of ",
+                bytes,
+                " bytes exceeds the limit of ",
+                limits.operation_bytes_max,
+                ": store large things elsewhere and keep their place here")));
   }
   if (call_count() >= limits.outstanding_max
       || calls_.bytes() + bytes > limits.outstanding_bytes_max)

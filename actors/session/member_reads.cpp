@@ -152,11 +152,12 @@ void member_reads::retry(std::uint64_t now) {
     } else {
       complete_call(
           release(query).done,
-          absl::UnavailableError(absl::StrCat(
-              "there is no leader, and the member at ",
-              mailbox_.options().read_from->to_string(),
-              " cannot answer: ",
-              escaped(trouble_, sentence_bytes_max))));
+          absl::UnavailableError(
+              absl::StrCat(
+                  "there is no leader, and the member at ",
+                  mailbox_.options().read_from->to_string(),
+                  " cannot answer: ",
+                  escaped(trouble_, sentence_bytes_max))));
     }
   }
 }

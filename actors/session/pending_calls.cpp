@@ -80,13 +80,14 @@ void pending_calls::send(command& c, net::request_writer& out) const {
 }
 
 void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& out) const {
-  out.add(net::query_request{
-      .session = session_.value(),
-      .id = id,
-      .seen_index = seen_.value(),
-      .after_sequence = q.after_sequence,
-      .consistency = consistency_to_wire(q.level),
-      .query = q.content});
+  out.add(
+      net::query_request{
+          .session = session_.value(),
+          .id = id,
+          .seen_index = seen_.value(),
+          .after_sequence = q.after_sequence,
+          .consistency = consistency_to_wire(q.level),
+          .query = q.content});
 }
 
 void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {

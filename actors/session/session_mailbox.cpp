@@ -226,10 +226,11 @@ void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
   for (const auto& call : overdue) {
     complete_call(
         call.done,
-        absl::UnavailableError(absl::StrCat(
-            "the cluster has been out of reach for ",
-            options_.timeout_ms,
-            " ms since this call, which was not sent: call again")));
+        absl::UnavailableError(
+            absl::StrCat(
+                "the cluster has been out of reach for ",
+                options_.timeout_ms,
+                " ms since this call, which was not sent: call again")));
   }
 }
 
@@ -317,12 +318,14 @@ absl::Status session_has_ended() {
 }
 
 absl::Status too_many_calls(const session_options& options) {
-  return too_many_at_once(absl::ResourceExhaustedError(absl::StrCat(
-      "more than ",
-      options.outstanding_max,
-      " calls or ",
-      options.outstanding_bytes_max,
-      " bytes at once: wait for some of them")));
+  return too_many_at_once(
+      absl::ResourceExhaustedError(
+          absl::StrCat(
+              "more than ",
+              options.outstanding_max,
+              " calls or ",
+              options.outstanding_bytes_max,
+              " bytes at once: wait for some of them")));
 }
 
 }  // namespace atomix::actors

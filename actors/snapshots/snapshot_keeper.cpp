@@ -153,9 +153,7 @@ void write_next(snapshots_self self, std::shared_ptr<snapshot_writing> file) {
       *self->state.world.disk,
       disk_lane::snapshots,
       snapshots_actor{self},
-      [file = std::move(file)] {
-        return snapshot_written{file, file->write_next()};
-      });
+      [file = std::move(file)] { return snapshot_written{file, file->write_next()}; });
 }
 
 void on_encoded(snapshots_self self, encoded_snapshot& state) {

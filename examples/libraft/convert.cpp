@@ -128,8 +128,14 @@ raft_entry* to_raft(const entry_list& entries) {
 
 raft_snapshot* to_raft(const wire::Snapshot& snapshot) {
   raft_buffer* const data = raft_copy(to_raft(snapshot.data()));
-  return raft_copy(raft_snapshot{
-      snapshot.index(), snapshot.term(), members_of(snapshot), snapshot.members_index(), data, 1});
+  return raft_copy(
+      raft_snapshot{
+          snapshot.index(),
+          snapshot.term(),
+          members_of(snapshot),
+          snapshot.members_index(),
+          data,
+          1});
 }
 
 raft_message to_raft(const wire::Message& message) {

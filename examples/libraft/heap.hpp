@@ -47,9 +47,7 @@ class heap {
       [](void* self, size_t step, size_t size) {
         return keep(self, std::aligned_alloc(step, size));
       },
-      [](void* self, size_t, void* block) {
-        std::free(forget(self, block));
-      }};
+      [](void* self, size_t, void* block) { std::free(forget(self, block)); }};
 };
 
 }  // namespace libraft_example

@@ -43,9 +43,7 @@ class planner : public caf::event_based_actor {
     return {
         [this](const atomix::resource_event<index_t, elected>& epoch) { epoch_ = epoch.value; },
         [this](const atomix::resource_event<index_t, lost>&) { step_down(); },
-        [this](caf::tick_atom) {
-          tick();
-        }};
+        [this](caf::tick_atom) { tick(); }};
   }
 
  private:
@@ -136,11 +134,7 @@ class worker : public caf::event_based_actor {
     atomix::request(this, s_.jobs, [me = address()](auto& jobs) {
       return jobs.work(atomix::as_work(me));
     }).then([this](const StatusOr<std::shared_ptr<atomix::task_worker>>&) { join_group(); });
-    return {
-        [this](const job_offer& job) { work(job); },
-        [this](caf::tick_atom) {
-          join_group();
-        }};
+    return {[this](const job_offer& job) { work(job); }, [this](caf::tick_atom) { join_group(); }};
   }
 
  private:

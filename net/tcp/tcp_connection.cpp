@@ -134,8 +134,9 @@ void tcp_connection::close_if_expired(std::int64_t now_s) {
   if (!expires_s_) expires_s_ = first_expiry_s(verified_chain(*tls()));
   if (now_s <= *expires_s_) return;
   // Not a refusal: the other side may have a new certificate for the next connection.
-  finish(absl::UnavailableError(
-      absl::StrCat("the certificate of '", peer_name(*tls()), "' has expired.")));
+  finish(
+      absl::UnavailableError(
+          absl::StrCat("the certificate of '", peer_name(*tls()), "' has expired.")));
 }
 
 std::size_t tcp_connection::waiting_bytes() const {
@@ -150,11 +151,13 @@ void tcp_connection::send(std::string frames, shared_bytes tail) {
     // Perhaps the reader is not slow and much was sent in one turn of the loop.
     if (!dialling_) write();
     if (waiting_bytes() > 0 && waiting_bytes() + added > limit) {
-      return doom(absl::ResourceExhaustedError(absl::StrCat(
-          remote_,
-          " reads too slowly: more than ",
-          limit,
-          " bytes wait for it; the connection is closed.")));
+      return doom(
+          absl::ResourceExhaustedError(
+              absl::StrCat(
+                  remote_,
+                  " reads too slowly: more than ",
+                  limit,
+                  " bytes wait for it; the connection is closed.")));
     }
   }
   pending_.add(std::move(frames));
@@ -239,11 +242,13 @@ void tcp_connection::note_unfinished(bool has_finished_one) {
     const auto holder = all_->find(*first);
     all.forget(*first);
     if (!holder) continue;
-    holder->doom(absl::ResourceExhaustedError(absl::StrCat(
-        holder->remote_,
-        " has sent only a part of its message, and such parts fill ",
-        all_->options.unfinished_bytes_max >> 20U,
-        " MiB: the connection is closed, as its message began first.")));
+    holder->doom(
+        absl::ResourceExhaustedError(
+            absl::StrCat(
+                holder->remote_,
+                " has sent only a part of its message, and such parts fill ",
+                all_->options.unfinished_bytes_max >> 20U,
+                " MiB: the connection is closed, as its message began first.")));
   }
 }
 

@@ -129,8 +129,9 @@ void core::state::on(const received& in) {
         const bool late_vote = planted(bug::late_vote_accepted) && std::is_same_v<M, vote_reply>;
         if (m.term >= hard.term || late_vote) {
           receive(in.from, m);
-        } else if (auto answer = answer_to_the_past{hard.term}(m);
-                   answer && !planted(bug::pre_vote_deadlock)) {
+        } else if (
+            auto answer = answer_to_the_past{hard.term}(m);
+            answer && !planted(bug::pre_vote_deadlock)) {
           sometimes(probe::past_answered);
           promise(in.from, *std::move(answer));
         }

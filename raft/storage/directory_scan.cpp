@@ -55,8 +55,9 @@ absl::StatusOr<scanned_directory> scan_directory(
   if (!last.ok()) return last.status();
   // What is missing at the end of the log would look as if it had never been.
   if (*last < owner.segments) {
-    return damaged(absl::StrCat(
-        directory, "/", segment_name(std::max(owner.first, *last + 1)), " is missing."));
+    return damaged(
+        absl::StrCat(
+            directory, "/", segment_name(std::max(owner.first, *last + 1)), " is missing."));
   }
   auto snapshots = find_snapshots(files, directory, names);
   if (!snapshots.ok()) return snapshots.status();

@@ -59,18 +59,20 @@ absl::StatusOr<identity> parse_identity(const std::string& text, const std::stri
   const bool known = id.format >= 1 && id.format <= newest_format;
   if (known && identity_text(id) == text) return id;
   if (!known && absl::StartsWith(text, first_words) && matches_checksum(text)) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        path,
-        " says \"",
-        lines[0],
-        "\", and this program reads formats up to ",
-        newest_format,
-        ". Use the program that wrote it, or a newer one."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            path,
+            " says \"",
+            lines[0],
+            "\", and this program reads formats up to ",
+            newest_format,
+            ". Use the program that wrote it, or a newer one."));
   }
-  return absl::DataLossError(absl::StrCat(
-      path,
-      " is damaged: it does not match its own checksum. Restore this member from the others: "
-      "remove the directory and start the member again with an empty one."));
+  return absl::DataLossError(
+      absl::StrCat(
+          path,
+          " is damaged: it does not match its own checksum. Restore this member from the others: "
+          "remove the directory and start the member again with an empty one."));
 }
 
 }  // namespace

@@ -38,36 +38,43 @@ absl::StatusOr<std::vector<std::string>> parse_names(
   }
   if (members_text(names) == text) return names;
   if (matches_checksum(text)) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        path,
-        " begins with \"",
-        lines.front(),
-        "\", and this program reads \"",
-        first_line,
-        "\" only. Use the program that wrote it, or a newer one."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            path,
+            " begins with \"",
+            lines.front(),
+            "\", and this program reads \"",
+            first_line,
+            "\" only. Use the program that wrote it, or a newer one."));
   }
-  return absl::DataLossError(absl::StrCat(
-      path,
-      " is damaged: it does not match its own checksum. It holds the names of all members, as the "
-      "same file of every other member does. Delete this one file and start the member with "
-      "exactly these names: it is then written again."));
+  return absl::DataLossError(
+      absl::StrCat(
+          path,
+          " is damaged: it does not match its own checksum. It holds the names of all members, as "
+          "the "
+          "same file of every other member does. Delete this one file and start the member with "
+          "exactly these names: it is then written again."));
 }
 
 absl::Status started_with_others(
     const std::string& directory,
     const std::vector<std::string>& before,
     const std::vector<std::string>& now) {
-  return absl::FailedPreconditionError(absl::StrCat(
-      "The list of members has changed. ",
-      directory,
-      " belongs to a cluster of ",
-      absl::StrJoin(before, ", "),
-      "; the list now names ",
-      absl::StrJoin(now, ", "),
-      ". Members cannot be added, removed or renamed yet: a member with another list could lead "
-      "without the others, and data would be lost. Start it with the same names as before (their "
-      "addresses may change). For other members, start a new cluster with empty data directories "
-      "and copy the data into it."));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "The list of members has changed. ",
+          directory,
+          " belongs to a cluster of ",
+          absl::StrJoin(before, ", "),
+          "; the list now names ",
+          absl::StrJoin(now, ", "),
+          ". Members cannot be added, removed or renamed yet: a member with another list could "
+          "lead "
+          "without the others, and data would be lost. Start it with the same names as before "
+          "(their "
+          "addresses may change). For other members, start a new cluster with empty data "
+          "directories "
+          "and copy the data into it."));
 }
 
 }  // namespace

@@ -16,11 +16,12 @@ namespace atomix::raft {
 namespace {
 
 std::string origin_text(const origin& from) {
-  return with_checksum(absl::StrCat(
-      "atomix origin, format 1\n",
-      from.kind == origin_kind::restore ? "restore " : "recovery ",
-      from.snapshot.value(),
-      "\n"));
+  return with_checksum(
+      absl::StrCat(
+          "atomix origin, format 1\n",
+          from.kind == origin_kind::restore ? "restore " : "recovery ",
+          from.snapshot.value(),
+          "\n"));
 }
 
 /// None if it is damaged.
@@ -55,25 +56,29 @@ absl::Status check_origin(
   if (found.newest.id.index >= (from ? from->snapshot : index_t{1})) return absl::OkStatus();
   const bool is_recovery = from && from->kind == origin_kind::recovery;
   std::vector<std::string> sentences = found.damaged;
-  sentences.push_back(absl::StrCat(
-      directory,
-      " cannot be used without its snapshot",
-      from ? absl::StrCat(" ", snapshot_name(from->snapshot)) : "",
-      ", which is missing or damaged. ",
-      is_recovery ? "The recovery did not finish, or its result was not copied completely. Repeat "
-                    "the recovery: atomix recover."
-                  : "Repeat the restore: atomix snapshot restore."));
+  sentences.push_back(
+      absl::StrCat(
+          directory,
+          " cannot be used without its snapshot",
+          from ? absl::StrCat(" ", snapshot_name(from->snapshot)) : "",
+          ", which is missing or damaged. ",
+          is_recovery
+              ? "The recovery did not finish, or its result was not copied completely. Repeat "
+                "the recovery: atomix recover."
+              : "Repeat the restore: atomix snapshot restore."));
   return absl::DataLossError(absl::StrJoin(sentences, " "));
 }
 
 absl::Status check_no_restore_began(file_system& files, const std::string& directory) {
   const auto names = files.list(directory);
   if (!names.ok() || !has_origin(*names)) return absl::OkStatus();
-  return absl::DataLossError(absl::StrCat(
-      "The restore into ",
-      directory,
-      " did not finish. Repeat the restore: atomix snapshot restore. To start without the backup, "
-      "empty the directory."));
+  return absl::DataLossError(
+      absl::StrCat(
+          "The restore into ",
+          directory,
+          " did not finish. Repeat the restore: atomix snapshot restore. To start without the "
+          "backup, "
+          "empty the directory."));
 }
 
 }  // namespace atomix::raft

@@ -38,15 +38,18 @@ absl::Status failure(
       return absl::AlreadyExistsError(what);
     case EACCES:
     case EPERM:
-      return absl::PermissionDeniedError(absl::StrCat(
-          what,
-          " Give this user the right to read",
-          access == file_access::read ? "" : " and write",
-          " there."));
+      return absl::PermissionDeniedError(
+          absl::StrCat(
+              what,
+              " Give this user the right to read",
+              access == file_access::read ? "" : " and write",
+              " there."));
     case EROFS:
-      return absl::PermissionDeniedError(absl::StrCat(
-          what,
-          " Look for disk errors in the system's log, then mount the file system for writing."));
+      return absl::PermissionDeniedError(
+          absl::StrCat(
+              what,
+              " Look for disk errors in the system's log, then mount the file system for "
+              "writing."));
     case ENOTDIR:
     case ENAMETOOLONG:
     case ELOOP:
@@ -170,7 +173,7 @@ class posix_file final : public file {
   }
 
   absl::StatusOr<std::uint64_t> size() override {
-    struct stat info {};
+    struct stat info{};
     if (::fstat(fd_.get(), &info) != 0) return failure("inspect", path_, errno);
     return static_cast<std::uint64_t>(info.st_size);
   }
@@ -204,12 +207,13 @@ absl::Status locked_by_another(const std::string& path, int fd) {
   std::string holder(text, n > 0 ? static_cast<std::size_t>(n) : 0);
   while (!holder.empty() && holder.back() == '\n')
     holder.pop_back();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "The data directory is in use: ",
-      path,
-      " is locked by ",
-      holder.empty() ? "another process" : absl::StrCat("process ", holder),
-      ". Stop that one first, or give this member a directory of its own."));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "The data directory is in use: ",
+          path,
+          " is locked by ",
+          holder.empty() ? "another process" : absl::StrCat("process ", holder),
+          ". Stop that one first, or give this member a directory of its own."));
 }
 
 class posix final : public file_system {
@@ -222,7 +226,7 @@ class posix final : public file_system {
         open_descriptor(path, (access_ == file_access::read ? O_RDONLY : O_RDWR) | extra);
     if (!fd.valid())
       return failure(mode == open_mode::create ? "create" : "open", path, errno, access_);
-    struct stat info {};
+    struct stat info{};
     if (::fstat(fd.get(), &info) != 0) return failure("inspect", path, errno);
     const auto size = static_cast<std::uint64_t>(info.st_size);
     return std::make_unique<posix_file>(std::move(fd), path, size);
@@ -262,7 +266,7 @@ class posix final : public file_system {
       }
       if (slash == std::string::npos) break;
     }
-    struct stat info {};
+    struct stat info{};
     if (::stat(directory.c_str(), &info) != 0) return failure("inspect", directory, errno);
     if (!S_ISDIR(info.st_mode)) return failure("use as a directory", directory, ENOTDIR);
     return absl::OkStatus();
@@ -276,7 +280,7 @@ class posix final : public file_system {
   }
 
   std::optional<disk_space> space(const std::string& directory) override {
-    struct statvfs info {};
+    struct statvfs info{};
     if (::statvfs(directory.c_str(), &info) != 0 || info.f_blocks == 0) return std::nullopt;
     const std::uint64_t block = info.f_frsize;
     return disk_space{info.f_bavail * block, info.f_blocks * block};

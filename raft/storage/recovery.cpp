@@ -25,11 +25,12 @@ struct placed_record {
 };
 
 absl::Status of_newer_program(const std::string& path, std::uint64_t offset) {
-  return absl::FailedPreconditionError(absl::StrCat(
-      path,
-      " at offset ",
-      offset,
-      ": this record is of a newer program. Use that one, or a newer one."));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          path,
+          " at offset ",
+          offset,
+          ": this record is of a newer program. Use that one, or a newer one."));
 }
 
 class log_scanner {
@@ -59,11 +60,12 @@ class log_scanner {
     }
     // A segment is made when a batch of the one before it is durable.
     if (first_unused < last_file && !planted(bug::damage_taken_for_torn)) {
-      return damaged(absl::StrCat(
-          path_of(first_unused),
-          " at offset 0: no records are left, but the log went on to segment ",
-          last_file,
-          "."));
+      return damaged(
+          absl::StrCat(
+              path_of(first_unused),
+              " at offset 0: no records are left, but the log went on to segment ",
+              last_file,
+              "."));
     }
     if (auto status = meet_snapshot(); !status.ok()) return status;
     return std::move(out_);
@@ -116,20 +118,23 @@ class log_scanner {
   }
 
   [[nodiscard]] absl::Status cut_short(std::size_t size) const {
-    return damaged(absl::StrCat(
-        path_of(range_.first),
-        " at offset ",
-        size,
-        ": the file ends within its header of ",
-        segment_header_bytes,
-        " bytes, and votes and acknowledged writes of the member are lost. A full disk, a power "
-        "failure or a copy "
-        "that was interrupted can leave such a file."));
+    return damaged(
+        absl::StrCat(
+            path_of(range_.first),
+            " at offset ",
+            size,
+            ": the file ends within its header of ",
+            segment_header_bytes,
+            " bytes, and votes and acknowledged writes of the member are lost. A full disk, a "
+            "power "
+            "failure or a copy "
+            "that was interrupted can leave such a file."));
   }
 
   [[nodiscard]] absl::Status beginning_lost() const {
-    return damaged(absl::StrCat(
-        path_of(range_.first), " at offset 0: the log begins here, and no records are left."));
+    return damaged(
+        absl::StrCat(
+            path_of(range_.first), " at offset 0: the log begins here, and no records are left."));
   }
 
   /// The first segment says where the log begins. Later ones may begin anew behind a snapshot.
@@ -150,11 +155,12 @@ class log_scanner {
     const log_start& snapshot = range_.snapshot;
     const index_t begin = out_.index.start();
     if (begin > snapshot.id.index) {
-      return damaged(absl::StrCat(
-          directory_,
-          " has no whole snapshot of the entries up to ",
-          begin.value(),
-          ", behind which its log begins."));
+      return damaged(
+          absl::StrCat(
+              directory_,
+              " has no whole snapshot of the entries up to ",
+              begin.value(),
+              ", behind which its log begins."));
     }
     auto& recovered = out_.recovered;
     recovered.start = snapshot;
@@ -204,26 +210,28 @@ class log_scanner {
   absl::Status check_header(const segment_header& header, std::uint64_t sequence) const {
     const std::string path = path_of(sequence);
     if (header.version != log_format_version) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          path,
-          " has format ",
-          header.version,
-          ", and this program reads format ",
-          log_format_version,
-          " only. Use the program that wrote it, or a newer one."));
+      return absl::FailedPreconditionError(
+          absl::StrCat(
+              path,
+              " has format ",
+              header.version,
+              ", and this program reads format ",
+              log_format_version,
+              " only. Use the program that wrote it, or a newer one."));
     }
     if (header.sequence != sequence || header.uuid != uuid_) {
-      return damaged(absl::StrCat(
-          path,
-          " was written as segment ",
-          header.sequence,
-          " of data directory ",
-          header.uuid,
-          ", but stands here as segment ",
-          sequence,
-          " of ",
-          uuid_,
-          "."));
+      return damaged(
+          absl::StrCat(
+              path,
+              " was written as segment ",
+              header.sequence,
+              " of data directory ",
+              header.uuid,
+              ", but stands here as segment ",
+              sequence,
+              " of ",
+              uuid_,
+              "."));
     }
     // Batches are counted without a gap. Only entries that the snapshot stands for may be missing.
     const bool follows = header.first_batch == out_.next_batch
@@ -245,15 +253,16 @@ class log_scanner {
           state.term.value(),
           state.vote.is_none() ? "" : absl::StrCat(" (vote ", state.vote.value(), ")"));
     };
-    return damaged(absl::StrCat(
-        before,
-        ": durable records are missing or were changed; ",
-        path,
-        " goes on with ",
-        place(header.first_batch, header.first_index.value(), header.state),
-        ", but what was found before it ends where ",
-        place(out_.next_batch, out_.index.last().next().value(), out_.recovered.state),
-        " would come next."));
+    return damaged(
+        absl::StrCat(
+            before,
+            ": durable records are missing or were changed; ",
+            path,
+            " goes on with ",
+            place(header.first_batch, header.first_index.value(), header.state),
+            ", but what was found before it ends where ",
+            place(out_.next_batch, out_.index.last().next().value(), out_.recovered.state),
+            " would come next."));
   }
 
   absl::Status take_batch(std::uint64_t sequence, std::vector<placed_record>& batch) {
@@ -266,15 +275,16 @@ class log_scanner {
       }
       const index_t index{h.index_or_vote};
       if (index.is_none() || index > out_.index.last().next()) {
-        return damaged(absl::StrCat(
-            path_of(sequence),
-            " at offset ",
-            record.offset,
-            ": entry ",
-            index.value(),
-            " does not follow entry ",
-            out_.index.last().value(),
-            "."));
+        return damaged(
+            absl::StrCat(
+                path_of(sequence),
+                " at offset ",
+                record.offset,
+                ": entry ",
+                index.value(),
+                " does not follow entry ",
+                out_.index.last().value(),
+                "."));
       }
       // It replaces what stood in segments that are gone.
       if (index <= out_.index.start()) begin_log(index.previous());
@@ -315,17 +325,18 @@ class log_scanner {
       if (!chunk.ok()) return chunk.status();
       const std::size_t used = size_without_zeros(*chunk);
       if (const auto found = later_batch(*chunk, used, salt, at); found && !blind) {
-        return damaged(absl::StrCat(
-            path_of(out_.current),
-            " at offset ",
-            out_.position,
-            ": a record that had been made durable is unreadable (batch ",
-            out_.next_batch,
-            " is missing, but ",
-            path_of(sequence),
-            " holds a later one at offset ",
-            *found,
-            ")."));
+        return damaged(
+            absl::StrCat(
+                path_of(out_.current),
+                " at offset ",
+                out_.position,
+                ": a record that had been made durable is unreadable (batch ",
+                out_.next_batch,
+                " is missing, but ",
+                path_of(sequence),
+                " holds a later one at offset ",
+                *found,
+                ")."));
       }
       if (used != 0) nonzero_end = at + used;
       if (chunk->size() < chunk_reader::chunk_bytes + record_header_bytes) break;
@@ -359,29 +370,6 @@ class log_scanner {
 };
 
 }  // namespace
-
-absl::Status damaged(const std::string& what) {
-  return absl::DataLossError(absl::StrCat(
-      what,
-      " Restore this member from the others: move the directory away, and start the member with an "
-      "empty one and --no-new-cluster. Do not delete single files by hand: the member could then "
-      "forget what it has promised."));
-}
-
-absl::StatusOr<std::uint64_t> last_segment(
-    const std::string& directory, const std::vector<std::string>& names, std::uint64_t first) {
-  std::vector<std::uint64_t> found;
-  for (const std::string& name : names) {
-    const auto sequence = sequence_of(name);
-    if (sequence && *sequence >= first) found.push_back(*sequence);
-  }
-  std::sort(found.begin(), found.end());
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    if (found[i] == first + i) continue;
-    return damaged(absl::StrCat(directory, "/", segment_name(first + i), " is missing."));
-  }
-  return found.empty() ? 0 : found.back();
-}
 
 absl::StatusOr<scanned_log> scan_log(
     file_system& files,

@@ -45,8 +45,9 @@ absl::StatusOr<std::vector<std::string>> leftovers_in(
   std::erase_if(*names, is_of_empty_directory);
   const bool are_ours = std::all_of(names->begin(), names->end(), is_written_by_restore);
   if (names->empty() || (are_ours && is_failed_restore(files, directory, *names))) return names;
-  return absl::AlreadyExistsError(absl::StrCat(
-      directory, " is not empty: name an empty directory, or one that does not exist yet"));
+  return absl::AlreadyExistsError(
+      absl::StrCat(
+          directory, " is not empty: name an empty directory, or one that does not exist yet"));
 }
 
 /// `origin` stays, so that the directory never looks new.

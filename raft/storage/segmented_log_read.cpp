@@ -117,15 +117,16 @@ absl::StatusOr<std::vector<entry>> segmented_log::read_planned(
                           salt,
                           location.offset);
     if (!good) {
-      return damaged(absl::StrCat(
-          options_.directory,
-          "/",
-          segment_name(sequence),
-          " at offset ",
-          location.offset,
-          ": entry ",
-          index,
-          " can no longer be read."));
+      return damaged(
+          absl::StrCat(
+              options_.directory,
+              "/",
+              segment_name(sequence),
+              " at offset ",
+              location.offset,
+              ": entry ",
+              index,
+              " can no longer be read."));
     }
     out.push_back(
         {header.id(),

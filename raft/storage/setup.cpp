@@ -29,23 +29,28 @@ constexpr std::size_t uuid_bytes = 36;
 
 absl::Status check_owner(const log_options& o, const identity& id) {
   if (id.cluster != o.cluster) {
-    return permanent(absl::FailedPreconditionError(absl::StrCat(
-        o.directory,
-        " belongs to cluster \"",
-        id.cluster,
-        "\", not to \"",
-        o.cluster,
-        "\". Name the right data directory, or the right cluster.")));
+    return permanent(
+        absl::FailedPreconditionError(
+            absl::StrCat(
+                o.directory,
+                " belongs to cluster \"",
+                id.cluster,
+                "\", not to \"",
+                o.cluster,
+                "\". Name the right data directory, or the right cluster.")));
   }
   if (id.node == o.node) return absl::OkStatus();
-  return permanent(absl::FailedPreconditionError(absl::StrCat(
-      o.directory,
-      " belongs to member \"",
-      id.node,
-      "\", not to \"",
-      o.node,
-      "\". Name the right data directory: a member that takes over another's log could vote "
-      "twice.")));
+  return permanent(
+      absl::FailedPreconditionError(
+          absl::StrCat(
+              o.directory,
+              " belongs to member \"",
+              id.node,
+              "\", not to \"",
+              o.node,
+              "\". Name the right data directory: a member that takes over another's log could "
+              "vote "
+              "twice.")));
 }
 
 /// Whose directory it is; sets up a new one.
@@ -61,8 +66,9 @@ absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
     if (!members.ok()) return members.status();
     // Written after the identity: an interrupted set-up does not leave it.
     if (members->has_value()) {
-      return damaged(absl::StrCat(
-          o.directory, "/identity is missing, although the directory has been in use."));
+      return damaged(
+          absl::StrCat(
+              o.directory, "/identity is missing, although the directory has been in use."));
     }
     if (auto s = check_no_restore_began(files, o.directory); !s.ok()) return s;
     return set_up_directory(files, o, *last_file);
@@ -115,15 +121,16 @@ absl::Status remove_leftovers(
 void describe_repairs(
     const std::string& directory, const scanned_log& scanned, std::vector<std::string>& notes) {
   for (const byte_range& torn : scanned.torn) {
-    notes.push_back(absl::StrCat(
-        directory,
-        "/",
-        segment_name(torn.sequence),
-        ": cut ",
-        torn.end - torn.begin,
-        " bytes at offset ",
-        torn.begin,
-        ", left by a write that was interrupted before anything was promised."));
+    notes.push_back(
+        absl::StrCat(
+            directory,
+            "/",
+            segment_name(torn.sequence),
+            ": cut ",
+            torn.end - torn.begin,
+            " bytes at offset ",
+            torn.begin,
+            ", left by a write that was interrupted before anything was promised."));
   }
 }
 
@@ -132,8 +139,10 @@ void describe_repairs(
 absl::Status check_log_options(const log_options& o) {
   if (o.directory.empty()) return absl::InvalidArgumentError("The data directory has no name.");
   if (o.segment_bytes < segment_bytes_min || o.segment_bytes > segment_bytes_max) {
-    return permanent(absl::InvalidArgumentError(
-        absl::StrCat("A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB].")));
+    return permanent(
+        absl::InvalidArgumentError(
+            absl::StrCat(
+                "A log segment of ", o.segment_bytes, " bytes is outside [4 KiB, 1 GiB].")));
   }
   std::vector<std::string> names = o.members;
   names.insert(names.end(), {o.cluster, o.node});
@@ -156,11 +165,12 @@ absl::StatusOr<std::uint64_t> check_segments_unused(
     auto head = (*opened)->read(0, segment_header_bytes);
     if (!head.ok()) return head.status();
     if (head->find_first_not_of('\0') == std::string::npos) continue;
-    return damaged(absl::StrCat(
-        path,
-        " holds records, but the file that says whose they are, ",
-        directory,
-        "/identity, is missing."));
+    return damaged(
+        absl::StrCat(
+            path,
+            " holds records, but the file that says whose they are, ",
+            directory,
+            "/identity, is missing."));
   }
   return last;
 }
@@ -243,8 +253,10 @@ absl::StatusOr<std::string> verify_log(file_system& files, const std::string& di
   if (!id.ok()) return id.status();
   if (!id->has_value()) {
     if (auto s = check_no_restore_began(files, directory); !s.ok()) return s;
-    return absl::NotFoundError(absl::StrCat(
-        directory, " holds no log: the file identity is missing. Name a member's data directory."));
+    return absl::NotFoundError(
+        absl::StrCat(
+            directory,
+            " holds no log: the file identity is missing. Name a member's data directory."));
   }
   if (const auto members = read_members(files, directory); !members.ok()) return members.status();
   const auto contents = scan_directory(files, directory, **id, *names);
@@ -255,14 +267,16 @@ absl::StatusOr<std::string> verify_log(file_system& files, const std::string& di
     return absl::DataLossError(contents->snapshots.damaged.front());
   if (!scanned->torn.empty()) {
     const byte_range& torn = scanned->torn.front();
-    return absl::DataLossError(absl::StrCat(
-        directory,
-        "/",
-        segment_name(torn.sequence),
-        " at offset ",
-        torn.begin,
-        ": the last write is incomplete. If the member was stopped by a power cut this is normal, "
-        "and it repairs itself when the member starts."));
+    return absl::DataLossError(
+        absl::StrCat(
+            directory,
+            "/",
+            segment_name(torn.sequence),
+            " at offset ",
+            torn.begin,
+            ": the last write is incomplete. If the member was stopped by a power cut this is "
+            "normal, "
+            "and it repairs itself when the member starts."));
   }
   const recovered_state& r = scanned->recovered;
   const log_start& snapshot = r.start;
@@ -284,11 +298,11 @@ absl::StatusOr<std::string> verify_log(file_system& files, const std::string& di
       r.state.vote.is_none() ? std::string("none") : absl::StrCat(r.state.vote.value()),
       snapshot.id.index.is_none() ? std::string(".")
                                   : absl::StrCat(
-                                      ". A snapshot of ",
-                                      contents->snapshots.newest_bytes,
-                                      " bytes stands for the entries up to ",
-                                      snapshot.id.index.value(),
-                                      "."));
+                                        ". A snapshot of ",
+                                        contents->snapshots.newest_bytes,
+                                        " bytes stands for the entries up to ",
+                                        snapshot.id.index.value(),
+                                        "."));
 }
 
 }  // namespace atomix::raft

@@ -184,13 +184,14 @@ absl::Status snapshot_reader::read_start() {
     const bool was_known = read_block().ok();
     position_ = at_version;
     if (was_known) return damaged_here("its version does not match the checksum");
-    return absl::FailedPreconditionError(absl::StrCat(
-        path_,
-        " has version ",
-        version,
-        ", and this program reads version ",
-        version_known,
-        " only. Use the program that wrote it, or a newer one."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            path_,
+            " has version ",
+            version,
+            ", and this program reads version ",
+            version_known,
+            " only. Use the program that wrote it, or a newer one."));
   }
   position_ = header->size();
   crc_ = crc32c(*header);
@@ -215,8 +216,9 @@ absl::Status snapshot_reader::read_block() {
   if (crc_ != get<std::uint32_t>(header->data()))
     return damaged_here("a block does not match its checksum");
   if ((*header)[at_codec] != 0) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        path_, " is encoded in a way that this program does not know. Use a newer one."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            path_, " is encoded in a way that this program does not know. Use a newer one."));
   }
   is_last_ = (*header)[at_last] != 0;
   position_ += block_header_bytes + size;

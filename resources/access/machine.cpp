@@ -15,10 +15,11 @@ absl::Status check_change(const rules& all, const proto::Set& op) {
   const std::string& name = rule.principal();
   if (name.empty() || name.size() > text_bytes_max || rule.prefix().size() > text_bytes_max
       || rule.level() > own) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "A rule needs a name and a level. Name and prefix have at most ",
-        text_bytes_max,
-        " bytes."));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "A rule needs a name and a level. Name and prefix have at most ",
+            text_bytes_max,
+            " bytes."));
   }
   if (op.by().empty()) {
     return absl::FailedPreconditionError(
@@ -30,10 +31,11 @@ absl::Status check_change(const rules& all, const proto::Set& op) {
   const bool makes_administrator = rule.prefix().empty() && rule.level() == own;
   if (!all.are_on()) {
     if (rule.level() == 0 || (makes_administrator && name == op.by())) return absl::OkStatus();
-    return absl::FailedPreconditionError(absl::StrCat(
-        "The first rule must make you an administrator: allow '",
-        op.by(),
-        "' to own the empty prefix."));
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            "The first rule must make you an administrator: allow '",
+            op.by(),
+            "' to own the empty prefix."));
   }
   if (makes_administrator || !rule.prefix().empty()) return absl::OkStatus();
   for (const auto& [other, granted] : all.by_principal)

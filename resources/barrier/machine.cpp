@@ -28,8 +28,10 @@ void machine::apply(commit_context& c, const proto::Meet& op) {
   if (op.parties() == 0 || op.parties() > request_line::requests_max)
     return c.fail(absl::InvalidArgumentError("A meeting has 1 to 40,000 parties."));
   if (!arrived_.empty() && op.parties() != parties()) {
-    return c.fail(absl::FailedPreconditionError(
-        absl::StrCat("The others wait for ", parties(), " parties, not for ", op.parties(), ".")));
+    return c.fail(
+        absl::FailedPreconditionError(
+            absl::StrCat(
+                "The others wait for ", parties(), " parties, not for ", op.parties(), ".")));
   }
   if (arrived_.size() + 1 < op.parties()) return arrived_.wait(c, op.parties(), wait_limit_of(op));
   reply_with_token(c);
@@ -46,9 +48,11 @@ void machine::apply(commit_context& c, const proto::CountDown&) {
 void machine::apply(commit_context& c, const proto::TrySetCount& op) {
   // Either answer could be wrong: "yes" resets a latch in use, "no" lets a new one open early.
   if (latch_ == latch_use::unknown) {
-    return c.fail(absl::FailedPreconditionError(
-        "The barrier is older than the last upgrade and has the count 1, so it is unknown whether "
-        "its count was set. Set the count unconditionally, or delete the barrier."));
+    return c.fail(
+        absl::FailedPreconditionError(
+            "The barrier is older than the last upgrade and has the count 1, so it is unknown "
+            "whether "
+            "its count was set. Set the count unconditionally, or delete the barrier."));
   }
   const bool is_first = latch_ == latch_use::none;
   c.reply(yes_or_no_reply<waiting::proto::Answer>(is_first));

@@ -41,8 +41,9 @@ absl::StatusOr<std::string> checked_answer(absl::StatusOr<std::string> said) {
   const std::size_t bytes = said.ok() ? said->size() : said.status().message().size();
   const std::uint64_t bytes_max = bytes_limit(resources::answer_bytes_max);
   if (bytes > bytes_max) {
-    said = absl::ResourceExhaustedError(absl::StrCat(
-        "The consumer's answer of ", bytes, " bytes exceeds the limit of ", bytes_max, "."));
+    said = absl::ResourceExhaustedError(
+        absl::StrCat(
+            "The consumer's answer of ", bytes, " bytes exceeds the limit of ", bytes_max, "."));
   }
   if (!said.ok()) return resources::error_of_service(said.status());
   return said;
@@ -189,9 +190,8 @@ bus_consumer bus::consume_async(const std::string& topic, async_consumer answer)
     op.set_address(own.empty() ? port->registry().address_of(name()) : own);
     const std::string service_name = exchange_->service_of(topic);
     const std::uint64_t number = port->registry().add(*port, service_name, std::move(serve));
-    service = listening{[port, service_name, number] {
-      port->registry().remove(*port, service_name, number);
-    }};
+    service = listening{
+        [port, service_name, number] { port->registry().remove(*port, service_name, number); }};
   }
   return {
       resources::register_for<bus_machine, bus_proto::Dismissed>(

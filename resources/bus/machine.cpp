@@ -14,9 +14,10 @@ namespace atomix::resources::bus {
 void machine::apply(commit_context& c, const proto::Consume& op) {
   const bool is_text = is_utf8(op.topic()) && is_utf8(op.address());
   if (!is_text || op.topic().size() > topic_bytes_max || op.address().size() > address_bytes_max) {
-    return c.fail(absl::InvalidArgumentError(
-        "A topic must be UTF-8 text of at most " + std::to_string(topic_bytes_max)
-        + " bytes, an address of at most " + std::to_string(address_bytes_max) + "."));
+    return c.fail(
+        absl::InvalidArgumentError(
+            "A topic must be UTF-8 text of at most " + std::to_string(topic_bytes_max)
+            + " bytes, an address of at most " + std::to_string(address_bytes_max) + "."));
   }
   if (op.address().empty()) {
     return c.fail(
@@ -27,8 +28,9 @@ void machine::apply(commit_context& c, const proto::Consume& op) {
   });
   if (is_there) return;
   if (consumers_.size() >= count_limit(consumers_max)) {
-    return c.fail(absl::ResourceExhaustedError(
-        "The bus has " + std::to_string(consumers_max) + " consumers: no more are taken."));
+    return c.fail(
+        absl::ResourceExhaustedError(
+            "The bus has " + std::to_string(consumers_max) + " consumers: no more are taken."));
   }
   consumers_.emplace_hint(
       consumers_.end(), c.index(), consumer{c.session(), op.listener(), op.topic(), op.address()});

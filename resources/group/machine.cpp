@@ -46,18 +46,20 @@ void machine::apply(commit_context& c, const proto::Join& op) {
   const std::string id =
       op.has_member() ? op.member() : "member-" + std::to_string(c.index().value());
   if (id.empty() || id.size() > member_id_bytes_max || !is_utf8(id)) {
-    return c.fail(absl::InvalidArgumentError(
-        "The id of a member must be UTF-8 text of 1 to " + std::to_string(member_id_bytes_max)
-        + " bytes."));
+    return c.fail(
+        absl::InvalidArgumentError(
+            "The id of a member must be UTF-8 text of 1 to " + std::to_string(member_id_bytes_max)
+            + " bytes."));
   }
   if (own(c, op.handle()) != members_.end())
     return c.fail(absl::FailedPreconditionError("This handle has joined the group already."));
   const auto known = members_.find(id);
   const member* const old = known == members_.end() ? nullptr : &known->second;
   if (old != nullptr && !may_replace(c, op, *old)) {
-    return c.fail(absl::FailedPreconditionError(
-        "The group has a member '" + id
-        + "' whose session is open. If it has crashed, it leaves when its session times out."));
+    return c.fail(
+        absl::FailedPreconditionError(
+            "The group has a member '" + id
+            + "' whose session is open. If it has crashed, it leaves when its session times out."));
   }
   const bool comes_back = old != nullptr && c.version() >= 1;
   proto::Joined reply;

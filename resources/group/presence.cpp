@@ -106,9 +106,7 @@ void group::presence::handle(const proto_message& m) {
     if (!handler) return reply(absl::UnimplementedError("The member takes no messages."));
     resources::await_answer(
         {"A message handler", name(), queue.get()},
-        [&] {
-          return handler({m.topic(), m.content(), index_t{m.message()}});
-        },
+        [&] { return handler({m.topic(), m.content(), index_t{m.message()}}); },
         reply);
   });
 }

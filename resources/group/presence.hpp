@@ -25,8 +25,9 @@ struct group::presence final : resources::resource_observer {
   using proto_reply = resources::group::proto::Reply;
 
   presence(const std::shared_ptr<callback_queue>& notices, const std::string& resource)
-      : removed(std::make_shared<resources::loss_notifier<std::string>>(
-          notices, resource, "An on_removed listener")),
+      : removed(
+            std::make_shared<resources::loss_notifier<std::string>>(
+                notices, resource, "An on_removed listener")),
         lost(std::make_shared<resources::loss_notifier<index_t>>(notices, resource)) {}
 
   void joined(proto_join as, const proto_joined& answer, async_handler handler);

@@ -50,7 +50,7 @@ struct codec<bool> {
 /// Integers and floating point numbers as decimal text, so that the command line and clients in
 /// other languages read the same. The shortest text that gives the same number back.
 template <class T>
-requires std::is_arithmetic_v<T>
+  requires std::is_arithmetic_v<T>
 struct codec<T> {
   /// The text does not depend on the locale.
   static std::string encode(T value) {
@@ -71,10 +71,10 @@ struct codec<T> {
 
 /// Protobuf messages, recognised by their shape: this header does not need Protobuf.
 template <class T>
-requires requires(T message, const T& other, const std::string& bytes) {
-  { other.SerializeAsString() } -> std::same_as<std::string>;
-  { message.ParseFromString(bytes) } -> std::same_as<bool>;
-}
+  requires requires(T message, const T& other, const std::string& bytes) {
+    { other.SerializeAsString() } -> std::same_as<std::string>;
+    { message.ParseFromString(bytes) } -> std::same_as<bool>;
+  }
 struct codec<T> {
   /// Uses Protobuf's binary format, in which equal messages may have different bytes.
   static std::string encode(const T& value) { return value.SerializeAsString(); }

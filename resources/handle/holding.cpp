@@ -24,9 +24,7 @@ bool holding::is_in_force() const {
 
 listening holding::doubt() {
   ++doubts_;
-  return listening{[self = shared_from_this()] {
-    --self->doubts_;
-  }};
+  return listening{[self = shared_from_this()] { --self->doubts_; }};
 }
 
 bool holding::on_lost(std::function<void()> listener) {

@@ -16,15 +16,15 @@ class option_view {
   // NOLINTBEGIN(*-explicit-constructor): it stands for a `Value`
   /// Refers to an object.
   template <class From>
-  requires std::is_object_v<From> && std::convertible_to<const From&, Value> option_view(
-      const From& from)
+    requires std::is_object_v<From> && std::convertible_to<const From&, Value>
+  option_view(const From& from)
       : from_(static_cast<const void*>(&from)),
         convert_([](const void* at) -> Value { return *static_cast<const From*>(at); }) {}
 
   /// Refers to a function.
   template <class Function>
-  requires std::is_function_v<Function> && std::convertible_to<Function*, Value> option_view(
-      Function& from)
+    requires std::is_function_v<Function> && std::convertible_to<Function*, Value>
+  option_view(Function& from)
       : from_(reinterpret_cast<void*>(&from)), convert_([](const void* at) -> Value {
           return reinterpret_cast<Function*>(const_cast<void*>(at));
         }) {}

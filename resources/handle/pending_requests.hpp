@@ -42,8 +42,9 @@ class pending_requests : public resource_observer {
   }
   void on_state(session_state state) override {
     if (state != session_state::expired && state != session_state::closed) return;
-    fail_all(unknown_outcome(absl::AbortedError(
-        "The session ended (" + std::string(to_string(state)) + ") " + when_ + ".")));
+    fail_all(unknown_outcome(
+        absl::AbortedError(
+            "The session ended (" + std::string(to_string(state)) + ") " + when_ + ".")));
   }
   void on_denied(const denial_notice& notice) override { fail_all(notice.error()); }
   void fail_all(const absl::Status& why) {

@@ -46,8 +46,11 @@ std::shared_ptr<invoker> session_for_name(std::shared_ptr<invoker> session, std:
   if (is_valid || session == nullptr) return session;
   return std::make_shared<refusing_session>(
       std::move(session),
-      absl::InvalidArgumentError(absl::StrCat(
-          "The name of this resource must be UTF-8 text of at most ", name_bytes_max, " bytes.")));
+      absl::InvalidArgumentError(
+          absl::StrCat(
+              "The name of this resource must be UTF-8 text of at most ",
+              name_bytes_max,
+              " bytes.")));
 }
 
 }  // namespace atomix::resources

@@ -84,8 +84,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
   /// One `Acquire`. Any thread may call these.
   struct call {
     promise<optional_grant> result;
-    resources::call_steps withdrawal{[] {
-    }};
+    resources::call_steps withdrawal{[] {}};
     std::atomic<bool> is_decided = false;  // it is sent, or it never will be
   };
   void send(const std::shared_ptr<call>& one, const std::string& operation) {
@@ -225,8 +224,9 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
   const auto abandon = [all = requests_, one] {
     all->abandon(*one);
   };
-  return one->result.get_future().controlled_by(std::make_shared<resources::call_control>(
-      cancel, abandon, resources::call_control::abandons::after_timeout));
+  return one->result.get_future().controlled_by(
+      std::make_shared<resources::call_control>(
+          cancel, abandon, resources::call_control::abandons::after_timeout));
 }
 
 future<bool> lock::prune() const {

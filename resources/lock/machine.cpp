@@ -19,8 +19,9 @@ constexpr auto answer = yes_or_no_reply<proto::Answer>;
 void machine::apply(commit_context& c, const proto::Acquire& op) {
   if (op.temporary() && c.version() >= 1) is_temporary_ = true;
   if (holder_ && holder_->by.session == c.session()) {
-    return c.fail(absl::FailedPreconditionError(
-        "The lock is already held by this session: locks are not reentrant."));
+    return c.fail(
+        absl::FailedPreconditionError(
+            "The lock is already held by this session: locks are not reentrant."));
   }
   if (requests_.contains(c.session()))
     return c.fail(absl::FailedPreconditionError("This session already waits for the lock."));

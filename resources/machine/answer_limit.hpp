@@ -15,8 +15,11 @@ inline constexpr std::size_t answer_bytes_max = 32U << 20U;
 
 /// The error of a query whose answer is larger.
 [[nodiscard]] inline absl::Status answer_too_large() {
-  return absl::ResourceExhaustedError(absl::StrCat(
-      "the answer has more than the limit of ", answer_bytes_max, " bytes: ask for it in parts"));
+  return absl::ResourceExhaustedError(
+      absl::StrCat(
+          "the answer has more than the limit of ",
+          answer_bytes_max,
+          " bytes: ask for it in parts"));
 }
 
 }  // namespace atomix::resources

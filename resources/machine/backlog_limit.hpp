@@ -16,13 +16,14 @@ inline constexpr std::size_t backlog_bytes_max = 256U << 20U;
 
 /// `what`: "The queue has".
 [[nodiscard]] inline absl::Status backlog_is_full(std::string_view what, std::uint64_t items_max) {
-  return absl::ResourceExhaustedError(absl::StrCat(
-      std::string(what),
-      " reached its limit of ",
-      items_max,
-      " elements or ",
-      backlog_bytes_max >> 20U,
-      " MiB: nothing was added."));
+  return absl::ResourceExhaustedError(
+      absl::StrCat(
+          std::string(what),
+          " reached its limit of ",
+          items_max,
+          " elements or ",
+          backlog_bytes_max >> 20U,
+          " MiB: nothing was added."));
 }
 
 }  // namespace atomix::resources

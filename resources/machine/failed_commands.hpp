@@ -17,11 +17,12 @@ inline constexpr const char* took_effect = ". The command has taken effect.";
 
 /// The error of a command whose answer is larger than `answer_bytes_max`.
 [[nodiscard]] inline absl::Status reply_too_large() {
-  return absl::ResourceExhaustedError(absl::StrCat(
-      "the answer has more than the limit of ",
-      answer_bytes_max,
-      " bytes, and is not sent",
-      took_effect));
+  return absl::ResourceExhaustedError(
+      absl::StrCat(
+          "the answer has more than the limit of ",
+          answer_bytes_max,
+          " bytes, and is not sent",
+          took_effect));
 }
 
 [[nodiscard]] inline bool may_have_changed(absl::StatusCode code, std::string_view error) {

@@ -101,9 +101,7 @@ template <class Reply>
 
 /// Optional: `using queries = op_list<...>`.
 template <class M>
-concept has_queries = requires {
-  typename M::queries;
-};
+concept has_queries = requires { typename M::queries; };
 template <class M>
 struct query_list {
   using type = op_list<>;
@@ -152,56 +150,43 @@ concept hears_closings = requires(M m, commit_context& context, session_id sessi
 
 /// Optional: `void on_timer(commit_context&, timer_key)`.
 template <class M>
-concept hears_timers = requires(M m, commit_context& context, timer_key key) {
-  m.on_timer(context, key);
-};
+concept hears_timers =
+    requires(M m, commit_context& context, timer_key key) { m.on_timer(context, key); };
 
 /// Optional: `void settle(commit_context&)`, called once after all closings of one entry. Several
 /// sessions may end at one entry: what they leave is passed on here and not in `on_session_closed`,
 /// or one that is about to end itself would get it.
 template <class M>
-concept settles = requires(M m, commit_context& context) {
-  m.settle(context);
-};
+concept settles = requires(M m, commit_context& context) { m.settle(context); };
 
 /// Optional: `void on_deleted(commit_context&)`, the last call of a machine whose resource was
 /// deleted. It must notify the sessions that wait.
 template <class M>
-concept hears_deletion = requires(M m, commit_context& context) {
-  m.on_deleted(context);
-};
+concept hears_deletion = requires(M m, commit_context& context) { m.on_deleted(context); };
 
 /// Optional: `void on_cluster_restored(commit_context&)`, at the first entry after a restore or a
 /// recovery. Clients may have seen later states. Its index is above all of the old cluster.
 template <class M>
-concept hears_restores = requires(M m, commit_context& context) {
-  m.on_cluster_restored(context);
-};
+concept hears_restores = requires(M m, commit_context& context) { m.on_cluster_restored(context); };
 
 /// Optional: `using undo = op_list<...>`, those of its commands that only take back what an earlier
 /// one did, and so neither change a fresh machine nor publish or schedule anything on it. A
 /// resource that is not there is not made for them: they are answered as by a fresh one. (A client
 /// may cancel a subscription after its resource was deleted.)
 template <class M>
-concept has_undo = requires {
-  typename M::undo;
-};
+concept has_undo = requires { typename M::undo; };
 
 /// Optional: `using read_commands = op_list<...>`, those of its commands for which read access is
 /// enough: listening, and giving up what the caller's own session holds. Those that are also in
 /// `undo` need no access at all.
 template <class M>
-concept has_read_commands = requires {
-  typename M::read_commands;
-};
+concept has_read_commands = requires { typename M::read_commands; };
 
 /// Optional: `using freeing_commands = op_list<...>`, those of its commands that make its state
 /// smaller, or are needed for that. A cluster that lacks space accepts only these, `undo` and
 /// `read_commands`.
 template <class M>
-concept has_freeing_commands = requires {
-  typename M::freeing_commands;
-};
+concept has_freeing_commands = requires { typename M::freeing_commands; };
 
 /// Whether the encoded `operation` of `Commands` is one of `Some`.
 template <class Commands, class... Some>
@@ -220,9 +205,7 @@ template <class Commands, class... Undo>
 /// Instead of `state()`, a machine may have `void walk(state_walk&) const`. Its state can then be
 /// compared, but neither saved nor loaded.
 template <class M>
-concept walks_state = requires(const M& m, state_walk& walk) {
-  m.walk(walk);
-};
+concept walks_state = requires(const M& m, state_walk& walk) { m.walk(walk); };
 
 /// The requirements on a machine, apart from one `apply` per command and one `query` per query:
 ///

@@ -79,9 +79,8 @@ inline constexpr bool has_usable_hooks =
 
 // Only for a machine with versions: in others, `migrate` may mean something else.
 template <class M, class Both = with_hook_names<M>>
-inline constexpr bool lacks_earlier = version_of<M> != 0 && !has_earlier<M> && !requires {
-  &Both::migrate;
-};
+inline constexpr bool lacks_earlier =
+    version_of<M> != 0 && !has_earlier<M> && !requires { &Both::migrate; };
 
 template <class M>
 constexpr bool check_earlier();
@@ -99,10 +98,8 @@ constexpr bool check_machine() {
   if constexpr (is_machine) {
     using found = decltype(detail::examine_state<M>());
     static_cast<void>(sizeof(detail::state_report<found::fault, typename found::where>));
-    constexpr bool is_in_order =
-        detail::is_in_order_of_versions<
-            M,
-            typename M::commands> && detail::is_in_order_of_versions<M, queries_of<M>>;
+    constexpr bool is_in_order = detail::is_in_order_of_versions<M, typename M::commands>
+                                 && detail::is_in_order_of_versions<M, queries_of<M>>;
     static_assert(
         is_in_order,
         "Added operations must stand at the end of 'commands' and 'queries', in the order of their "
@@ -122,7 +119,7 @@ template <class M>
 constexpr bool detail::check_earlier() {
   if constexpr (has_earlier<M>) {
     using old = typename M::earlier;
-    constexpr bool migrates = requires(M & m, commit_context & context, const old& before) {
+    constexpr bool migrates = requires(M& m, commit_context& context, const old& before) {
       { m.migrate(context, before) } -> std::same_as<void>;
     };
     static_assert(migrates, "The machine needs 'void migrate(commit_context&, const earlier&)'.");

@@ -10,9 +10,8 @@ namespace atomix::resources {
 /// command to this resource and may no longer write. It ends what the session waits for, and need
 /// not tell it: the client gets `handle::on_denied`. `settle` follows, as after closings.
 template <class M>
-concept hears_revocations = requires(M m, commit_context& context, session_id session) {
-  m.on_revoked(context, session);
-};
+concept hears_revocations =
+    requires(M m, commit_context& context, session_id session) { m.on_revoked(context, session); };
 
 /// Optional: `static constexpr bool events_only_inform = true`. No event hands anything over.
 ///

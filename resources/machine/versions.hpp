@@ -29,9 +29,8 @@ struct added_in {
   static constexpr type_version version = Version;  ///< the first one with these operations
   /// `Version` if `Operation` is one of these, otherwise 0.
   template <class Operation>
-  static constexpr type_version version_of = (std::is_same_v<Operation, Operations> || ...)
-                                                 ? Version
-                                                 : 0;
+  static constexpr type_version version_of =
+      (std::is_same_v<Operation, Operations> || ...) ? Version : 0;
 };
 
 /// Optional: `static constexpr unsigned version`, the newest version that the machine implements.
@@ -48,21 +47,15 @@ inline constexpr type_version version_of<M> = static_cast<type_version>(M::versi
 
 /// Optional: `using added = op_list<added_in<...>, ...>`, the operations of later versions.
 template <class M>
-concept has_added = requires {
-  typename M::added;
-};
+concept has_added = requires { typename M::added; };
 /// Optional: `using earlier = old_machine`, the class that runs the versions before a migration.
 template <class M>
-concept has_earlier = requires {
-  typename M::earlier;
-};
+concept has_earlier = requires { typename M::earlier; };
 
 /// Optional: `void on_upgrade(commit_context&)`, called once for each version that comes into force
 /// for a resource that exists, unless `migrate` is. It may compute added fields from the others.
 template <class M>
-concept hears_upgrades = requires(M m, commit_context& context) {
-  m.on_upgrade(context);
-};
+concept hears_upgrades = requires(M m, commit_context& context) { m.on_upgrade(context); };
 
 namespace detail {
 

@@ -18,11 +18,13 @@ void map_copy::watch(const std::shared_ptr<invoker>& session) {
     if (self == nullptr || planted(bug::expired_cache_answers)) return;
     if (state == session_state::expired) {
       self->invalidate(
-          absl::UnavailableError("The session has expired, so the copy of the map is out of date. "
-                                 "It is filled again if the client opens another session."));
+          absl::UnavailableError(
+              "The session has expired, so the copy of the map is out of date. "
+              "It is filled again if the client opens another session."));
     } else if (state == session_state::closed) {
-      self->invalidate(absl::FailedPreconditionError(
-          "The session is closed, so the copy of the map is out of date."));
+      self->invalidate(
+          absl::FailedPreconditionError(
+              "The session is closed, so the copy of the map is out of date."));
     }
   };
   states_ = {session, session->watch_state(on_state)};

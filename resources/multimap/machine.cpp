@@ -59,8 +59,10 @@ void machine::apply(commit_context& c, const proto::RemoveKey& op) {
   const values* const all = values_of(op.key());
   proto::Values removed = all == nullptr ? proto::Values{} : in_order(*all);
   if (removed.ByteSizeLong() > bytes_limit(answer_bytes_max)) {
-    return c.fail(absl::ResourceExhaustedError(
-        "The values of this key exceed the limit of an answer: list and remove them one by one."));
+    return c.fail(
+        absl::ResourceExhaustedError(
+            "The values of this key exceed the limit of an answer: list and remove them one by "
+            "one."));
   }
   c.reply(removed);
   if (all == nullptr) return;

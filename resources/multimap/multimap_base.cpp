@@ -61,9 +61,8 @@ void report_removals(
     const callback_site& whose,
     const Listener& listener) {
   const auto report = [&](const std::string& key, const std::string& value) {
-    resources::run_callback(whose, [&] {
-      listener({multimap_change::removed, index, {{key, value}}, false, {}});
-    });
+    resources::run_callback(
+        whose, [&] { listener({multimap_change::removed, index, {{key, value}}, false, {}}); });
   };
   for (const std::string& key : all.keys()) {
     for (const std::string& value : all.values())

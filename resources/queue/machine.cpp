@@ -94,8 +94,9 @@ void machine::apply(commit_context& c, const proto::Take& op) {
   if (!accepts && !elements_.empty()) reply.set_value(take_out(c, elements_.begin()));
   if (reply.has_value() || (elements_.empty() && !has_patience)) return c.reply(reply);
   if (waiting_.size() + ready_.size() >= count_limit(requests_max)) {
-    return c.fail(absl::ResourceExhaustedError(
-        "Too many requests wait for an element of this queue already."));
+    return c.fail(
+        absl::ResourceExhaustedError(
+            "Too many requests wait for an element of this queue already."));
   }
   reply.set_request(c.index().value());
   reply.set_accepts(accepts);

@@ -31,8 +31,8 @@ class queue : public queue_base {
   using maybe = std::optional<T>;  ///< an element, or none if the queue was empty
   /// Deprecated: it deletes the whole queue. Use `destroy`, or `poll` for the first element.
   // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): only to add the warning
-  [[deprecated(
-      "this deletes the whole queue: use destroy(), or poll() for the head")]] [[nodiscard]] future<void>
+  [[deprecated("this deletes the whole queue: use destroy(), or poll() for the head")]]
+  [[nodiscard]] future<void>
   remove() const {
     return destroy();
   }

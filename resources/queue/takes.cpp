@@ -164,8 +164,9 @@ void takes::on_event(index_t /*at*/, std::string_view event) {
 
 void takes::on_state(session_state state) {
   if (state != session_state::expired && state != session_state::closed) return;
-  fail_all(unknown_outcome(absl::AbortedError(
-      "The session ended (" + std::string(to_string(state)) + ") before the answer came.")));
+  fail_all(unknown_outcome(
+      absl::AbortedError(
+          "The session ended (" + std::string(to_string(state)) + ") before the answer came.")));
 }
 
 void takes::fail_all(const absl::Status& why) {

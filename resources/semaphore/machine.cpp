@@ -20,12 +20,14 @@ void machine::apply(commit_context& c, const proto::AcquireOfTotal& op) {
   }
   if (holds_nothing()) resize(c, op.total());
   if (op.total() != permit_count()) {
-    return c.fail(absl::FailedPreconditionError(absl::StrCat(
-        "The semaphore has a total of ",
-        permit_count(),
-        ", and this call expects ",
-        op.total(),
-        ". All its users must name the same total.")));
+    return c.fail(
+        absl::FailedPreconditionError(
+            absl::StrCat(
+                "The semaphore has a total of ",
+                permit_count(),
+                ", and this call expects ",
+                op.total(),
+                ". All its users must name the same total.")));
   }
   request(c, op.permits(), wait_limit_of(op));
 }
@@ -34,12 +36,14 @@ void machine::request(commit_context& c, std::uint64_t permits, wait_limit_ms li
   if (permits == 0 || permits > permits_max)
     return c.fail(absl::InvalidArgumentError("Ask for 1 to 1,000,000,000 permits."));
   if (is_too_large(permits)) {
-    return c.fail(absl::FailedPreconditionError(absl::StrCat(
-        "The call asks for ",
-        permits,
-        " permits, and the semaphore has only ",
-        permit_count(),
-        ".")));
+    return c.fail(
+        absl::FailedPreconditionError(
+            absl::StrCat(
+                "The call asks for ",
+                permits,
+                " permits, and the semaphore has only ",
+                permit_count(),
+                ".")));
   }
   acquire(c, permits, limit);
 }

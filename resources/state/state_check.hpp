@@ -44,9 +44,8 @@ constexpr auto worst_of() {
 }
 
 template <class T>
-concept points = std::is_pointer_v<T> || std::same_as<T, std::string_view> || requires {
-  typename T::element_type;
-};
+concept points = std::is_pointer_v<T> || std::same_as<T, std::string_view>
+                 || requires { typename T::element_type; };
 
 template <class Field>
 inline constexpr bool names_members =

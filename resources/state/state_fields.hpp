@@ -85,13 +85,9 @@ concept container = requires(T& value, typename T::value_type item) {
 };
 /// A hash table. Equal ones may differ in their order.
 template <class T>
-concept unordered = requires {
-  typename T::hasher;
-};
+concept unordered = requires { typename T::hasher; };
 template <class T>
-concept mapping = requires {
-  typename T::mapped_type;
-};
+concept mapping = requires { typename T::mapped_type; };
 
 // Of a map, with a key that can be written.
 template <class T>

@@ -54,9 +54,8 @@ class store : public store_base {
 
   /// Begins a transaction: `txn().when(...).then().put(...).otherwise().get(...).commit()`.
   [[nodiscard]] store_txn<V> txn() const {
-    return store_txn<V>{[self = *this](const detail::txn_request& request) {
-      return self.run(request);
-    }};
+    return store_txn<V>{
+        [self = *this](const detail::txn_request& request) { return self.run(request); }};
   }
 
   /// Replaces the value by what `change` makes of it, atomically, and returns that. The key keeps

@@ -59,8 +59,11 @@ future<store_range<>> store_base::read(
       [result, at = options.revision](absl::StatusOr<stores::range_answer> answer) {
         if (!answer.ok()) return result.set(answer.status());
         stores::proto::RangeResult& found = answer->result;
-        result.set(store_range<>{
-            stores::take_entries(found), at == 0 ? found.header().revision() : at, found.more()});
+        result.set(
+            store_range<>{
+                stores::take_entries(found),
+                at == 0 ? found.header().revision() : at,
+                found.more()});
       });
   return result.get_future();
 }

@@ -132,9 +132,8 @@ store_watch store_base::watch_bytes(
   made.session_ = session();
   made.ready_ = running->ready();
   made.ended_ = running->ended();
-  made.running_ = listening{[running] {
-    running->end(absl::CancelledError("The watch was cancelled."));
-  }};
+  made.running_ =
+      listening{[running] { running->end(absl::CancelledError("The watch was cancelled.")); }};
   if (start.key().empty()) running->end(error_for(resources::store::refusal::no_key));
   if (options.from < 0) running->end(negative_revision());
   running->ask();

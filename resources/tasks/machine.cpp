@@ -45,8 +45,9 @@ template <class Operation>
 void machine::submit(
     commit_context& c, const Operation& op, std::uint64_t delay_ms, const plan& when) {
   if (op.key().size() > key_bytes_max) {
-    return c.fail(absl::InvalidArgumentError(
-        absl::StrCat("The key of a task has at most ", key_bytes_max, " bytes.")));
+    return c.fail(
+        absl::InvalidArgumentError(
+            absl::StrCat("The key of a task has at most ", key_bytes_max, " bytes.")));
   }
   if (const auto known = keys_.find(op.key()); known != keys_.end())
     return repeat(c, known->second, op.reports());

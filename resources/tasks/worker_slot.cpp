@@ -176,9 +176,7 @@ void worker_slot::run(const shared_attempt& now) {
   std::optional<future<void>> ended;
   const absl::Status thrown = try_callback(
       {.kind = "A task handler", .resource = tasks_.name, .log = log.get(), .may_throw = true},
-      [&] {
-        ended = (*work_)({index_t{task.task()}, task.tries(), task.content(), revoked});
-      });
+      [&] { ended = (*work_)({index_t{task.task()}, task.tries(), task.content(), revoked}); });
   if (!ended) return report(now, thrown);
   when_ready(*ended, [slot = self(), now](const absl::Status& how) { slot->report(now, how); });
 }

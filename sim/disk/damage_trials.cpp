@@ -31,9 +31,10 @@ class damage_trial {
         chance_(chance),
         copy_(directory.media.copy_of_media()),
         options_(directory.options),
-        owner_(raft::read_identity(*copy_, data_directory)
-                   .value_or(std::nullopt)
-                   .value_or(raft::identity{})) {}
+        owner_(
+            raft::read_identity(*copy_, data_directory)
+                .value_or(std::nullopt)
+                .value_or(raft::identity{})) {}
 
   std::string run() {
     if (owner_.format < oldest_format_for_log())

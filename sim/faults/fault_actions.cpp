@@ -13,7 +13,7 @@
 namespace atomix::sim {
 namespace {
 
-condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::*what) {
+condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::* what) {
   const auto sum = [&paths, pairs, what] {
     std::uint64_t total = 0;
     for (const auto& [from, to] : pairs)
@@ -186,8 +186,7 @@ void fault_actions::pause(const fault& f) {
   const bool frozen = f.detail % 2 == 1;
   describe(f, replica_of(f), frozen ? "paused, with its clock stopped" : "paused");
   m.pause();
-  undo_later(
-      f, [&m] { return m.is_held_up(); }, [&m, frozen] { frozen ? m.thaw() : m.unpause(); });
+  undo_later(f, [&m] { return m.is_held_up(); }, [&m, frozen] { frozen ? m.thaw() : m.unpause(); });
 }
 
 void fault_actions::pause_client(const fault& f) {
@@ -195,8 +194,7 @@ void fault_actions::pause_client(const fault& f) {
   describe(to_string(f.kind), f.duration, {{m.host()}, "paused"});
   if (f.kind == fault_kind::client_paused) client_pauses_.emplace_back(f).start = world_.now();
   m.pause();
-  undo_later(
-      f, [&m] { return m.is_held_up(); }, [&m] { m.unpause(); });
+  undo_later(f, [&m] { return m.is_held_up(); }, [&m] { m.unpause(); });
 }
 
 void fault_actions::stall_client(const fault& f) {
@@ -204,8 +202,7 @@ void fault_actions::stall_client(const fault& f) {
   describe(to_string(f.kind), f.duration, {{m.host()}, "has a stalled event loop"});
   client_pauses_.emplace_back(f).start = world_.now();
   m.stall();
-  undo_later(
-      f, [&m] { return m.is_held_up(); }, [&m] { m.unstall(); });
+  undo_later(f, [&m] { return m.is_held_up(); }, [&m] { m.unstall(); });
 }
 
 bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {

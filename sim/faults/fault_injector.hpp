@@ -72,9 +72,8 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_operator& operator_;
   member_faults members_{world_, cluster_, actions_};
   std::list<leader_hunt> hunts_;
-  fault_triggers triggers_{world_, cluster_, [this](const fault& f, host_id source) {
-                             start(f, source);
-                           }};
+  fault_triggers triggers_{
+      world_, cluster_, [this](const fault& f, host_id source) { start(f, source); }};
   node_id successor_;  // see `fault_aim`
   node_id learner_;
   std::multiset<sim_time> without_leader_;

@@ -228,8 +228,7 @@ absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path) 
   if (text.size() > plan_bytes_max) return plan_error(path, 1, "a plan has at most 64 KiB");
   text = without_byte_order_mark(std::move(text));
   // Only comments have other characters than ASCII, in whatever encoding.
-  std::ranges::replace_if(
-      text, [](char c) { return static_cast<unsigned char>(c) > 127; }, '?');
+  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) > 127; }, '?');
   plan_file plan;
   plan.path = path;
   try {

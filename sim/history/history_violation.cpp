@@ -11,9 +11,10 @@ history_violation violation_by_call(
     const history& book, std::string check, std::size_t position, const std::string& reason) {
   const recorded_call& call = book.calls()[position];
   const std::string told =
-      call.ok() ? absl::StrCat(
-          ", answered with index ", call.index.value(), " at ", show_time(call.returned_at))
-                : "";
+      call.ok()
+          ? absl::StrCat(
+                ", answered with index ", call.index.value(), " at ", show_time(call.returned_at))
+          : "";
   return {
       std::move(check),
       absl::StrCat(

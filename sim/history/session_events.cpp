@@ -54,18 +54,19 @@ class events_of_session {
       if (due != nullptr && due->index == seen.index && due->resource == seen.resource
           && due->event == seen.event)
         continue;
-      object(absl::StrCat(
-          "event ",
-          i + 1,
-          " of its session came from ",
-          seen.resource,
-          " at index ",
-          seen.index.value(),
-          due == nullptr ? std::string{", but the log has no such event"}
-                         : absl::StrFormat(
-                             ", but the next in the log is that of %s at index %d",
-                             due->resource,
-                             due->index.value())));
+      object(
+          absl::StrCat(
+              "event ",
+              i + 1,
+              " of its session came from ",
+              seen.resource,
+              " at index ",
+              seen.index.value(),
+              due == nullptr ? std::string{", but the log has no such event"}
+                             : absl::StrFormat(
+                                   ", but the next in the log is that of %s at index %d",
+                                   due->resource,
+                                   due->index.value())));
       return false;
     }
     return true;
@@ -77,11 +78,13 @@ class events_of_session {
     const reference_event& due = due_.events[heard_.events.size()];
     const sim_time at = log_[due.index.value() - 1].at;
     if (at + event_patience > around_.now) return;
-    object(absl::StrFormat(
-        "the event of %s at index %d, committed at %s, never arrived, although the session is open",
-        due.resource,
-        due.index.value(),
-        show_time(at)));
+    object(
+        absl::StrFormat(
+            "the event of %s at index %d, committed at %s, never arrived, although the session is "
+            "open",
+            due.resource,
+            due.index.value(),
+            show_time(at)));
   }
 
   // A client that is told of a command or query at some index has heard all events of earlier ones,
@@ -129,10 +132,11 @@ class events_of_session {
     const auto idle = std::find_if(
         heard_.events.begin(), heard_.events.end(), [](const auto& e) { return !e.wanted; });
     if (idle == heard_.events.end()) return;
-    object(absl::StrFormat(
-        "an event of %s came at index %d, although the log had ended the subscription",
-        idle->resource,
-        idle->index.value()));
+    object(
+        absl::StrFormat(
+            "an event of %s came at index %d, although the log had ended the subscription",
+            idle->resource,
+            idle->index.value()));
   }
 
   // `events_handled` of another client waits for this session, unless that has ended.
@@ -149,13 +153,14 @@ class events_of_session {
       };
       const auto late = std::find_if(due_.events.begin() + came, due_.events.end(), is_covered);
       if (late == due_.events.end()) continue;
-      return object(absl::StrFormat(
-          "%s was told at %s that all events were handled, but that of %s at index %d had not "
-          "arrived",
-          book_.client_of(asking),
-          show_time(barrier.at),
-          late->resource,
-          late->index.value()));
+      return object(
+          absl::StrFormat(
+              "%s was told at %s that all events were handled, but that of %s at index %d had not "
+              "arrived",
+              book_.client_of(asking),
+              show_time(barrier.at),
+              late->resource,
+              late->index.value()));
     }
   }
 

@@ -30,9 +30,7 @@ std::unique_ptr<raft::file_system> node_disk::blocking_files() {
   return watch_files(
       media(),
       {[this, life = life_] { return life == life_; },
-       [this](bool is_sync) {
-         on_blocking_call(is_sync);
-       }});
+       [this](bool is_sync) { on_blocking_call(is_sync); }});
 }
 
 void node_disk::at_call(std::uint64_t skip, std::function<void(bool)> then) {

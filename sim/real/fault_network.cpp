@@ -97,9 +97,7 @@ absl::StatusOr<std::unique_ptr<fault_network>> fault_network::start(
   if (has_programs) {
     if (absl::Status opened = p->open_to_programs(hosts); !opened.ok()) return opened;
   }
-  p->thread = std::thread{[&loop = p->paths.loop] {
-    loop.run();
-  }};
+  p->thread = std::thread{[&loop = p->paths.loop] { loop.run(); }};
   return std::unique_ptr<fault_network>{new fault_network{std::move(p)}};
 }
 

@@ -103,9 +103,7 @@ void supervise(const own_computer& at, const placed_program& placed, const futur
       at.routes.all().of_program(placed.host, program.name, placed.position),
       events,
       [&at](net::transport& tcp) { return route_connections(tcp, at.routes); },
-      [&at](net::datagram_transport& udp) {
-        return route_datagrams(udp, at.routes);
-      }};
+      [&at](net::datagram_transport& udp) { return route_datagrams(udp, at.routes); }};
   const std::chrono::milliseconds pause{restart_after_error / millisecond};
   for (bool goes_on = true; goes_on;) {
     events->on_start();
@@ -141,9 +139,7 @@ replica start_member(const local_process& self, system_under_test& system) {
   std::optional<replica> member;
   if (!self.listen.empty()) {
     const replica& running = member.emplace(start_member(self, *system));
-    std::thread{[&running] {
-      exit_on_error(running.wait());
-    }}.detach();
+    std::thread{[&running] { exit_on_error(running.wait()); }}.detach();
   }
   const promise<void> stop;
   own_computer computer = computer_of(self, hosts);

@@ -130,11 +130,12 @@ void judgement::weigh() {
   const auto doubtful = std::stable_partition(
       all.begin(), all.end(), [](const sim::violation& v) { return !rests_on_clocks(v); });
   for (auto v = doubtful; v != all.end(); ++v) {
-    report_.doubts.push_back(absl::StrCat(
-        v->where,
-        ": ",
-        v->sentence,
-        "; but this process was stalled for so long that the finding may be false"));
+    report_.doubts.push_back(
+        absl::StrCat(
+            v->where,
+            ": ",
+            v->sentence,
+            "; but this process was stalled for so long that the finding may be false"));
   }
   all.erase(doubtful, all.end());
 }

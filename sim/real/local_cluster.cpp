@@ -170,12 +170,13 @@ absl::StatusOr<std::size_t> local_cluster::wait_until_in_sync(milliseconds patie
     doubt = std::string(leader.status().message());
     std::this_thread::sleep_for(milliseconds{20});
   }
-  return absl::DeadlineExceededError(absl::StrCat(
-      "The local cluster is not ready: ",
-      doubt,
-      ". Its members' logs are ",
-      options_.directory,
-      "/*.log"));
+  return absl::DeadlineExceededError(
+      absl::StrCat(
+          "The local cluster is not ready: ",
+          doubt,
+          ". Its members' logs are ",
+          options_.directory,
+          "/*.log"));
 }
 
 void local_cluster::signal(std::size_t place, int signal) const {

@@ -29,15 +29,17 @@ absl::StatusOr<std::vector<sim::committed_entry>> committed_part(
     const std::vector<std::vector<raft::entry>>& logs, std::uint64_t committed) {
   for (std::size_t i = 0; i < logs.size(); ++i) {
     if (!logs[i].empty() && logs[i].front().id.index != index_t{1}) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          "the log of n", i + 1, " begins at index ", logs[i].front().id.index.value()));
+      return absl::FailedPreconditionError(
+          absl::StrCat(
+              "the log of n", i + 1, " begins at index ", logs[i].front().id.index.value()));
     }
     if (logs[i].size() < committed) {
-      return absl::DataLossError(absl::StrFormat(
-          "the log of n%d ends at %d, but %d entries were committed and this member had them",
-          i + 1,
-          logs[i].size(),
-          committed));
+      return absl::DataLossError(
+          absl::StrFormat(
+              "the log of n%d ends at %d, but %d entries were committed and this member had them",
+              i + 1,
+              logs[i].size(),
+              committed));
     }
   }
   std::vector<sim::committed_entry> agreed;
@@ -45,12 +47,13 @@ absl::StatusOr<std::vector<sim::committed_entry>> committed_part(
     const raft::entry& first = logs.front()[place];
     for (std::size_t i = 1; i < logs.size(); ++i) {
       if (logs[i][place] == first) continue;
-      return absl::DataLossError(absl::StrFormat(
-          "n1 and n%d committed different entries at index %d, of terms %d and %d",
-          i + 1,
-          place + 1,
-          first.id.term.value(),
-          logs[i][place].id.term.value()));
+      return absl::DataLossError(
+          absl::StrFormat(
+              "n1 and n%d committed different entries at index %d, of terms %d and %d",
+              i + 1,
+              place + 1,
+              first.id.term.value(),
+              logs[i][place].id.term.value()));
     }
     agreed.push_back({first, 0});
   }

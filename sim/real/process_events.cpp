@@ -47,7 +47,7 @@ checker::value value_in_event(const std::string& text) {
 event_writer::event_writer(
     const std::string& directory, const std::string& machine, const std::string& program)
     : file_(
-        ::open(events_path(directory).c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644)),
+          ::open(events_path(directory).c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644)),
       prefix_(event_field(machine) + event_field(program)) {}
 
 event_writer::~event_writer() {

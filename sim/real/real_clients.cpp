@@ -73,9 +73,7 @@ void real_clients::start() {
     allow_blocking(!is_users_);
     workload_->start(*system_, about_.programs.size());
   });
-  pump_ = std::thread{[this] {
-    pump();
-  }};
+  pump_ = std::thread{[this] { pump(); }};
 }
 
 void real_clients::pump() {

@@ -66,7 +66,7 @@ class real_faults {
   struct link_fault {
     fault_kind kind;
     host_pairs pairs;
-    std::uint64_t path_effects::*effect;
+    std::uint64_t path_effects::* effect;
     std::uint64_t before = 0;
   };
 

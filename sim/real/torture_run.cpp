@@ -111,14 +111,15 @@ class one_run {
     const auto on_fault = [this](sim_time at, const fault& f, const told_fault& told) {
       record_.fault(at, f, told);
       if (!options_.trace) return;
-      options_.trace(absl::StrFormat(
-          "%s fault %s for %s target=%d group=%d detail=%d",
-          sim::show_time(at),
-          std::string{sim::to_string(f.kind)},
-          sim::show_time(f.duration),
-          f.target,
-          f.group,
-          f.detail));
+      options_.trace(
+          absl::StrFormat(
+              "%s fault %s for %s target=%d group=%d detail=%d",
+              sim::show_time(at),
+              std::string{sim::to_string(f.kind)},
+              sim::show_time(f.duration),
+              f.target,
+              f.group,
+              f.detail));
     };
     const auto on_state = [this](sim_time at, host_id which, const char* state) {
       if (which < hosts_.replicas) record_.member(at, which, state);

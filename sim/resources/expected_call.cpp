@@ -71,8 +71,9 @@ expected_call::expected_call(
     calling_client& by, std::shared_ptr<call_monitor> monitor, expected_operation what)
     : by_(by),
       monitor_(std::move(monitor)),
-      state_(std::make_shared<state>(
-          state{by, monitor_, monitor_->resource().name, std::move(what)})) {
+      state_(
+          std::make_shared<state>(
+              state{by, monitor_, monitor_->resource().name, std::move(what)})) {
   monitor_->begin_capture();
 }
 

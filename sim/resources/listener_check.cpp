@@ -85,15 +85,16 @@ bool listener_check::hear(index_t at, const std::string& text, const absl::Statu
   if (!due_.empty()) due_.pop_front();
   if (!status.ok()) report_listener("got an event with the status " + status.ToString());
   if (text != due || at != due_at_) {
-    report_listener(absl::StrCat(
-        "got ",
-        text,
-        " at index ",
-        at.value(),
-        ", not ",
-        due.empty() ? "nothing" : due,
-        " at index ",
-        due_at_.value()));
+    report_listener(
+        absl::StrCat(
+            "got ",
+            text,
+            " at index ",
+            at.value(),
+            ", not ",
+            due.empty() ? "nothing" : due,
+            " at index ",
+            due_at_.value()));
   }
   return reads_ && !has_ended_;
 }

@@ -140,9 +140,7 @@ class specification_of : public specification {
   static void describe_fields(described_call& said, const Message& message) {
     said.argument = checker::value_of(message);
     // Listeners change nothing that a history shows; what ends by itself it does not show.
-    constexpr bool listens = requires {
-      message.listener();
-    };
+    constexpr bool listens = requires { message.listener(); };
     if (model == checker_model::machine && !listens && !checker::has_time_limit(message))
       said.model = "machine:" + std::string(Machine::type_name);
   }

@@ -100,10 +100,11 @@ bool registrations::has_refusal() const {
 absl::Status registrations::check() const {
   for (const auto& [listener, e] : all_) {
     if (e.is_wanted == e.is_registered || e.is_refused) continue;
-    return absl::UnavailableError(absl::StrCat(
-        "listener ",
-        listener,
-        e.is_wanted ? " is not registered" : " was cancelled, but is still registered"));
+    return absl::UnavailableError(
+        absl::StrCat(
+            "listener ",
+            listener,
+            e.is_wanted ? " is not registered" : " was cancelled, but is still registered"));
   }
   return absl::OkStatus();
 }

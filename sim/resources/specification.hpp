@@ -144,7 +144,7 @@ class specification {
   /// The items whose `deadline` has come: by deadline, then in their own order.
   template <class Item>
   [[nodiscard]] std::vector<Item> due(
-      const std::vector<Item>& items, std::optional<log_time> Item::*deadline) const {
+      const std::vector<Item>& items, std::optional<log_time> Item::* deadline) const {
     std::vector<Item> found;
     for (const Item& item : items)
       if (item.*deadline && *(item.*deadline) <= now()) found.push_back(item);

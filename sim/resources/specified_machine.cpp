@@ -137,12 +137,13 @@ void specified_machine::compare(
     events.push_back({e.to, e.event});
   sort_by_session(events);
   if (events != wanted.events) {
-    object(absl::StrCat(
-        "publishes to ",
-        show_events(resource_, events),
-        when,
-        "; its specification: ",
-        show_events(resource_, wanted.events)));
+    object(
+        absl::StrCat(
+            "publishes to ",
+            show_events(resource_, events),
+            when,
+            "; its specification: ",
+            show_events(resource_, wanted.events)));
   }
 }
 
@@ -197,8 +198,9 @@ void specified_machine::compare_answer(
     const std::string words = tells_apart ? in_words(a) : show_bytes(a.result);
     return words.empty() ? "yes" : words;
   };
-  object(absl::StrCat(
-      "answers ", said, when, " with ", show(seen), "; its specification: ", show(wanted)));
+  object(
+      absl::StrCat(
+          "answers ", said, when, " with ", show(seen), "; its specification: ", show(wanted)));
 }
 
 // Later ones follow from the first.

@@ -55,8 +55,8 @@ class shrinker {
     bool smaller = remove_clients();
     smaller |= remove_replicas();
     smaller |= thin_out_calls();
-    smaller |= remove_from([](scenario & s) -> auto& { return s.faults.faults; });
-    smaller |= remove_from([](scenario & s) -> auto& { return s.calls; });
+    smaller |= remove_from([](scenario& s) -> auto& { return s.faults.faults; });
+    smaller |= remove_from([](scenario& s) -> auto& { return s.calls; });
     smaller |= leave_one_call();
     smaller |= calm_down();
     smaller |= take_steps(more_usual);

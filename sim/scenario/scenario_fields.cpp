@@ -88,7 +88,7 @@ constexpr number_field number_fields[] = {
     // Of a fault. Whom it hits is counted modulo how many there are.
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
-    {"target", 0, machines_max*(machines_max + 1) - 1, needed},
+    {"target", 0, machines_max * (machines_max + 1) - 1, needed},
     {"group", 0, all_hosts, needed},
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
@@ -172,19 +172,21 @@ scenario_fields::scenario_fields(const json& object, std::string place)
     : object_(object), place_(std::move(place)) {
   if (object.is_object()) return;
   const std::string name = place_.empty() ? "the file" : place_.substr(0, place_.size() - 1);
-  throw std::invalid_argument(absl::StrCat(
-      name, " is ", checker::brief_text(object.dump()), "; it must be an object, {...}"));
+  throw std::invalid_argument(
+      absl::StrCat(
+          name, " is ", checker::brief_text(object.dump()), "; it must be an object, {...}"));
 }
 
 void scenario_fields::refuse(
     std::string_view name, const json& found, const std::string& expected) const {
-  throw std::invalid_argument(absl::StrCat(
-      place_,
-      std::string{name},
-      " is ",
-      checker::brief_text(found.dump()),
-      "; it must be ",
-      expected));
+  throw std::invalid_argument(
+      absl::StrCat(
+          place_,
+          std::string{name},
+          " is ",
+          checker::brief_text(found.dump()),
+          "; it must be ",
+          expected));
 }
 
 const json* scenario_fields::find(const char* name, presence when) {
@@ -193,8 +195,9 @@ const json* scenario_fields::find(const char* name, presence when) {
   if (found != object_.end()) return &*found;
   if (when == presence::optional) return nullptr;
   const number_field* const field = find_number_field(name);
-  throw std::invalid_argument(absl::StrCat(
-      place_, name, " is missing", field == nullptr ? "" : "; it must be " + range_of(*field)));
+  throw std::invalid_argument(
+      absl::StrCat(
+          place_, name, " is missing", field == nullptr ? "" : "; it must be " + range_of(*field)));
 }
 
 std::uint64_t scenario_fields::number_in(const json& found, const number_field& field) const {
@@ -226,11 +229,12 @@ const json& scenario_fields::list(const char* name) {
 void scenario_fields::expect_no_others() const {
   for (const auto& [name, found] : object_.items()) {
     if (known_.contains(name)) continue;
-    throw std::invalid_argument(absl::StrCat(
-        place_,
-        checker::brief_text(name),
-        " is not a field that this program knows: is it misspelt, or did a later version write "
-        "it?"));
+    throw std::invalid_argument(
+        absl::StrCat(
+            place_,
+            checker::brief_text(name),
+            " is not a field that this program knows: is it misspelt, or did a later version write "
+            "it?"));
   }
 }
 

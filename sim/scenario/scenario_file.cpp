@@ -281,7 +281,7 @@ std::string to_test(const repro& r, const std::string& name) {
       r.bug.empty()
           ? ""
           : absl::StrCat(
-              "  plant(find_bug(\"", r.bug, "\")->planted);  // without it this is green\n");
+                "  plant(find_bug(\"", r.bug, "\")->planted);  // without it this is green\n");
   return absl::StrCat(
       "// SPDX-License-Identifier: Apache-2.0\n// ",
       r.check,

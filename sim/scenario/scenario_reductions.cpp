@@ -236,10 +236,8 @@ std::vector<scenario> smaller_ones(const scenario& s) {
     if (s.time > 100 * millisecond)
       smaller.push_back(without_time(s, window * quarter, window * (quarter + 1)));
   }
-  remove_chunks(
-      s, [](scenario & each) -> auto& { return each.faults.faults; }, smaller);
-  remove_chunks(
-      s, [](scenario & each) -> auto& { return each.calls; }, smaller);
+  remove_chunks(s, [](scenario& each) -> auto& { return each.faults.faults; }, smaller);
+  remove_chunks(s, [](scenario& each) -> auto& { return each.calls; }, smaller);
   for (std::size_t i = s.cluster.clients; i-- > 0 && s.cluster.clients > 1;)
     smaller.push_back(without_client(s, i));
   if (s.cluster.replicas > 1) smaller.push_back(without_last_replica(s));

@@ -51,13 +51,14 @@ void warn_of_no_model(const std::string& object, const declared_models& models, 
   std::string declared;
   for (const auto& [name, make] : models)
     absl::StrAppend(&declared, declared.empty() ? "'" : ", '", visible(name), "'");
-  sums.warnings.insert(absl::StrCat(
-      start,
-      "'",
-      checker::brief_text(object),
-      "': the experiment has ",
-      models.empty() ? "no models" : "models for " + declared,
-      ". Add one with experiment::linearizable."));
+  sums.warnings.insert(
+      absl::StrCat(
+          start,
+          "'",
+          checker::brief_text(object),
+          "': the experiment has ",
+          models.empty() ? "no models" : "models for " + declared,
+          ". Add one with experiment::linearizable."));
 }
 
 class user_subject final : public sim::system_under_test {

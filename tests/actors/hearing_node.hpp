@@ -39,8 +39,9 @@ inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard)
       },
       [=](const read_request& r) { heard->push_back(absl::StrCat("read ", r.id)); },
       [=](const log_saved& s) {
-        heard->push_back(absl::StrCat(
-            s.orders, " saved, last ", s.last.term.value(), "/", s.last.index.value()));
+        heard->push_back(
+            absl::StrCat(
+                s.orders, " saved, last ", s.last.term.value(), "/", s.last.index.value()));
       },
       [=](const log_loaded& l) {
         heard->push_back(absl::StrCat("loaded ", l.entries.entries.size()));

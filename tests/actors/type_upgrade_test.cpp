@@ -134,8 +134,9 @@ TEST_F(type_upgrade, a_latch_counts_on_while_the_barrier_gets_its_version_1) {
   const auto later = c.get<barrier>("later");
   EXPECT_EQ(
       await(later.try_set_count(2)).status(),
-      absl::InvalidArgumentError("the cluster cannot use 'version 1 of atomix.barrier' yet: n3 "
-                                 "must first run a program that has it"));
+      absl::InvalidArgumentError(
+          "the cluster cannot use 'version 1 of atomix.barrier' yet: n3 "
+          "must first run a program that has it"));
   EXPECT_TRUE(await(c.get<barrier>("meeting").temporary().meet(1)).ok());
   EXPECT_EQ(await(c.resources_after("", 9, "meeting"))->size(), 1U) << "it stays, as before";
   EXPECT_EQ(*await(latch.count_down()), 2U);

@@ -60,8 +60,7 @@ class server {
     constexpr std::uint64_t pause_ms = 1'000;  // so that timers fire and sessions expire
     all_.node = stage_.system().spawn(fuzz::lone_node, pause_ms);
     all_.gateway = stage_.system().spawn(
-        actors::gateway, outside, setup, actors::close_connection{[](net::connection_id) {
-        }});
+        actors::gateway, outside, setup, actors::close_connection{[](net::connection_id) {}});
     all_.applier = stage_.system().spawn(
         actors::applier,
         outside,

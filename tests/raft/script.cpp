@@ -300,20 +300,21 @@ void script::show_status(node_id id) {
     return;
   }
   const status v = lab_->at(id).running->view();
-  line(absl::StrCat(
-      id.value(),
-      " ",
-      std::string(to_string(v.role)),
-      " term=",
-      v.state.term.value(),
-      " vote=",
-      v.state.vote.value(),
-      " leader=",
-      v.leader.value(),
-      " commit=",
-      v.commit.value(),
-      " last=",
-      describe(v.last)));
+  line(
+      absl::StrCat(
+          id.value(),
+          " ",
+          std::string(to_string(v.role)),
+          " term=",
+          v.state.term.value(),
+          " vote=",
+          v.state.vote.value(),
+          " leader=",
+          v.leader.value(),
+          " commit=",
+          v.commit.value(),
+          " last=",
+          describe(v.last)));
 }
 
 void script::show_log(node_id id) {

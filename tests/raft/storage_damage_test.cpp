@@ -271,7 +271,9 @@ TEST(stale_data, of_another_directory_is_not_taken_for_records) {
   log_options other = options_for_tests();
   other.fresh_uuid = "6fa459ea-ee8a-3ca4-894e-db77e160355e";
   sim::disk d(prng(1));
-  { const opened o = open_log(d, other); }
+  {
+    const opened o = open_log(d, other);
+  }
   contents mixed = contents_of(d);
   // Only the records: the header of another directory would be refused.
   mixed[first_segment].replace(

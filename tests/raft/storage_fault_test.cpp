@@ -10,7 +10,9 @@ namespace {
 
 TEST(owner, of_another_cluster_or_member_is_refused) {
   sim::disk d(prng(1));
-  { ASSERT_TRUE(open_log(d).writer.ok()); }
+  {
+    ASSERT_TRUE(open_log(d).writer.ok());
+  }
   log_options cluster = options_for_tests();
   cluster.cluster = "other";
   log_options node = options_for_tests();

@@ -78,7 +78,9 @@ TEST_F(posix, says_what_is_wrong_with_which_path) {
   const auto missing = files_->open(in("none"), open_mode::existing).status();
   EXPECT_TRUE(absl::IsNotFound(missing));
   EXPECT_NE(missing.message().find(in("none")), std::string::npos) << missing;
-  { ASSERT_TRUE(files_->open(in("f"), open_mode::create).ok()); }
+  {
+    ASSERT_TRUE(files_->open(in("f"), open_mode::create).ok());
+  }
   EXPECT_TRUE(absl::IsAlreadyExists(files_->open(in("f"), open_mode::create).status()));
   EXPECT_FALSE(files_->make_directory(in("f")).ok()) << "a file is no directory";
   EXPECT_TRUE(absl::IsNotFound(files_->list(in("none")).status()));
@@ -123,7 +125,9 @@ TEST_F(posix, keeps_a_log) {
 }
 
 TEST_F(posix, access_for_reading_is_enough_to_verify_a_log_and_cannot_change_it) {
-  { ASSERT_TRUE(open_log(*files_, options()).writer.ok()); }
+  {
+    ASSERT_TRUE(open_log(*files_, options()).writer.ok());
+  }
   const auto reading = posix_file_system(file_access::read);
   const auto found = verify_log(*reading, options().directory);
   EXPECT_TRUE(found.ok()) << found.status();

@@ -43,16 +43,17 @@ struct run {
     for (const model& m : possible)
       matches = matches || back == m;
     if (!matches) {
-      RC_FAIL(absl::StrCat(
-          what,
-          ": found ",
-          back.entries.size(),
-          " entries, term ",
-          back.state.term.value(),
-          "; promised ",
-          promised.entries.size(),
-          ", term ",
-          promised.state.term.value()));
+      RC_FAIL(
+          absl::StrCat(
+              what,
+              ": found ",
+              back.entries.size(),
+              " entries, term ",
+              back.state.term.value(),
+              "; promised ",
+              promised.entries.size(),
+              ", term ",
+              promised.state.term.value()));
     }
     promised = back;
     possible.clear();

@@ -256,7 +256,9 @@ TEST(logs, begin_anew_after_a_first_write_that_was_torn) {
   std::string& torn = files.at("0000000000000002.log");
   torn = torn.substr(0, 152) + std::string(torn.size() - 152, '\0');
   const auto d = disk_with(files);
-  { ASSERT_TRUE(append_one(**open_log(*d).writer, entries_of(1, 51, 51)).ok()); }
+  {
+    ASSERT_TRUE(append_one(**open_log(*d).writer, entries_of(1, 51, 51)).ok());
+  }
   const opened o = open_log(*d);
   ASSERT_TRUE(o.writer.ok()) << o.writer.status();
   EXPECT_EQ(o.found.recovered.entries, entries_of(1, 51, 51).entries);
@@ -272,7 +274,9 @@ std::unique_ptr<sim::disk> with_damaged(sim::disk& d, std::vector<std::uint64_t>
 TEST(a_damaged_snapshot, gives_way_to_the_one_before_it) {
   const auto whole = disk_with_log();
   ASSERT_TRUE(take(*whole, start_at(30), {"state"}).ok());
-  { ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok()); }
+  {
+    ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok());
+  }
   const auto d = with_damaged(*whole, {30});
   EXPECT_TRUE(absl::IsDataLoss(verify_log(*d, directory).status()));
   const opened o = open_log(*d);
@@ -286,7 +290,9 @@ TEST(a_damaged_snapshot, gives_way_to_the_one_before_it) {
 TEST(a_damaged_snapshot, is_refused_if_the_log_does_not_go_back_far_enough) {
   const auto whole = disk_with_log();
   ASSERT_TRUE(take(*whole, start_at(30), {"state"}).ok());
-  { ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok()); }
+  {
+    ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok());
+  }
   const auto d = with_damaged(*whole, {20, 30});
   const absl::Status why = open_log(*d).writer.status();
   EXPECT_TRUE(absl::IsDataLoss(why)) << why;
@@ -298,7 +304,9 @@ TEST(a_damaged_snapshot, is_refused_if_the_log_does_not_go_back_far_enough) {
 TEST(a_damaged_snapshot, loses_nothing_whichever_bit_is_flipped) {
   const auto whole = disk_with_log();
   ASSERT_TRUE(take(*whole, start_at(30), {"state"}).ok());
-  { ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok()); }
+  {
+    ASSERT_TRUE((*open_log(*whole).writer)->cut(start_at(20).id, start_at(30).id).ok());
+  }
   const contents files = contents_of(*whole);
   const std::string name = snapshot_name(index_t{30});
   for (std::size_t bit = 0; bit < 8 * files.at(name).size(); ++bit) {

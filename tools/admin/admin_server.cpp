@@ -71,9 +71,7 @@ struct admin_server::parts {
   disk_forecast forecast;
   overview_builder overviews;
   health_watch own_health, cluster_health;
-  background_health scraped_health{[this] {
-    return ask_all();
-  }};
+  background_health scraped_health{[this] { return ask_all(); }};
   std::unique_ptr<http_port> http;
 
   [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
@@ -185,8 +183,12 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
         absl::InvalidArgumentError(absl::StrCat("--admin: ", address.status().message())));
   }
   if (is_port_of_member(*address, p.options)) {
-    return permanent(absl::InvalidArgumentError(absl::StrCat(
-        "--admin: the member itself listens at port ", address->port, ". Choose another one.")));
+    return permanent(
+        absl::InvalidArgumentError(
+            absl::StrCat(
+                "--admin: the member itself listens at port ",
+                address->port,
+                ". Choose another one.")));
   }
   p.address = *address;
   p.is_on_loopback = net::is_loopback(address->host);

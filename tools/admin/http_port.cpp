@@ -83,10 +83,11 @@ http_port::~http_port() {
 absl::StatusOr<std::uint16_t> http_port::open(const net::address& local) {
   const int port = local.port == 0 ? bind_to_any_port(local.host) : local.port;
   if (port < 0 || (local.port != 0 && !bind_to_port(local.host, port))) {
-    return absl::UnavailableError(absl::StrCat(
-        "cannot listen on ",
-        local.to_string(),
-        ": the port is in use or needs privileges, or the address is not of this machine"));
+    return absl::UnavailableError(
+        absl::StrCat(
+            "cannot listen on ",
+            local.to_string(),
+            ": the port is in use or needs privileges, or the address is not of this machine"));
   }
   ::listen(svr_sock_, SOMAXCONN);  // httplib's queue holds five
   ::fcntl(svr_sock_, F_SETFL, O_NONBLOCK);

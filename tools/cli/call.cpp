@@ -67,11 +67,7 @@ int with_client(
     const call_arguments& a,
     const stop_signals& signals,
     const std::function<int(const client&)>& body) {
-  const signal_source source{
-      [&] { return signals.fd(); },
-      [&] {
-        return signals.take();
-      }};
+  const signal_source source{[&] { return signals.fd(); }, [&] { return signals.take(); }};
   return with_client(a, source, end_by, body);
 }
 
@@ -107,10 +103,13 @@ int fail(const call_arguments& a, const absl::Status& why) {
 }
 
 absl::Status no_answer(std::chrono::milliseconds waited) {
-  return unknown_outcome(absl::DeadlineExceededError(absl::StrCat(
-      "No answer within ",
-      format_duration(waited),
-      ". Is a majority of the members up (`atomix status`)? A longer --timeout waits longer.")));
+  return unknown_outcome(
+      absl::DeadlineExceededError(
+          absl::StrCat(
+              "No answer within ",
+              format_duration(waited),
+              ". Is a majority of the members up (`atomix status`)? A longer --timeout waits "
+              "longer.")));
 }
 
 int show(const call_arguments& a, const absl::Status& done) {

@@ -20,9 +20,9 @@ namespace atomix::tools {
   X(resource) X(snapshot) X(recover) X(log) X(bench)
 // clang-format on
 
-#define ATOMIX_DECLARE_COMMAND(noun)            \
-  namespace noun##_command {                    \
-    void add_to(CLI::App& app, int& exit_code); \
+#define ATOMIX_DECLARE_COMMAND(noun)             \
+  namespace noun##_command {                     \
+    void add_to(CLI::App & app, int& exit_code); \
   }
 ATOMIX_FOR_EACH_COMMAND(ATOMIX_DECLARE_COMMAND)
 #undef ATOMIX_DECLARE_COMMAND

@@ -173,7 +173,7 @@ std::vector<std::string> table_lines(
 }
 
 int reader_gone_fd() {
-  struct stat kind {};
+  struct stat kind{};
   const bool is_pipe = ::fstat(STDOUT_FILENO, &kind) == 0 && S_ISFIFO(kind.st_mode);
   // One that can be read as well is readable for other reasons, and has a reader: this process.
   const bool only_writes = (::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_WRONLY;

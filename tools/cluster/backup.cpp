@@ -64,8 +64,9 @@ class backup_run {
       const std::string what = absl::StrCat(
           "No backup from ", source.name, ": ", absl::StripSuffix(outcome.message(), "."), ".");
       if (!target_.rewind()) {
-        return absl::AbortedError(absl::StrCat(
-            what, " What was written is incomplete: discard it, and repeat the command."));
+        return absl::AbortedError(
+            absl::StrCat(
+                what, " What was written is incomplete: discard it, and repeat the command."));
       }
       outcome = absl::Status{outcome.code(), what};
     }

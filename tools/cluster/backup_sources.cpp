@@ -101,10 +101,11 @@ absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members
     return absl::FailedPreconditionError(
         found.front().status.name + " is a reserve, which gets no data: choose another member.");
   }
-  return absl::FailedPreconditionError(absl::StrCat(
-      found.front().status.name,
-      " has had no leader since it started, so it has applied nothing. "
-      "Stop it, copy its data directory, and use: atomix recover --copy"));
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          found.front().status.name,
+          " has had no leader since it started, so it has applied nothing. "
+          "Stop it, copy its data directory, and use: atomix recover --copy"));
 }
 
 }  // namespace

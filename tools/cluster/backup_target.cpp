@@ -62,8 +62,8 @@ std::filesystem::path resolve_links(std::filesystem::path path) {
 absl::StatusOr<std::unique_ptr<backup_target>> backup_target::open(const std::string& name) {
   if (name.empty()) return absl::InvalidArgumentError("The file has no name.");
   std::unique_ptr<backup_target> target{new backup_target};
-  struct stat found {};
-  struct stat output {};
+  struct stat found{};
+  struct stat output{};
   const bool exists = name != "-" && ::stat(name.c_str(), &found) == 0;
   if (name != "-" && !exists && errno != ENOENT) return target_error("write to", name);
   target->is_standard_output_ =
@@ -81,24 +81,26 @@ absl::Status backup_target::open_stream() {
                             : ::open(path_.c_str(), O_WRONLY | O_CLOEXEC | O_NOCTTY);
   if (fd_ < 0) return target_error("write to", path_);
   if (::isatty(fd_) == 0) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "A backup is binary, and ", path_, " is a terminal. Redirect it, or name a file."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "A backup is binary, and ", path_, " is a terminal. Redirect it, or name a file."));
 }
 
 absl::Status backup_target::open_draft() {
   const std::string draft = path_ + ".part";
-  struct stat old {};
+  struct stat old{};
   const bool replaces = ::stat(path_.c_str(), &old) == 0;
   fd_ = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, replaces ? 0600 : 0640);
   if (fd_ < 0) return target_error("create", draft);
   // A draft that a killed program has left is used again; that of a running one is not.
   const bool is_in_use = ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-  struct stat opened {};
-  struct stat named {};
+  struct stat opened{};
+  struct stat named{};
   if (is_in_use || ::fstat(fd_, &opened) != 0 || ::lstat(draft.c_str(), &named) != 0
       || !is_same_file(opened, named)) {
-    return absl::AlreadyExistsError(absl::StrCat(
-        "Another backup is being written to ", draft, ". Wait for it, or name another file."));
+    return absl::AlreadyExistsError(
+        absl::StrCat(
+            "Another backup is being written to ", draft, ". Wait for it, or name another file."));
   }
   draft_ = draft;
   remove_draft_on_signals(draft_.c_str());

@@ -28,13 +28,14 @@ absl::Status check_stopped(const survivor& found, const arguments& a) {
     const auto answer = client::status_of(address, a.timeout);
     // A server that requires TLS refuses the question, which shows that it runs.
     if (answer.ok() ? answer->name != name : !absl::IsFailedPrecondition(answer.status())) continue;
-    return absl::FailedPreconditionError(absl::StrFormat(
-        "%s is running at %s. If a majority is left, no recovery is needed: "
-        "start %s, and replace dead members with --replace. Otherwise stop all members first. "
-        "If this directory is a copy, add --copy and --address.",
-        name,
-        address,
-        found.name));
+    return absl::FailedPreconditionError(
+        absl::StrFormat(
+            "%s is running at %s. If a majority is left, no recovery is needed: "
+            "start %s, and replace dead members with --replace. Otherwise stop all members first. "
+            "If this directory is a copy, add --copy and --address.",
+            name,
+            address,
+            found.name));
   }
   return absl::OkStatus();
 }
@@ -87,16 +88,18 @@ int run(const arguments& a) {
   if (!index.ok()) return fail(index.status());
   print_record(a.output, {{"directory", a.options.directory}, {"index", *index}});
   const std::string& address = a.options.address.empty() ? member.address : a.options.address;
-  say_lines(absl::StrCat(
-      member.name,
-      " is now the only member of a new cluster. Recover ONE member only: each recovery makes a "
-      "separate cluster. Never start the others with their old data directories. ",
-      start_commands(
-          {member.name,
-           address,
-           a.options.directory,
-           member.cluster_name,
-           member.missing_features})));
+  say_lines(
+      absl::StrCat(
+          member.name,
+          " is now the only member of a new cluster. Recover ONE member only: each recovery makes "
+          "a "
+          "separate cluster. Never start the others with their old data directories. ",
+          start_commands(
+              {member.name,
+               address,
+               a.options.directory,
+               member.cluster_name,
+               member.missing_features})));
   return exit_ok;
 }
 

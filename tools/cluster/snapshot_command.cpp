@@ -43,8 +43,11 @@ std::optional<int> refuse_unless_plain_file(const std::string& path) {
   const auto type = std::filesystem::status(path, ignored).type();
   const bool is_missing = type == std::filesystem::file_type::not_found;
   if (type == std::filesystem::file_type::fifo || (is_missing && path == "-")) {
-    return refuse_usage(absl::StrCat(
-        "A backup cannot be read from a pipe (", path, "): write it to a file, and name that."));
+    return refuse_usage(
+        absl::StrCat(
+            "A backup cannot be read from a pipe (",
+            path,
+            "): write it to a file, and name that."));
   }
   std::string magic(2, '\0');
   if (type == std::filesystem::file_type::regular) std::ifstream{path}.read(magic.data(), 2);
@@ -125,10 +128,12 @@ int restore_backup(const restore_options& a) {
   const auto index = restore(a);
   if (!index.ok()) return fail(index.status());
   print_record(output_format::table, {{"directory", a.directory}, {"index", *index}});
-  say_lines(absl::StrCat(
-      "This is a new cluster of one member. Restore the backup on ONE machine only: each restore "
-      "makes a separate cluster. ",
-      start_commands({a.name, a.address, a.directory, a.cluster, missing_in(backup->start)})));
+  say_lines(
+      absl::StrCat(
+          "This is a new cluster of one member. Restore the backup on ONE machine only: each "
+          "restore "
+          "makes a separate cluster. ",
+          start_commands({a.name, a.address, a.directory, a.cluster, missing_in(backup->start)})));
   if (backup->rules.are_on()) {
     say(a.drop_rules ? "The access rules of the backup are dropped: every client may do everything."
                      : note_on_rules(backup->rules));

@@ -78,8 +78,9 @@ void call::add_input(std::string_view bytes) {
     const std::size_t offered = bytes.size();
     const absl::StatusOr<bool> is_whole = reader_.read(bytes, handler_->request());
     // A single request stays with its handler.
-    hold(static_cast<std::ptrdiff_t>(
-        is_stream_ ? reader_.held_bytes() - before : offered - bytes.size()));
+    hold(
+        static_cast<std::ptrdiff_t>(
+            is_stream_ ? reader_.held_bytes() - before : offered - bytes.size()));
     if (!is_whole.ok()) return finish(is_whole.status());
     if (*is_whole) dispatch();
   }

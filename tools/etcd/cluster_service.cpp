@@ -86,8 +86,9 @@ void cluster_service::status(call& c, const api::Empty& /*request*/) {
     const cluster_leader leader = backend_.cluster().leader();
     api::StatusResponse response;
     response.set_version(server_version);
-    response.set_dbsize(std::max<std::int64_t>(
-        1, static_cast<std::int64_t>(usage.data_bytes() + usage.history_bytes())));
+    response.set_dbsize(
+        std::max<std::int64_t>(
+            1, static_cast<std::int64_t>(usage.data_bytes() + usage.history_bytes())));
     response.set_dbsizeinuse(response.dbsize());
     response.set_leader(id_of(leader.name));
     response.set_raftterm(leader.term);
@@ -126,8 +127,9 @@ void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request
 
 void cluster_service::alarm(call& c, const api::AlarmRequest& request) {
   if (request.action() != api::AlarmRequest::ACTIVATE) return confirm(c);
-  c.finish(absl::UnimplementedError(
-      "Atomix has no alarms. To refuse writes, use `atomix store configure --quota`."));
+  c.finish(
+      absl::UnimplementedError(
+          "Atomix has no alarms. To refuse writes, use `atomix store configure --quota`."));
 }
 
 void cluster_service::confirm(call& c) {

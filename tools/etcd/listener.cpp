@@ -103,8 +103,9 @@ void listener::flush_all() {
 void listener::limit_memory() {
   while (context_.services.calls().held_bytes > held_bytes_max && !open_.empty()) {
     const std::shared_ptr<connection> largest = std::ranges::max(open_, {}, &connection::burden);
-    largest->close(absl::ResourceExhaustedError(
-        "requests and unread responses exceed 512 MiB, and it holds much."));
+    largest->close(
+        absl::ResourceExhaustedError(
+            "requests and unread responses exceed 512 MiB, and it holds much."));
   }
 }
 

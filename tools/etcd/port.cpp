@@ -75,7 +75,7 @@ cluster_access access_by(const session_list& sessions, net::transport& network, 
   access.session = [sessions, has_tls](traffic kind, const std::optional<std::string>& principal) {
     const std::shared_ptr<actors::session>& own = sessions.at(kind);
     return has_tls ? own->on_behalf_of(
-               principal.value_or(std::string{resources::access::member_principal}))
+                         principal.value_or(std::string{resources::access::member_principal}))
                    : own;
   };
   access.leader = [view] {
@@ -101,8 +101,8 @@ class port::parts {
  public:
   explicit parts(const replica_options& member)
       : member_(member),
-        runtime_(member.tls.loaded, nullptr, actors::log_sink{[](actors::severity, const auto&) {
-                 }}) {}
+        runtime_(
+            member.tls.loaded, nullptr, actors::log_sink{[](actors::severity, const auto&) {}}) {}
 
   absl::Status bind(const net::address& local, endpoint advertised) {
     auto bound = bind_all(runtime_.loop(), local);

@@ -35,7 +35,7 @@ unnamed_file::~unnamed_file() {
 }
 
 std::string unnamed_file::content() const {
-  struct stat about {};
+  struct stat about{};
   if (fd_ < 0 || ::fstat(fd_, &about) != 0) return {};
   std::string bytes(static_cast<std::size_t>(about.st_size), '\0');
   std::size_t read = 0;

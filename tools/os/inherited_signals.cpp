@@ -16,7 +16,7 @@ struct found_signals {
 found_signals find_signals() noexcept {
   found_signals found;
   for (int signal = 1; signal < NSIG; ++signal) {
-    struct sigaction action {};
+    struct sigaction action{};
     found.ignored.at(static_cast<std::size_t>(signal)) =
         ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
   }

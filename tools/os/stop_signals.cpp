@@ -31,8 +31,8 @@ sigset_t signal_set(absl::Span<const int> signals) {
 
 stop_signals::stop_signals()
     : stop_signals(
-        was_ignored_at_start(SIGHUP) ? std::vector<int>{SIGINT, SIGTERM}
-                                     : std::vector<int>{SIGINT, SIGTERM, SIGHUP}) {}
+          was_ignored_at_start(SIGHUP) ? std::vector<int>{SIGINT, SIGTERM}
+                                       : std::vector<int>{SIGINT, SIGTERM, SIGHUP}) {}
 
 stop_signals::stop_signals(absl::Span<const int> wanted) {
   const sigset_t all = signal_set(wanted);

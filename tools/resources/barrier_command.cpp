@@ -22,11 +22,7 @@ int wait_at_barrier(const arguments& a, Call call) {
   return with_client(a, signals, [&](const client& c) -> int {
     const auto named = c.get<barrier>(a.name);
     const auto passed = call(a.is_temporary ? named.temporary() : named);
-    const signal_source source{
-        [&] { return signals.fd(); },
-        [&] {
-          return signals.take();
-        }};
+    const signal_source source{[&] { return signals.fd(); }, [&] { return signals.take(); }};
     if (const auto code = await_or_signal(passed, source)) return *code;
     const auto result = passed.get();
     if (!result.ok()) return show(a, result.status());

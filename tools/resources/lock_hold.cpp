@@ -19,7 +19,7 @@ bool is_in_background() {
 
 // Whether standard input cannot say later that the lock is to be released. Takes nothing from it.
 bool has_input_ended() {
-  struct stat kind {};
+  struct stat kind{};
   if (::fstat(STDIN_FILENO, &kind) != 0 || S_ISREG(kind.st_mode)) return true;
   pollfd input{STDIN_FILENO, POLLIN, 0};
   if (is_in_background() || ::poll(&input, 1, 0) <= 0) return false;
@@ -68,11 +68,7 @@ int lock_hold(const lock_arguments& a) {
   const stop_signals signals;
   return with_client(a, signals, [&](const client& c) {
     awaited_lock l{c, a};
-    const signal_source source{
-        [&] { return signals.fd(); },
-        [&] {
-          return signals.take();
-        }};
+    const signal_source source{[&] { return signals.fd(); }, [&] { return signals.take(); }};
     if (const auto code = l.acquire(source)) return *code;
     if (has_input_ended()) {
       l.release(a.timeout);

@@ -39,12 +39,13 @@ std::optional<int> awaited_lock::acquire(const signal_source& signals) {
   const auto granted = asked.get();
   if (!granted.ok()) return fail(arguments_, granted.status());
   if (!*granted) {
-    return fail(absl::StrCat(
-        "The lock '",
-        arguments_.name,
-        "' was not free within ",
-        format_duration(*arguments_.wait),
-        "."));
+    return fail(
+        absl::StrCat(
+            "The lock '",
+            arguments_.name,
+            "' was not free within ",
+            format_duration(*arguments_.wait),
+            "."));
   }
   grant_ = *granted;
   return std::nullopt;

@@ -76,7 +76,7 @@ using target_in = std::function<target(verb_arguments&)>;
 /// `name` is `--flag`, or `NAME` for a positional argument.
 template <class T, class Arguments>
 [[nodiscard]] verb_option option(
-    const char* name, T Arguments::*into, const char* description, const style& how = {}) {
+    const char* name, T Arguments::* into, const char* description, const style& how = {}) {
   const auto field = [into](verb_arguments& all) -> target {
     return &(static_cast<Arguments&>(all).*into);
   };
@@ -84,7 +84,7 @@ template <class T, class Arguments>
 }
 template <class T, class Arguments>
 [[nodiscard]] verb_option required(
-    const char* name, T Arguments::*into, const char* description, const text_check& check = {}) {
+    const char* name, T Arguments::* into, const char* description, const text_check& check = {}) {
   return option(name, into, description, {.is_required = true, .check = check});
 }
 

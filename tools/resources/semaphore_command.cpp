@@ -57,20 +57,23 @@ void add_to(CLI::App& app, int& exit_code) {
           "With 0, all calls wait",
           must_be::number(0, permits_max))},
       [](auto& s, auto& a) { return finish(a, s.set_permits(a.permits)); });
-  verb_options of_run = options_of_run(takes::option(
-      "--take",
-      &arguments::permits,
-      "How many permits the command needs",
-      {.shows_default = true, .check = must_be::number(1, permits_max)}));
-  of_run.push_back(takes::option(
-      "--temporary",
-      &arguments::is_temporary,
-      "Remove the semaphore whenever it is unused, unless its permits were set"));
-  of_run.push_back(takes::option(
-      "--total",
-      &arguments::total,
-      "As --temporary, for a semaphore of this many permits; fails if it has another number",
-      {.check = must_be::number(1, permits_max)}));
+  verb_options of_run = options_of_run(
+      takes::option(
+          "--take",
+          &arguments::permits,
+          "How many permits the command needs",
+          {.shows_default = true, .check = must_be::number(1, permits_max)}));
+  of_run.push_back(
+      takes::option(
+          "--temporary",
+          &arguments::is_temporary,
+          "Remove the semaphore whenever it is unused, unless its permits were set"));
+  of_run.push_back(
+      takes::option(
+          "--total",
+          &arguments::total,
+          "As --temporary, for a semaphore of this many permits; fails if it has another number",
+          {.check = must_be::number(1, permits_max)}));
   of_run.push_back(takes::rule(check_total));
   verbs.add_program("run", help_of_run, of_run, run);
   add_check(verbs);

@@ -95,8 +95,9 @@ absl::StatusOr<store_revision> read_from_etcd(const etcd_source& source, importe
   try {
     return read_all(source, into);
   } catch (const std::exception& e) {
-    return absl::UnavailableError(absl::StrCat(
-        "etcd at ", source.url, " cannot be read: ", e.what(), ". Nothing was imported."));
+    return absl::UnavailableError(
+        absl::StrCat(
+            "etcd at ", source.url, " cannot be read: ", e.what(), ". Nothing was imported."));
   }
 }
 

@@ -51,8 +51,9 @@ void expect_fields(const json& object, const std::vector<std::string>& known) {
   if (!object.is_object()) reject(absl::StrCat("expected an object, found ", object.type_name()));
   for (const auto& each : object.items()) {
     if (std::ranges::count(known, absl::StripSuffix(each.key(), "_base64")) == 0) {
-      reject(absl::StrCat(
-          "\"", each.key(), "\" is not one of the fields ", absl::StrJoin(known, ", ")));
+      reject(
+          absl::StrCat(
+              "\"", each.key(), "\" is not one of the fields ", absl::StrJoin(known, ", ")));
     }
   }
 }
@@ -202,13 +203,14 @@ absl::Status read_lines(const std::string& path, imported_keys& into) {
       read_line(line, into);
     }
   } catch (const std::invalid_argument& e) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        path == "-" ? "Standard input" : path,
-        ", line ",
-        number,
-        ": ",
-        e.what(),
-        ". Nothing was imported."));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            path == "-" ? "Standard input" : path,
+            ", line ",
+            number,
+            ": ",
+            e.what(),
+            ". Nothing was imported."));
   }
   return absl::OkStatus();
 }

@@ -24,12 +24,13 @@ class grant_for_command final : public held_for_command {
     if (!got.ok()) return show(arguments_, got.status());
     grant_ = *got;
     if (!grant_) {
-      return fail(absl::StrCat(
-          "'",
-          arguments_.name,
-          "' was not free within ",
-          format_duration(patience_of(arguments_)),
-          "."));
+      return fail(
+          absl::StrCat(
+              "'",
+              arguments_.name,
+              "' was not free within ",
+              format_duration(patience_of(arguments_)),
+              "."));
     }
     grant_->on_lost([loss = loss_] { loss->lock_is_lost(); });
     return std::nullopt;

@@ -67,12 +67,13 @@ absl::Status complete(server_arguments& a) {
   for (const auto& [flag, is_missing] : needed) {
     if (!is_missing) continue;
     const std::string where = a.config.empty() ? "" : absl::StrCat(", also in '", a.config, "'");
-    return absl::InvalidArgumentError(absl::StrCat(
-        flag,
-        " is missing",
-        where,
-        ". A member needs --id, --cluster and --data (or --join instead of --cluster); "
-        "see atomix server --help."));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            flag,
+            " is missing",
+            where,
+            ". A member needs --id, --cluster and --data (or --join instead of --cluster); "
+            "see atomix server --help."));
   }
   if (!a.members.empty()) a.options.members = split_list(a.members);
   if (!a.join.empty()) a.options.join = split_list(a.join);

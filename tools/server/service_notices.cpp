@@ -18,18 +18,19 @@ namespace atomix::tools {
 namespace {
 
 absl::Status not_sent(std::string_view name, std::string_view why) {
-  return absl::UnavailableError(absl::StrCat(
-      "cannot report to the service manager at NOTIFY_SOCKET='",
-      std::string(name),
-      "': ",
-      std::string(why),
-      ". Unset the variable if there is none."));
+  return absl::UnavailableError(
+      absl::StrCat(
+          "cannot report to the service manager at NOTIFY_SOCKET='",
+          std::string(name),
+          "': ",
+          std::string(why),
+          ". Unset the variable if there is none."));
 }
 
 // systemd sets JOURNAL_STREAM to the stream that it made; a shell may have redirected it since.
 bool leads_to_journal(int fd) {
   const char* stream = std::getenv("JOURNAL_STREAM");
-  struct stat file {};
+  struct stat file{};
   return stream != nullptr && ::fstat(fd, &file) == 0
          && absl::StrCat(file.st_dev, ":", file.st_ino) == stream;
 }

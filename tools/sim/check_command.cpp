@@ -215,10 +215,11 @@ int check_by(
 int check_self_described(const check_flags& flags, const checker::history& h) {
   auto parts = checker::split_by_model(h);
   if (parts.empty()) {
-    return refuse_check(absl::StrCat(
-        h.source,
-        ": --model is needed: no operation says by which model it is to be checked, as in "
-        ":model :map"));
+    return refuse_check(
+        absl::StrCat(
+            h.source,
+            ": --model is needed: no operation says by which model it is to be checked, as in "
+            ":model :map"));
   }
   int code = exit_valid;
   std::size_t left_out = h.operations.size();

@@ -143,9 +143,7 @@ void warn_of_unused_flags(const CLI::App& command) {
 int run_many(const sim_flags& flags, const sim::run_options& options) {
   seed_range range;
   if (!parse_range(flags.seeds, range)) return refuse_sim("--seeds wants a range such as 1..200");
-  campaign all{flags, options, range, [](std::uint64_t seed) {
-                 present_seed = seed;
-               }};
+  campaign all{flags, options, range, [](std::uint64_t seed) { present_seed = seed; }};
   int code = all.carry_out();
   if (!all.failure() || !flags.shrink) return code;
   const sim::shrunk small = make_small(*all.failure(), options, flags);
@@ -159,8 +157,9 @@ int sim_command(const sim_flags& flags) {
     return exit_valid;
   }
   if (!flags.bug.empty() && !plant_bug(flags.bug)) {
-    return refuse_sim(absl::StrCat(
-        "--bug: '", flags.bug, "' cannot be planted; --list-bugs lists those that can"));
+    return refuse_sim(
+        absl::StrCat(
+            "--bug: '", flags.bug, "' cannot be planted; --list-bugs lists those that can"));
   }
   sim::run_options options;
   if (!flags.plan.empty()) options.time = 0;

@@ -139,8 +139,11 @@ absl::Status choose_server(torture_flags& flags) {
   }
   const sim::zoo_entry* const found = sim::find_bug(flags.bug);
   if (found == nullptr) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "--bug: '", flags.bug, "' cannot be planted; atomix sim --list-bugs lists those that can"));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "--bug: '",
+            flags.bug,
+            "' cannot be planted; atomix sim --list-bugs lists those that can"));
   }
   flags.options.launcher = launcher_of({beside_this("atomix-sim"), "server", "--bug", flags.bug});
   return absl::OkStatus();

@@ -75,8 +75,8 @@ class drain_expander {
         const std::size_t taken = std::exchange(left[op.key], 0);
         for (std::size_t i = 0; i < taken; ++i)
           add(dequeue(op, {}), i, 0);
-      } else if (const auto* items = op.result.items();
-                 items != nullptr && op.known == certainty::ok) {
+      } else if (
+          const auto* items = op.result.items(); items != nullptr && op.known == certainty::ok) {
         add_drained(op, *items);
       }
     }

@@ -92,7 +92,7 @@ class model_query final : public resources::query_context {
 /// States are numbers: places in a list of machines that differ in their walks, or in what is known
 /// of the places that they hold.
 template <resources::replicated_machine M>
-requires std::copy_constructible<M>
+  requires std::copy_constructible<M>
 class machine_model final : public model {
  public:
   /// Starts with a default-constructed machine. `name` appears in messages.

@@ -32,10 +32,9 @@ class mutex_model final : public model {
           cat("There are two holders: the ",
               describe(second),
               " succeeded before ",
-              holder ? cat(
-                  "the release that must follow the ",
-                  describe(p.whole->operations[*holder]),
-                  " was called.")
+              holder ? cat("the release that must follow the ",
+                           describe(p.whole->operations[*holder]),
+                           " was called.")
                      : found->sentence);
       if (holder) found->others = {*holder};
       return found;
@@ -91,14 +90,13 @@ class mutex_model final : public model {
       return finding{
           by_return[n].second,
           called == 0 ? cat("any ", others, " had been called.")
-                      : cat(
-                          "more than ",
-                          called,
-                          " of the ",
-                          n + 1 - free,
-                          " ",
-                          others,
-                          "s that must come before it had been called.")};
+                      : cat("more than ",
+                            called,
+                            " of the ",
+                            n + 1 - free,
+                            " ",
+                            others,
+                            "s that must come before it had been called.")};
     }
     return std::nullopt;
   }

@@ -73,8 +73,9 @@ std::vector<std::pair<const operation*, std::size_t>> queue_precheck::demands() 
     if (op.f == "enqueue" || op.known != certainty::ok) continue;
     if (op.result.is_nil()) {
       all.emplace_back(&op, op.call);
-    } else if (const auto way = passages_.find(op.result);
-               fifo_ && way != passages_.end() && way->second.once && way->second.in != nullptr) {
+    } else if (
+        const auto way = passages_.find(op.result);
+        fifo_ && way != passages_.end() && way->second.once && way->second.in != nullptr) {
       all.emplace_back(&op, way->second.in->call);
     }
   }

@@ -122,15 +122,11 @@ class set_model final : public model {
   }
 
   [[nodiscard]] std::optional<decision> decide(const part& p) const override {
-    const growing_set growing{p, initial_, [this](const value& v) {
-                                return unobserved(v);
-                              }};
+    const growing_set growing{p, initial_, [this](const value& v) { return unobserved(v); }};
     return growing.decide();
   }
   void study(const part& p) override {
-    pruning_ = set_pruning{p, [this](const value& v) {
-                             return unobserved(v);
-                           }};
+    pruning_ = set_pruning{p, [this](const value& v) { return unobserved(v); }};
   }
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
     return pruning_.refutes(state, now.position);

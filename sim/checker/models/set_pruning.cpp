@@ -65,13 +65,12 @@ std::optional<finding> growing_set::outside_chain(const std::vector<seen_set>& r
           part_.numbers[r.i],
           by == part_.size()
               ? cat(read, " lacks ", brief(*item), ", which was there from the beginning.")
-              : cat(
-                  read,
-                  " lacks ",
-                  brief(*item),
-                  ", but has what the ",
-                  describe(part_.at(by)),
-                  " lacks, and nothing is ever removed.")};
+              : cat(read,
+                    " lacks ",
+                    brief(*item),
+                    ", but has what the ",
+                    describe(part_.at(by)),
+                    " lacks, and nothing is ever removed.")};
     }
     smaller = &r.items;
     by = r.i;

@@ -27,8 +27,13 @@ class checked_cluster : public drill_cluster {
   void expect_error(
       const char* what, const absl::Status& got, absl::StatusCode code, const char* words) const {
     if (got.code() == code && absl::StrContains(got.message(), words)) return;
-    report(absl::StrCat(
-        what, " ends with ", got.ToString(), ", not with ", absl::Status{code, words}.ToString()));
+    report(
+        absl::StrCat(
+            what,
+            " ends with ",
+            got.ToString(),
+            ", not with ",
+            absl::Status{code, words}.ToString()));
   }
   void expect_words(const char* what, const std::string& got, const std::string& words) const {
     if (!absl::StrContains(got, words))

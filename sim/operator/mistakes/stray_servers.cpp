@@ -57,9 +57,7 @@ void stray_servers::remove_newcomer(sim_time until) {
   context_.when(
       [this, &c] { return is_admitted_ && c.leader(); },
       until,
-      [this, &c] {
-        admin_.ask(*c.leader(), {admin_verb::remove, "stray"});
-      });
+      [this, &c] { admin_.ask(*c.leader(), {admin_verb::remove, "stray"}); });
 }
 
 void stray_servers::stepped(const raft::status& now, const raft::effects& out) {

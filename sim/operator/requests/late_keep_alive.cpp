@@ -115,12 +115,13 @@ class overdue_session {
         due = later(e.entry.time, timeout_ms_);
       if (body.close_session().session() != id) continue;
       if (e.entry.time < due) {
-        report(absl::StrCat(
-            "is closed at index ",
-            e.entry.id.index.value(),
-            ", ",
-            due.value() - e.entry.time.value(),
-            " ms before its timeout ends"));
+        report(
+            absl::StrCat(
+                "is closed at index ",
+                e.entry.id.index.value(),
+                ", ",
+                due.value() - e.entry.time.value(),
+                " ms before its timeout ends"));
       }
       return true;
     }

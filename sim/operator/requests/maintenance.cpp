@@ -60,13 +60,14 @@ class maintenance_task {
     if (!cluster_.is_running(server)) return report(name_of(server) + " has stopped");
     const admin_outcome outcome = admin_.ask_and_wait(server, request, time_for_task);
     if (outcome && outcome->status.code() == code) return;
-    report(absl::StrCat(
-        "without a fault, ",
-        request.words(),
-        " must end with ",
-        absl::StatusCodeToString(code),
-        ", but ends with ",
-        outcome ? outcome->status.ToString() : "no answer"));
+    report(
+        absl::StrCat(
+            "without a fault, ",
+            request.words(),
+            " must end with ",
+            absl::StatusCodeToString(code),
+            ", but ends with ",
+            outcome ? outcome->status.ToString() : "no answer"));
   }
 
   /// Afterwards the term and the members are the same.
@@ -97,8 +98,9 @@ class maintenance_task {
     expect(leader_, request, absl::StatusCode::kOk);
     const auto now = cluster_.leader();
     if (!now || now == leader_ || (successor && now != successor)) {
-      report(absl::StrCat(
-          "after ", request.words(), ", the leader is ", now ? name_of(*now) : "none"));
+      report(
+          absl::StrCat(
+              "after ", request.words(), ", the leader is ", now ? name_of(*now) : "none"));
     }
   }
 

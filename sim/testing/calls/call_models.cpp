@@ -68,8 +68,9 @@ absl::Status check_shape(
   if (ours == nullptr || op.known != checker::certainty::ok) return absl::OkStatus();
   const char* const expected = expected_result(ours->name, op);
   if (expected == nullptr) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "'", op.f, "' needs ", expected, " as its result, not ", checker::brief(op.result), "."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "'", op.f, "' needs ", expected, " as its result, not ", checker::brief(op.result), "."));
 }
 
 }  // namespace atomix::testing

@@ -153,12 +153,13 @@ void campaign::on_failure(const options& how) {
     result_.found = finding_of_difference(played);
   }
   if (!played.difference.empty() || how.shrink_runs == 0) return;
-  print_at_once(absl::StrFormat(
-      "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
-      seed,
-      played.found.property,
-      how.shrink_runs,
-      lines_to_play_again(command_of_seed(seed))));
+  print_at_once(
+      absl::StrFormat(
+          "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
+          seed,
+          played.found.property,
+          how.shrink_runs,
+          lines_to_play_again(command_of_seed(seed))));
   watch_seed("shrank the failure of", seed);
   smallest_ = shrink(runs_, last_, how.shrink_runs, where_);
   const sim::violation& shown = smallest_->played.found;

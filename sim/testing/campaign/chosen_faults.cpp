@@ -20,18 +20,20 @@ using kind_set = std::set<sim::fault_kind>;
 absl::Status check_can_hit(sim::fault_kind kind, const sim::topic& about) {
   const std::string name{to_string(kind)};
   if (sim::needs_processes(kind) && !about.has_processes) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "faults of processes hit nobody: the experiment has none on the clients' machines",
-        about.nodes.empty() ? "" : ". For nodes, leave out the 'process-' of " + name));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "faults of processes hit nobody: the experiment has none on the clients' machines",
+            about.nodes.empty() ? "" : ". For nodes, leave out the 'process-' of " + name));
   }
   if (about.has_cluster || sim::fault_pools{{0, 0, about.nodes}, false}.can_hit(kind))
     return absl::OkStatus();
   const std::vector<sim::user_node> any_node{{"", "", true, true}};
   const bool is_for_nodes = sim::fault_pools{{0, 0, any_node}, false}.can_hit(kind);
-  return absl::InvalidArgumentError(absl::StrCat(
-      name,
-      " hits nobody: ",
-      is_for_nodes ? "no role allows it in its node_options" : "it is a fault of a cluster"));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          name,
+          " hits nobody: ",
+          is_for_nodes ? "no role allows it in its node_options" : "it is a fault of a cluster"));
 }
 
 // What "all" stands for in a list.

@@ -28,8 +28,13 @@ class shrink_progress {
     const auto now = std::chrono::steady_clock::now();
     if (now - told_ < period) return;
     told_ = now;
-    print_at_once(absl::StrFormat(
-        "atomix: shrinking seed %d: run %d of at most %d, %s\n", seed_, tries_, tries_max_, size_));
+    print_at_once(
+        absl::StrFormat(
+            "atomix: shrinking seed %d: run %d of at most %d, %s\n",
+            seed_,
+            tries_,
+            tries_max_,
+            size_));
   }
 
  private:

@@ -74,10 +74,12 @@ void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>
     had_effect = had_effect || r.sums.faults.contains(name);
   }
   if (had_effect) return;
-  r.sums.warnings.insert(absl::StrCat(
-      "no fault of \"",
-      how.faults,
-      "\" changed anything. Name kinds that hit what the experiment uses, or play longer runs"));
+  r.sums.warnings.insert(
+      absl::StrCat(
+          "no fault of \"",
+          how.faults,
+          "\" changed anything. Name kinds that hit what the experiment uses, or play longer "
+          "runs"));
 }
 
 }  // namespace atomix::testing

@@ -39,9 +39,7 @@ caf::behavior hearing_gateway(caf::event_based_actor*, words* heard) {
 }
 
 caf::behavior hearing_keeper(caf::event_based_actor*, std::shared_ptr<encoded_snapshot>* saved) {
-  return {[=](const state_encoded& in) {
-    *saved = in.state;
-  }};
+  return {[=](const state_encoded& in) { *saved = in.state; }};
 }
 
 class scripted_disk final : public disk_worker {

@@ -112,9 +112,7 @@ TEST(reactor, wakes_for_a_message_that_comes_as_it_falls_asleep) {
   caf::actor one;
   r.call([&](caf::actor_system& system, const world&) {
     const auto show = [&seen](caf::event_based_actor*, int) -> caf::behavior {
-      return {[&seen](int i) {
-        seen = i;
-      }};
+      return {[&seen](int i) { seen = i; }};
     };
     one = system.spawn(show, 0);
   });
@@ -157,8 +155,7 @@ TEST(reactor, ends_actors_that_only_a_timer_keeps) {
     r.call([&](caf::actor_system& system, const world&) {
       const auto keep = [held = alive](caf::event_based_actor* self, int) -> caf::behavior {
         self->delayed_send(self, 1h, 1);
-        return {[held](int) {
-        }};
+        return {[held](int) {}};
       };
       system.spawn(keep, 0);
     });
@@ -219,8 +216,7 @@ TEST(disk_threads, a_slow_lane_does_not_hold_up_the_other) {
       disk_lane::background,
       [held = release.get_future().share()] { held.wait(); },
       [&] { read = true; });
-  disk.run(
-      disk_lane::log, [] {}, [&] { logged = true; });
+  disk.run(disk_lane::log, [] {}, [&] { logged = true; });
   while (!logged)
     ASSERT_GT(loop.run_one_for(10s), 0U);
   EXPECT_FALSE(read);
@@ -234,8 +230,7 @@ TEST(disk_threads, drop_what_comes_after_stop_and_what_it_holds) {
   const auto held = std::make_shared<int>(1);
   disk_threads disk{loop};
   disk.stop();
-  disk.run(
-      disk_lane::log, [held] { ADD_FAILURE(); }, [held] {});
+  disk.run(disk_lane::log, [held] { ADD_FAILURE(); }, [held] {});
   EXPECT_EQ(held.use_count(), 1);
   disk.stop();
 }

@@ -81,8 +81,7 @@ TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_the
 }
 
 TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_next_one) {
-  session_lifecycle life{network, handler, mailbox, 1, [] {
-                         }};
+  session_lifecycle life{network, handler, mailbox, 1, [] {}};
   const auto receive = [&](net::frame_type type, const auto& message) {
     life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
     ASSERT_TRUE(life.finish_turn());
@@ -106,8 +105,7 @@ TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_
 }
 
 TEST_F(lone_client, the_lifecycle_ignores_what_follows_a_redirect_and_greets_the_new_leader) {
-  session_lifecycle life{network, handler, mailbox, 1, [] {
-                         }};
+  session_lifecycle life{network, handler, mailbox, 1, [] {}};
   const auto receive = [&](net::frame_type type, const auto& message) {
     life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
     ASSERT_TRUE(life.finish_turn());

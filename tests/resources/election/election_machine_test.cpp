@@ -50,12 +50,12 @@ class election_machine : public testing::Test {
         result.push_back(
             !e->has_leader() ? "nobody"
                              : absl::StrCat(
-                                 "leader ",
-                                 e->leader().session(),
-                                 ":",
-                                 e->leader().candidate(),
-                                 " ",
-                                 e->leader().epoch()));
+                                   "leader ",
+                                   e->leader().session(),
+                                   ":",
+                                   e->leader().candidate(),
+                                   " ",
+                                   e->leader().epoch()));
       if (const auto e = decode_as<machine::events, proto::Resigned>(bytes))
         result.push_back(absl::StrCat(e->candidacy(), " resigned"));
       if (const auto e = decode_as<machine::events, proto::Deleted>(bytes))

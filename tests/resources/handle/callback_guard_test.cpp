@@ -182,9 +182,8 @@ TEST_F(throwing_callback, keeps_the_leadership) {
 TEST_F(throwing_callback, fails_a_message_of_a_group) {
   const group g{mine, "g"};
   const listening removal = g.on_removed(throw_int);
-  ok(g.join({.id = "a", .data = "", .on_message = [](const group_message&) -> std::string {
-               throw 7;
-             }}));
+  ok(g.join(
+      {.id = "a", .data = "", .on_message = [](const group_message&) -> std::string { throw 7; }}));
   const group other{yours, "g"};
   EXPECT_EQ(
       ok(other.send_to("a", "t", "")).content.status().message(), "A message handler threw int");

@@ -36,9 +36,7 @@ TEST(future, get_gives_what_was_set_first) {
 TEST(future, waits_for_another_thread) {
   promise<int> p;
   const future<int> f = p.get_future();
-  std::thread other{[p = std::move(p)] {
-    p.set(7);
-  }};
+  std::thread other{[p = std::move(p)] { p.set(7); }};
   EXPECT_EQ(f.get().value(), 7);
   other.join();
 }
@@ -119,9 +117,7 @@ TEST(future, a_coroutine_resumes_once_whoever_is_first) {
     promise<int> p;
     std::optional<int> sum;
     const future<int> f = p.get_future();
-    std::thread other{[p = std::move(p)] {
-      p.set(1);
-    }};
+    std::thread other{[p = std::move(p)] { p.set(1); }};
     add_up({f}, sum);
     other.join();
     ASSERT_EQ(sum, 1);

@@ -70,9 +70,7 @@ TEST_F(handles, every_write_of_a_value_passes_its_time_to_live_on) {
   const std::function<void()> writes[] = {
       [&] { ok(v.set("b", 250ms)); },
       [&] { ok(v.get_and_set("b", 250ms)); },
-      [&] {
-        EXPECT_TRUE(ok(v.compare_and_set("a", "b", 250ms)));
-      }};
+      [&] { EXPECT_TRUE(ok(v.compare_and_set("a", "b", 250ms))); }};
   for (const auto& write : writes) {
     ok(v.set("a"));
     write();

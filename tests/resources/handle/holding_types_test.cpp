@@ -69,27 +69,19 @@ index_t lead(const group& handle) {
 std::vector<guarded_type> guarded_types() {
   return {
       {"lock",
-       [](const session& by) -> grant_guard {
-         return *lock{by, name}.hold();
-       },
+       [](const session& by) -> grant_guard { return *lock{by, name}.hold(); },
        check<lock>,
        destroy<lock>},
       {"semaphore",
-       [](const session& by) {
-         return *semaphore{by, name}.hold();
-       },
+       [](const session& by) { return *semaphore{by, name}.hold(); },
        check<semaphore>,
        destroy<semaphore>},
       {"writer",
-       [](const session& by) {
-         return *shared_lock{by, name}.hold();
-       },
+       [](const session& by) { return *shared_lock{by, name}.hold(); },
        check<shared_lock>,
        destroy<shared_lock>},
       {"reader",
-       [](const session& by) {
-         return *shared_lock{by, name}.hold_shared();
-       },
+       [](const session& by) { return *shared_lock{by, name}.hold_shared(); },
        check<shared_lock>,
        destroy<shared_lock>},
       {"election",
@@ -97,9 +89,7 @@ std::vector<guarded_type> guarded_types() {
          const election handle{by, name};
          return grant_guard{handle.leadership(elect(handle))};
        },
-       [](const session& by, index_t epoch) {
-         return *election{by, name}.is_leader(epoch).get();
-       },
+       [](const session& by, index_t epoch) { return *election{by, name}.is_leader(epoch).get(); },
        destroy<election>},
       {"group",
        [](const session& by) {

@@ -96,15 +96,9 @@ waiting_type lock_row() {
           handle_fixture::ok(lock{rival, name}.release());
         };
       },
-      [](const session& by) {
-        return lock{by, name}.acquire();
-      },
-      [](const session& by) {
-        return lock{by, name}.try_acquire(longest);
-      },
-      [](const session& by) {
-        return lock{by, name}.state().get()->holder.is_none();
-      },
+      [](const session& by) { return lock{by, name}.acquire(); },
+      [](const session& by) { return lock{by, name}.try_acquire(longest); },
+      [](const session& by) { return lock{by, name}.state().get()->holder.is_none(); },
       destroy<lock>,
       true};
 }
@@ -118,15 +112,9 @@ waiting_type semaphore_row() {
           handle_fixture::ok(semaphore{rival, name}.set_permits(calls));
         };
       },
-      [](const session& by) {
-        return semaphore{by, name}.acquire();
-      },
-      [](const session& by) {
-        return semaphore{by, name}.try_acquire(longest);
-      },
-      [](const session& by) {
-        return semaphore{by, name}.state().get()->held == 0;
-      },
+      [](const session& by) { return semaphore{by, name}.acquire(); },
+      [](const session& by) { return semaphore{by, name}.try_acquire(longest); },
+      [](const session& by) { return semaphore{by, name}.state().get()->held == 0; },
       destroy<semaphore>};
 }
 
@@ -138,15 +126,9 @@ waiting_type shared_lock_row() {
           held.release();
         };
       },
-      [](const session& by) {
-        return shared_lock{by, name}.acquire_shared();
-      },
-      [](const session& by) {
-        return shared_lock{by, name}.try_acquire_shared(longest);
-      },
-      [](const session& by) {
-        return shared_lock{by, name}.state().get()->readers == 0;
-      },
+      [](const session& by) { return shared_lock{by, name}.acquire_shared(); },
+      [](const session& by) { return shared_lock{by, name}.try_acquire_shared(longest); },
+      [](const session& by) { return shared_lock{by, name}.state().get()->readers == 0; },
       destroy<shared_lock>};
 }
 
@@ -160,12 +142,8 @@ waiting_type latch_row() {
           handle_fixture::ok(latch.count_down());
         };
       },
-      [](const session& by) {
-        return barrier{by, name}.wait();
-      },
-      [](const session& by) {
-        return barrier{by, name}.try_wait(longest);
-      },
+      [](const session& by) { return barrier{by, name}.wait(); },
+      [](const session& by) { return barrier{by, name}.try_wait(longest); },
       [waiting](const session&) { return *waiting == 0; },
       destroy<barrier>};
 }
@@ -179,15 +157,9 @@ waiting_type queue_row() {
             handle_fixture::ok(queue<>{rival, name}.offer("element"));
         };
       },
-      [](const session& by) {
-        return queue<>{by, name}.take();
-      },
-      [](const session& by) {
-        return queue<>{by, name}.take(longest);
-      },
-      [](const session& by) {
-        return *queue<>{by, name}.size().get() == 1;
-      },
+      [](const session& by) { return queue<>{by, name}.take(); },
+      [](const session& by) { return queue<>{by, name}.take(longest); },
+      [](const session& by) { return *queue<>{by, name}.size().get() == 1; },
       destroy<queue<>>};
 }
 
@@ -203,9 +175,7 @@ waiting_type tasks_row() {
           const auto worker = tasks<>{rival, name}.work(succeed);
         };
       },
-      [](const session& by) {
-        return tasks<>{by, name}.run("task");
-      },
+      [](const session& by) { return tasks<>{by, name}.run("task"); },
       nullptr,
       nullptr,
       destroy<tasks<>>};

@@ -83,29 +83,11 @@ TEST_F(map_handle, every_write_passes_its_time_to_live_on) {
     std::function<void()> write;
   };
   const row rows[] = {
-      {"set",
-       1,
-       [&] {
-         ok(here.set("k", 2, 500ms));
-       }},
-      {"put",
-       1,
-       [&] {
-         ok(here.put("k", 2, 500ms));
-       }},
-      {"put_if_absent",
-       {},
-       [&] {
-         ok(here.put_if_absent("k", 2, 500ms));
-       }},
-      {"replace",
-       1,
-       [&] {
-         ok(here.replace("k", 2, 500ms));
-       }},
-      {"replace if", 1, [&] {
-         EXPECT_TRUE(ok(here.replace("k", 1, 2, 500ms)));
-       }}};
+      {"set", 1, [&] { ok(here.set("k", 2, 500ms)); }},
+      {"put", 1, [&] { ok(here.put("k", 2, 500ms)); }},
+      {"put_if_absent", {}, [&] { ok(here.put_if_absent("k", 2, 500ms)); }},
+      {"replace", 1, [&] { ok(here.replace("k", 2, 500ms)); }},
+      {"replace if", 1, [&] { EXPECT_TRUE(ok(here.replace("k", 1, 2, 500ms))); }}};
   for (const row& r : rows) {
     ok(here.clear());
     if (r.before) ok(here.set("k", *r.before));

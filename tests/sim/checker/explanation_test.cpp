@@ -190,14 +190,16 @@ TEST(Explanation, AQueueNamesWhatWasSkipped) {
         .explanation();
   };
   EXPECT_EQ(
-      said("{:process 0 :type :invoke :f :enqueue :value 2}"
-           "{:process 0 :type :ok :f :enqueue :value 2}"
-           "{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value 2}"),
+      said(
+          "{:process 0 :type :invoke :f :enqueue :value 2}"
+          "{:process 0 :type :ok :f :enqueue :value 2}"
+          "{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value 2}"),
       "The dequeue by process 2 that returned 2 (event 4 to event 5) is out of order: 1 was in "
       "before 2 and nobody took it out: enqueue 1 by process 0 (event 0 to event 1).");
   EXPECT_EQ(
-      said("{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value nil}"
-           "{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value 1}"),
+      said(
+          "{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value nil}"
+          "{:process 2 :type :invoke :f :dequeue}{:process 2 :type :ok :f :dequeue :value 1}"),
       "The dequeue by process 2 that returned nil (event 2 to event 3) found nothing, although 1 "
       "was in and left only later: enqueue 1 by process 0 (event 0 to event 1), dequeue by process "
       "2 that returned 1 (event 4 to event 5).");

@@ -20,10 +20,11 @@ value draw_transaction(prng& random) {
   for (const char* name : {"x", "y"}) {
     if (random.below(3) == 0) continue;
     const bool reads = random.below(2) == 0;
-    items.push_back(value::of(
-        {value::word(reads ? "read" : "write"),
-         value::word(name),
-         reads ? value{} : small(random)}));
+    items.push_back(
+        value::of(
+            {value::word(reads ? "read" : "write"),
+             value::word(name),
+             reads ? value{} : small(random)}));
   }
   if (items.empty()) return draw_transaction(random);
   return value::of(std::move(items));

@@ -131,9 +131,7 @@ TEST_P(messaging_drill, a_full_group_drains_when_its_member_is_back) {
   ASSERT_TRUE(succeeds(sender.post("", "12345678")));
   EXPECT_TRUE(fails(sender.post("", "9"), kResourceExhausted, "too many wait"))
       << "a message to a full group";
-  const group_membership back{"m", "", {}, [](const group_message& m) {
-                                return m.content;
-                              }};
+  const group_membership back{"m", "", {}, [](const group_message& m) { return m.content; }};
   const group_member joined = value_of(group{a_, "full"}.join(back));
   EXPECT_EQ(joined.data, "data") << "the data of a member that has stayed";
   const group_reply reply = value_of(first);
@@ -144,9 +142,8 @@ TEST_P(messaging_drill, a_full_group_drains_when_its_member_is_back) {
 TEST_P(messaging_drill, a_large_answer_of_a_member_fails) {
   actors::session_options options;
   options.operation_bytes_max = 500;
-  const group_membership member{"m", "", {}, [](const group_message& m) {
-                                  return std::string(std::stoul(m.content), 'x');
-                                }};
+  const group_membership member{
+      "m", "", {}, [](const group_message& m) { return std::string(std::stoul(m.content), 'x'); }};
   ASSERT_TRUE(succeeds(group{connect(options), "large"}.join(member)));
   const auto answer_of = [this](const char* bytes) {
     return value_of(group{b_, "large"}.send_to("m", "", bytes)).content.status();

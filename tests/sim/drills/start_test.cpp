@@ -64,9 +64,8 @@ class start_drill : public drill {
 
 TEST_P(start_drill, wrong_options_are_refused) {
   using setup = actors::replica_setup;
-  EXPECT_TRUE(is_invalid("listed twice", [](setup& s) {
-    s.members.push_back({s.name, s.listen});
-  }));
+  EXPECT_TRUE(
+      is_invalid("listed twice", [](setup& s) { s.members.push_back({s.name, s.listen}); }));
   EXPECT_TRUE(is_invalid("must name itself", [](setup& s) { s.name = "other"; }));
   EXPECT_TRUE(is_invalid("needs the list", [](setup& s) { s.members.clear(); }));
   EXPECT_TRUE(is_invalid("4 KiB", [](setup& s) { s.segment_bytes = (4U << 10U) - 1; }));

@@ -19,18 +19,10 @@ namespace {
 TEST(event_queue, earlier_first_and_at_one_time_in_the_order_of_pushing) {
   event_queue queue;
   std::vector<int> order;
-  queue.push({20, 0, [&] {
-                order.push_back(3);
-              }});
-  queue.push({10, 0, [&] {
-                order.push_back(1);
-              }});
-  queue.push({20, 0, [&] {
-                order.push_back(4);
-              }});
-  queue.push({10, 0, [&] {
-                order.push_back(2);
-              }});
+  queue.push({20, 0, [&] { order.push_back(3); }});
+  queue.push({10, 0, [&] { order.push_back(1); }});
+  queue.push({20, 0, [&] { order.push_back(4); }});
+  queue.push({10, 0, [&] { order.push_back(2); }});
   while (!queue.empty())
     queue.pop().run();
   EXPECT_EQ(order, (std::vector<int>{1, 2, 3, 4}));
@@ -41,9 +33,7 @@ TEST(event_queue, an_event_may_push_others_while_it_runs) {
   int ran = 0;
   queue.push({1, 0, [&] {
                 for (int i = 0; i < 100; ++i)
-                  queue.push({2, 0, [&ran] {
-                                ++ran;
-                              }});
+                  queue.push({2, 0, [&ran] { ++ran; }});
               }});
   while (!queue.empty())
     queue.pop().run();

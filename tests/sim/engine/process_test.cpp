@@ -57,17 +57,13 @@ caf::behavior chatter(caf::stateful_actor<chatter_state>* self, std::uint64_t se
 caf::behavior alarm_clock(
     caf::event_based_actor* self, std::uint64_t wait_ms, world* at, std::optional<sim_time>* rang) {
   self->delayed_send(self, std::chrono::milliseconds{wait_ms}, tick::value);
-  return {[=](tick) {
-    *rang = at->now();
-  }};
+  return {[=](tick) { *rang = at->now(); }};
 }
 
 // An argument that nobody needs: without one CAF 0.17 touches an empty tuple.
 caf::behavior restless(caf::event_based_actor* self, std::uint64_t) {
   self->send(self, tick::value);
-  return {[=](tick) {
-    self->send(self, tick::value);
-  }};
+  return {[=](tick) { self->send(self, tick::value); }};
 }
 
 void fill(process& p, std::uint64_t seed, std::size_t count) {

@@ -52,8 +52,9 @@ TEST(history_test, who_was_not_answered_is_told_what_it_asked_and_why) {
   c.op.model = "lock";
   const std::string text = history_of({c});
   EXPECT_NE(
-      text.find(":type :info, :f :acquire, :value \"x\", :time 25, :index 1, :key \"lock\", "
-                ":model :lock, :error \"no answer\"}"),
+      text.find(
+          ":type :info, :f :acquire, :value \"x\", :time 25, :index 1, :key \"lock\", "
+          ":model :lock, :error \"no answer\"}"),
       std::string::npos)
       << text;
 }

@@ -11,9 +11,8 @@ struct exclusive_holders_test : testing::Test {
   world at{1};
   findings found{at};
   std::string stands_still;  // a client whose session is over without its knowing
-  exclusive_holders lock{found, "lock", [this](const auto& client) {
-                           return client != stands_still;
-                         }};
+  exclusive_holders lock{
+      found, "lock", [this](const auto& client) { return client != stands_still; }};
 };
 
 TEST_F(exclusive_holders_test, a_lock_passes_from_one_to_the_next) {

@@ -132,8 +132,9 @@ TEST(noise, what_comes_before_a_removed_fault_stays_as_it_was) {
   const auto second_play = lines_before(other);
   EXPECT_GT(first.size(), 10U);
   const auto common = std::min(first.size(), second_play.size());
-  EXPECT_TRUE(std::equal(
-      first.begin(), first.begin() + static_cast<std::ptrdiff_t>(common), second_play.begin()));
+  EXPECT_TRUE(
+      std::equal(
+          first.begin(), first.begin() + static_cast<std::ptrdiff_t>(common), second_play.begin()));
 }
 
 // From 2 to 5 s of ten; each fault and call as it was, and what is left of it.

@@ -42,9 +42,7 @@ class etcd_user {
   static cluster_access access_by(const context& world) {
     return {
         [&world](traffic, const auto&) { return world.session(); },
-        [] {
-          return cluster_leader{"n1", 1};
-        },
+        [] { return cluster_leader{"n1", 1}; },
         {},
         {}};
   }

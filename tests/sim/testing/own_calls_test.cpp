@@ -293,11 +293,12 @@ task<absl::Status> visit_often(context& c) {
 
 // Each caller alone would see gaps in the count.
 TEST(own_calls, of_nodes_processes_and_clients_are_one_history) {
-  const sim::run_report report = recorded(experiment{}
-                                              .nodes("user", 1, visit_often)
-                                              .process("visitor", visit_often)
-                                              .program("visit", visit<client>)
-                                              .linearizable("visitors", "counter"));
+  const sim::run_report report = recorded(
+      experiment{}
+          .nodes("user", 1, visit_often)
+          .process("visitor", visit_often)
+          .program("visit", visit<client>)
+          .linearizable("visitors", "counter"));
   ASSERT_TRUE(report.ok()) << report.violations.front().sentence;
   std::set<std::pair<std::string, std::string>> seen;
   for (const sim::call_bar& call : report.record->calls)

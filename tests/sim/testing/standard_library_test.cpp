@@ -233,30 +233,14 @@ std::vector<real_call> real_calls() {
   const char* const sleeps = "sleeps in real time";
   const char* const waits = "blocks its thread in a timed wait";
   return {
-      {"thread",
-       "starts a thread",
-       [](auto) {
-         std::thread{[] {
-         }}.join();
-       },
-       false},
+      {"thread", "starts a thread", [](auto) { std::thread{[] {}}.join(); }, false},
       {"async", "starts a thread", [](auto) { std::async([] {}).get(); }, false},
       {"socket", "opens a real socket", open_socket, false},
-      {"sleep_for",
-       sleeps,
-       [](auto length) {
-         std::this_thread::sleep_for(length);
-       }},
+      {"sleep_for", sleeps, [](auto length) { std::this_thread::sleep_for(length); }},
       {"sleep_until",
        sleeps,
-       [](auto length) {
-         std::this_thread::sleep_until(system_clock::now() + length);
-       }},
-      {"usleep",
-       sleeps,
-       [](auto length) {
-         usleep(static_cast<useconds_t>(length / 1us));
-       }},
+       [](auto length) { std::this_thread::sleep_until(system_clock::now() + length); }},
+      {"usleep", sleeps, [](auto length) { usleep(static_cast<useconds_t>(length / 1us)); }},
       {"clock_nanosleep", sleeps, sleep_to_deadline},
       {"steady condition", waits, wait_for_condition<steady_clock>},
       {"system condition", waits, wait_for_condition<system_clock>},

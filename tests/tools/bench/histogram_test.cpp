@@ -33,9 +33,10 @@ TEST(histogram, takes_the_largest_number) {
 }
 
 RC_GTEST_PROP(histogram_property, quantiles_are_off_by_at_most_1_6_percent, ()) {
-  auto durations = *rc::gen::nonEmpty(rc::gen::container<std::vector<std::uint64_t>>(rc::gen::map(
-      rc::gen::inRange<std::uint64_t>(0, 1ULL << 40U),
-      [](std::uint64_t v) { return v >> (v % 40); })));
+  auto durations = *rc::gen::nonEmpty(
+      rc::gen::container<std::vector<std::uint64_t>>(rc::gen::map(
+          rc::gen::inRange<std::uint64_t>(0, 1ULL << 40U),
+          [](std::uint64_t v) { return v >> (v % 40); })));
   histogram first;
   histogram second;
   for (std::size_t i = 0; i < durations.size(); ++i)

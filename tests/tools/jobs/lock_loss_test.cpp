@@ -24,9 +24,7 @@ TEST(lock_loss, is_heard_from_the_handle_alone) {
   lock_loss loss;
   loss.session_is(session_state::connected);
   loss.news().clear();
-  std::thread{[&] {
-    loss.lock_is_lost();
-  }}.join();
+  std::thread{[&] { loss.lock_is_lost(); }}.join();
   EXPECT_TRUE(loss.is_lost());
   EXPECT_FALSE(loss.is_session_over());
   EXPECT_TRUE(is_readable(loss.news().fd())) << "the main thread wakes up";
