@@ -7,7 +7,7 @@
 #include "actors/session/session_actor.hpp"
 #include "actors/session/session_clock.hpp"
 
-#include "resources/handle/background_work.hpp"
+#include "resources/handle/serving/background_work.hpp"
 
 #include "raft/base/forks.hpp"
 #include "raft/base/prng.hpp"

@@ -3,7 +3,7 @@
 
 #include "resources/barrier/machine.hpp"
 #include "resources/handle/reply.hpp"
-#include "resources/handle/waiting_calls.hpp"
+#include "resources/handle/waiting/waiting_calls.hpp"
 
 namespace atomix {
 namespace {

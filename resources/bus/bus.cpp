@@ -4,11 +4,11 @@
 #include "resources/bus/machine.hpp"
 #include "resources/handle/direct_errors.hpp"
 #include "resources/handle/direct_port.hpp"
-#include "resources/handle/pending_answer.hpp"
 #include "resources/handle/port_registry.hpp"
-#include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+#include "resources/handle/serving/pending_answer.hpp"
+#include "resources/handle/serving/registration.hpp"
 
 #include "raft/base/limit.hpp"
 #include "raft/base/planted.hpp"

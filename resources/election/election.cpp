@@ -6,8 +6,8 @@
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"
-#include "resources/handle/resource_observer.hpp"
 #include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 
 #include <cstdint>
 #include <utility>

@@ -4,9 +4,9 @@
 #include "resources/group/presence.hpp"
 #include "resources/handle/collection.hpp"
 #include "resources/handle/listen_operations.hpp"
-#include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+#include "resources/handle/waiting/pending_requests.hpp"
 
 #include "raft/base/planted.hpp"
 

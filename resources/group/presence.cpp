@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/presence.hpp"
 
-#include "resources/handle/pending_answer.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/serving/pending_answer.hpp"
 
 #include "raft/base/planted.hpp"
 

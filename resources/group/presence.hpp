@@ -5,7 +5,7 @@
 #include "resources/group/group.hpp"
 #include "resources/group/machine.hpp"
 #include "resources/handle/loss_notifier.hpp"
-#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 
 #include <functional>
 #include <map>

@@ -3,9 +3,9 @@
 
 #include "resources/handle/collection.hpp"
 #include "resources/handle/loss_notifier.hpp"
-#include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/waiting/pending_requests.hpp"
 #include "resources/lock/machine.hpp"
 #include "resources/lock/session_turns.hpp"
 

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "resources/handle/future.hpp"
-#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 #include "resources/queue/element_return.hpp"
 
 #include <map>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/semaphore/semaphore.hpp"
 
-#include "resources/handle/blocking_hold.hpp"
 #include "resources/handle/reply.hpp"
-#include "resources/handle/waiting_calls.hpp"
+#include "resources/handle/waiting/blocking_hold.hpp"
+#include "resources/handle/waiting/waiting_calls.hpp"
 #include "resources/semaphore/machine.hpp"
 
 namespace atomix {

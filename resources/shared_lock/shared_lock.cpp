@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/shared_lock/shared_lock.hpp"
 
-#include "resources/handle/blocking_hold.hpp"
 #include "resources/handle/reply.hpp"
-#include "resources/handle/waiting_calls.hpp"
+#include "resources/handle/waiting/blocking_hold.hpp"
+#include "resources/handle/waiting/waiting_calls.hpp"
 #include "resources/shared_lock/machine.hpp"
 
 namespace atomix {

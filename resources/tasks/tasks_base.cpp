@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_base.hpp"
 
-#include "resources/handle/pending_requests.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+#include "resources/handle/waiting/pending_requests.hpp"
 #include "resources/tasks/machine.hpp"
 #include "resources/tasks/submission.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/tasks/tasks_worker.hpp"
 
-#include "resources/handle/background_work.hpp"
 #include "resources/handle/loss_notifier.hpp"
+#include "resources/handle/serving/background_work.hpp"
 #include "resources/tasks/worker_slot.hpp"
 
 #include "raft/base/check.hpp"

@@ -2,9 +2,9 @@
 #include "resources/tasks/worker_slot.hpp"
 
 #include "resources/handle/callback_guard.hpp"
-#include "resources/handle/registration.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
+#include "resources/handle/serving/registration.hpp"
 #include "resources/tasks/machine.hpp"
 
 #include "raft/base/planted.hpp"

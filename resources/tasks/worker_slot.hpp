@@ -7,10 +7,10 @@
 /// Each step waits for the answer before it, because a call that waits for room can be overtaken.
 #pragma once
 
-#include "resources/handle/background_work.hpp"
 #include "resources/handle/grant_deadline.hpp"
-#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/serving/background_work.hpp"
 #include "resources/handle/subscription.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 #include "resources/tasks/tasks.pb.h"
 #include "resources/tasks/tasks_worker.hpp"
 

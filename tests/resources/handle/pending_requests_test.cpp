@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "resources/handle/pending_requests.hpp"
+#include "resources/handle/waiting/pending_requests.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/local/local_invoker.hpp"

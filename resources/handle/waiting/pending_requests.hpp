@@ -4,7 +4,7 @@
 #pragma once
 
 #include "resources/handle/future.hpp"
-#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 
 #include <absl/status/status.h>
 

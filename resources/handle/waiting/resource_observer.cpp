@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "resources/handle/resource_observer.hpp"
+#include "resources/handle/waiting/resource_observer.hpp"
 
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/handle/retry_when_full.hpp"

@@ -4,7 +4,7 @@
 
 #include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/holding.hpp"
-#include "resources/handle/pending_requests.hpp"
+#include "resources/handle/waiting/pending_requests.hpp"
 #include "resources/machine/request_line.hpp"
 
 #include <chrono>

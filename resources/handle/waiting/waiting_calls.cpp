@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "resources/handle/waiting_calls.hpp"
+#include "resources/handle/waiting/waiting_calls.hpp"
 
 #include "resources/handle/reply.hpp"
 

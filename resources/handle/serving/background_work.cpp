@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "resources/handle/background_work.hpp"
+#include "resources/handle/serving/background_work.hpp"
 
 namespace atomix {
 
