@@ -6,7 +6,10 @@ project(atomix VERSION ${ATOMIX_VERSION} LANGUAGES CXX DESCRIPTION "Fault-tolera
 # As a part of another project (add_subdirectory, FetchContent): libraries only, and of these what is linked.
 option(ATOMIX_PROGRAMS "Build the programs atomix and atomix-sim" ${PROJECT_IS_TOP_LEVEL})
 option(ATOMIX_INSTALL "Install with the project" ${PROJECT_IS_TOP_LEVEL})
-option(ATOMIX_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
+option(ATOMIX_OWN_CAF "Build a private copy of CAF, so that programs may use another version" OFF)
+include(CMakeDependentOption)
+# Some tests have actors of their own.
+cmake_dependent_option(ATOMIX_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL} "NOT ATOMIX_OWN_CAF" OFF)
 option(ATOMIX_PEERS "Build the load generators for etcd and ZooKeeper, if their libraries are here" OFF)
 option(ATOMIX_UNITY "Compile several sources as one: faster from nothing, slower after a change of one source" OFF)
 option(ATOMIX_SHARE_OBJECTS "Compile sources once for production and simulator; OFF is faster if only one is built" ON)
@@ -25,9 +28,13 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 
+# The libraries link into shared objects too. Calls inside of them stay direct, and may be inlined.
+set(CMAKE_POSITION_INDEPENDENT_CODE OFF)  # would give programs another flag, and so other precompiled headers
+add_compile_options(-fPIC -fno-semantic-interposition)
+
 include(AtomixOptions)
-include(AtomixDependencies)
 include(AtomixCompileTime)
+include(AtomixDependencies)
 include(AtomixTargets)
 include(AtomixResourceTypes)
 

@@ -5,7 +5,7 @@ list(APPEND of_client client.cpp client_administration.cpp client_options.cpp cl
 atomix_library(
   atomix_client
   SOURCES ${of_client}
-  DEPENDS atomix_handles atomix_transport atomix_backup_check atomix::caf
+  DEPENDS atomix_handles atomix_transport atomix_backup_check ${ATOMIX_CAF}
   PRIVATE_DEPENDS absl::time atomix::asio)
 # Only a program that saves backups gets the code that checks them.
 set_source_files_properties(client_snapshots.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -15,7 +15,7 @@ atomix_find_sources(of_history history/*.cpp)
 atomix_library(atomix_history SOURCES ${of_history} DEPENDS atomix_handles)
 
 atomix_find_sources(of_programs program/*.cpp)
-list(APPEND of_programs run.cpp run_as_node.cpp run_with_replica.cpp)
+list(APPEND of_programs run.cpp run_as_node.cpp)
 
 # The same for both worlds. toml++ is compiled in, so that users need no further package.
 atomix_find_sources(of_config config/*.cpp)
@@ -27,7 +27,7 @@ atomix_compile_as(atomix_config library)
 set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_config)
 
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_client} ${of_history} ${of_programs} ${of_config})
+list(REMOVE_ITEM of_server ${of_client} ${of_history} ${of_programs} ${of_config} run_with_replica.cpp)
 atomix_library(
   atomix_actors
   SOURCES ${of_server}
@@ -35,5 +35,5 @@ atomix_library(
   PRIVATE_DEPENDS absl::time atomix::asio)
 
 # Users' programs. Only one that embeds a replica gets the code of the server.
-atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_actors atomix_history PRIVATE_DEPENDS atomix::asio)
-set_source_files_properties(run_with_replica.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_client atomix_files atomix_history PRIVATE_DEPENDS atomix::asio)
+atomix_library(atomix_embedding SOURCES run_with_replica.cpp DEPENDS atomix_context atomix_actors)

@@ -32,3 +32,9 @@ install(
         "${PROJECT_SOURCE_DIR}/cmake/FindAtomixISAL.cmake"
   DESTINATION "${ATOMIX_INSTALL_PACKAGE}"
   COMPONENT dev)
+
+if(ATOMIX_OWN_CAF)
+  install(FILES "${atomix_caf_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/atomix" RENAME LICENSE.CAF COMPONENT dev)
+endif()
+
+include(AtomixPkgConfig)

@@ -21,7 +21,7 @@ elseif(ATOMIX_PROFILE STREQUAL "use")
 elseif(ATOMIX_PROFILE STREQUAL "lines")
   # Counters for the product's own functions only, wherever their templates are instantiated. Tests have threads.
   add_compile_options(--coverage -fprofile-update=atomic
-                      "-fprofile-filter-files=/raft/\;/net/\;/resources/\;/actors/\;/tools/etcd/"
+                      "-fprofile-filter-files=/raft/\;/net/\;/resources/\;/actors/\;/tools/etcd/\;/tools/http/"
                       "-fprofile-exclude-files=/sim/resources/\;\\.pb\\.")
   add_link_options(--coverage)
 endif()
@@ -46,6 +46,6 @@ endif()
 
 include("${CMAKE_CURRENT_LIST_DIR}/AtomixLauncher.cmake")
 find_program(ATOMIX_MOLD mold)
-if(ATOMIX_MOLD)
+if(ATOMIX_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()

@@ -60,9 +60,14 @@ set(CPACK_DEBIAN_RUN_PACKAGE_CONTROL_EXTRA
 
 set(CPACK_DEBIAN_BUILD_PACKAGE_NAME libatomix-dev)
 set(CPACK_DEBIAN_BUILD_PACKAGE_SECTION libdevel)
-# Static libraries are linked against the versions that they were compiled with: those of Debian 12.
+# Static libraries are linked against the versions that they were compiled with: Debian 12 and 13 differ in Abseil.
+set(abseil libabsl-dev)
+if(absl_VERSION MATCHES "^[0-9]+")
+  math(EXPR next "${CMAKE_MATCH_0} + 1")
+  set(abseil "libabsl-dev (>= ${CMAKE_MATCH_0}), libabsl-dev (<< ${next})")
+endif()
 set(CPACK_DEBIAN_BUILD_PACKAGE_DEPENDS
-    "libabsl-dev (>= 20220623), libabsl-dev (<< 20220624), libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
+    "${abseil}, libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
 libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
 set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS "cmake, protobuf-compiler")
 set(CPACK_DEBIAN_BUILD_PACKAGE_SUGGESTS "atomix-server, librapidcheck-dev")

@@ -1,5 +1,5 @@
 # What users see of the project, the same after find_package(atomix), add_subdirectory and FetchContent: the headers
-# below <atomix/...>, and the targets atomix::client, atomix::server and atomix::testing.
+# below <atomix/...>, and the targets atomix::client, atomix::client_only, atomix::server and atomix::testing.
 set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 
 # Public headers and what they include. Only <atomix/caf.hpp> shows CAF, and only those for authors of machines
@@ -199,8 +199,8 @@ endfunction()
 
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
-foreach(public client:atomix_client,atomix_context,atomix_actors:real server:atomix_context,atomix_actors:real
-               testing:atomix_testing:simulated)
+foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_only:atomix_client,atomix_context:real
+               server:atomix_context,atomix_embedding:real testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)
@@ -216,9 +216,16 @@ foreach(public client:atomix_client,atomix_context,atomix_actors:real server:ato
   atomix_show_headers(${target} BUILD_INTERFACE "${ATOMIX_INCLUDE_DIR}")
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} INTERFACE_ATOMIX_WORLD ${world}
                                              COMPATIBLE_INTERFACE_STRING ATOMIX_WORLD)
+  # Protobuf keeps pointers into a plugin that has our libraries, so its code has to stay when it is closed.
+  target_link_options(${target} INTERFACE "$<$<NOT:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>>:LINKER:-z,nodelete>")
+  if(ATOMIX_OWN_CAF)
+    target_compile_definitions(${target} INTERFACE ATOMIX_OWN_CAF)
+  endif()
   list(APPEND ATOMIX_PUBLIC_TARGETS ${target})
 endforeach()
 target_compile_definitions(atomix_public_testing INTERFACE ATOMIX_SIMULATION)
 # Shared libraries need functions of std::string, and our archives have copies of them. mold and lld take the first
 # that they see, with the server's code around it, unless the C++ library comes before the archives.
-target_link_options(atomix_public_client INTERFACE LINKER:-lstdc++)
+foreach(target atomix_public_client atomix_public_client_only)
+  target_link_options(${target} INTERFACE LINKER:-lstdc++)
+endforeach()

@@ -6,6 +6,7 @@ add_custom_target(atomix_generated_code)
 function(atomix_protos name)
   # Generates FOLDER/NAME.pb.h below one include root, as `#include "FOLDER/NAME.pb.h"`.
   set(root "${PROJECT_BINARY_DIR}/generated")
+  set(finish "${PROJECT_SOURCE_DIR}/cmake/finish_generated.cmake")
   set(outputs "")
   foreach(proto IN LISTS ARGN)
     cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY "${PROJECT_SOURCE_DIR}"
@@ -16,8 +17,9 @@ function(atomix_protos name)
       OUTPUT "${base}.pb.cc" "${base}.pb.h"
       COMMAND "${CMAKE_COMMAND}" -E make_directory "${root}"
       COMMAND protobuf::protoc "--cpp_out=${root}" "-I${PROJECT_SOURCE_DIR}" "${folder}/${proto}"
+      COMMAND "${CMAKE_COMMAND}" "-DBASE=${base}" -P "${finish}"
       WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
-      DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${proto}" protobuf::protoc
+      DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${proto}" protobuf::protoc "${finish}"
       COMMENT "Generating ${folder}/${stem}.pb.h")
     list(APPEND outputs "${base}.pb.cc")
   endforeach()

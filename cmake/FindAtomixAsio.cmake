@@ -1,6 +1,10 @@
 # Stand-alone Asio (headers only) as atomix::asio.
 include(FindPackageHandleStandardArgs)
 find_path(ATOMIX_ASIO_INCLUDE_DIR asio.hpp)
+if(EXISTS "${ATOMIX_ASIO_INCLUDE_DIR}/asio/version.hpp")
+  file(STRINGS "${ATOMIX_ASIO_INCLUDE_DIR}/asio/version.hpp" AtomixAsio_VERSION REGEX "define ASIO_VERSION ")
+  string(REGEX MATCH "[0-9]+\\.[0-9.]+" AtomixAsio_VERSION "${AtomixAsio_VERSION}")
+endif()
 find_package_handle_standard_args(
   AtomixAsio
   REQUIRED_VARS ATOMIX_ASIO_INCLUDE_DIR

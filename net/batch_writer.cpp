@@ -67,8 +67,8 @@ void batch_writer<Command, Query, Other>::settle() {
   const std::size_t size = last_->ByteSizeLong();
   frame_.append(protobuf_wire::bytes_size(size), '\0');
   protobuf_wire::writer{&frame_[start]}.bytes_header(batch_items_field, size);
-  last_->SerializeWithCachedSizesToArray(
-      reinterpret_cast<std::uint8_t*>(&frame_[frame_.size() - size]));
+  static_cast<void>(last_->SerializeWithCachedSizesToArray(
+      reinterpret_cast<std::uint8_t*>(&frame_[frame_.size() - size])));
   last_.reset();
 }
 

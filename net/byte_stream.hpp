@@ -29,6 +29,8 @@ class byte_stream {
   }
   /// Takes `frames`, unless they have to wait for the handshake, and fills the empty `output`.
   virtual void encode(std::string& frames, std::string& output) { output.swap(frames); }
+  /// The last bytes to send, which say that nothing was cut off. Requires: all else is sent.
+  [[nodiscard]] virtual std::string closing_notice() { return {}; }
   /// The stream has bytes of its own to send.
   [[nodiscard]] virtual bool has_output() const { return false; }
   [[nodiscard]] virtual bool is_established() const { return true; }
@@ -43,8 +45,14 @@ class byte_stream {
     const tls_credentials& own, const std::string& host);
 /// TLS as a server.
 [[nodiscard]] std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own);
-/// The same, and it agrees on HTTP/2 or HTTP/1.1 if the client asks (ALPN).
-[[nodiscard]] std::unique_ptr<byte_stream> tls_from_http_client(const tls_credentials& own);
+
+struct http_tls {
+  bool offers_http2 = true;  ///< it agrees on HTTP/2 or HTTP/1.1 if the client asks (ALPN)
+  bool requires_certificate = true;
+};
+/// TLS as a server of HTTP.
+[[nodiscard]] std::unique_ptr<byte_stream> tls_from_http_client(
+    const tls_credentials& own, const http_tls& wanted);
 /// TLS or plain, as the first bytes say and `own` permits (null: no TLS).
 [[nodiscard]] std::unique_ptr<byte_stream> accepted_stream(
     std::shared_ptr<const tls_credentials> own);

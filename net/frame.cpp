@@ -226,7 +226,7 @@ absl::Status frame_parser::push(std::string_view bytes, std::vector<frame>& out)
 void append_message_frame(
     std::string& out, frame_type type, const google::protobuf::MessageLite& message) {
   const std::size_t start = begin_frame(out);
-  message.AppendToString(&out);
+  static_cast<void>(message.AppendToString(&out));
   end_frame(out, start, type);
 }
 

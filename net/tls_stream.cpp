@@ -40,8 +40,12 @@ class tls_stream final : public byte_stream {
     if (!has_failed_) SSL_connect(ssl_.get());
   }
 
-  /// See `offer_http` in tls_identity.cpp.
-  void mark_for_http() { SSL_set_ex_data(ssl_.get(), 0, this); }
+  void use_for_http(const http_tls& wanted) {
+    // See `offer_http` in tls_identity.cpp.
+    if (wanted.offers_http2) SSL_set_ex_data(ssl_.get(), 0, this);
+    requires_name_ = wanted.requires_certificate;
+    if (!requires_name_) SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER, nullptr);
+  }
 
   absl::Status decode(std::string_view& bytes, std::string& scratch) override {
     first_bytes_ += bytes.substr(0, tls_mark_bytes - first_bytes_.size());
@@ -60,7 +64,7 @@ class tls_stream final : public byte_stream {
     has_failed_ = error != SSL_ERROR_WANT_READ;
     if (error == SSL_ERROR_ZERO_RETURN) return absl::UnavailableError("the connection was closed.");
     if (has_failed_) return failure();
-    if (size == 0 || std::exchange(has_data_, true) || !peer_name(*ssl_).empty())
+    if (size == 0 || std::exchange(has_data_, true) || !requires_name_ || !peer_name(*ssl_).empty())
       return absl::OkStatus();
     bytes = {};
     has_failed_ = true;
@@ -75,6 +79,12 @@ class tls_stream final : public byte_stream {
       std::string{}.swap(frames);
     }
     output.swap(output_);
+  }
+
+  [[nodiscard]] std::string closing_notice() override {
+    if (is_established()) SSL_shutdown(ssl_.get());
+    ERR_clear_error();
+    return std::exchange(output_, {});
   }
 
   [[nodiscard]] bool has_output() const override { return !output_.empty(); }
@@ -133,6 +143,7 @@ class tls_stream final : public byte_stream {
   std::string_view input_;  // during `decode`
   std::string output_;
   std::string first_bytes_;
+  bool requires_name_ = true;
   bool has_data_ = false;
   bool has_failed_ = false;
 };
@@ -147,9 +158,10 @@ std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own) {
   return std::make_unique<tls_stream>(own, nullptr);
 }
 
-std::unique_ptr<byte_stream> tls_from_http_client(const tls_credentials& own) {
+std::unique_ptr<byte_stream> tls_from_http_client(
+    const tls_credentials& own, const http_tls& wanted) {
   auto stream = std::make_unique<tls_stream>(own, nullptr);
-  stream->mark_for_http();
+  stream->use_for_http(wanted);
   return stream;
 }
 

@@ -293,7 +293,7 @@ template <class Message>
 void append_payload(std::string& out, const Message& message) {
   wire::RaftMessage encoded;
   fill(message, encoded);
-  encoded.AppendToString(&out);
+  static_cast<void>(encoded.AppendToString(&out));
 }
 
 raft::entry_id id_of(const wire::EntryId& id) {

@@ -11,7 +11,7 @@ list(REMOVE_ITEM sources ${of_disk})
 atomix_simulation_library(
   atomix_sim
   SOURCES ${sources}
-  DEPENDS atomix_actors atomix_context atomix_checker atomix_disk atomix_report atomix::caf absl::any_invocable
+  DEPENDS atomix_actors atomix_context atomix_embedding atomix_checker atomix_disk atomix_report ${ATOMIX_CAF} absl::any_invocable
   PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # toml++ is compiled into this source, so that users' tests need no further package.
 set_source_files_properties(faults/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -18,6 +18,25 @@ target_link_libraries(
   PRIVATE atomix_options)
 atomix_compile_as(atomix_command_line program)
 
+# The HTTP server, for both programs.
+atomix_find_sources(of_http http/*.cpp)
+add_library(atomix_http STATIC ${of_http})
+target_include_directories(atomix_http PUBLIC "${PROJECT_SOURCE_DIR}")
+target_compile_definitions(atomix_http PRIVATE ATOMIX_COMMON)
+target_link_libraries(
+  atomix_http PUBLIC absl::statusor absl::strings
+  PRIVATE atomix_options atomix_net_protos absl::inlined_vector atomix::asio OpenSSL::SSL PkgConfig::ATOMIX_HTTP2 atomix_http_parser)
+include(CheckCXXSymbolExists)
+set(CMAKE_REQUIRED_LIBRARIES PkgConfig::ATOMIX_HTTP2)
+check_cxx_symbol_exists(nghttp2_option_set_stream_reset_rate_limit nghttp2/nghttp2.h ATOMIX_HAS_RESET_LIMIT)
+unset(CMAKE_REQUIRED_LIBRARIES)
+if(ATOMIX_HAS_RESET_LIMIT)
+  target_compile_definitions(atomix_http PRIVATE ATOMIX_HAS_RESET_LIMIT)
+endif()
+# Tests link the protocols without sockets.
+set_source_files_properties(http/connection.cpp http/listener.cpp http/threaded_port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+atomix_compile_as(atomix_http library)
+
 # etcd's API, for both programs. It is no part of the installed libraries.
 get_property(installed GLOBAL PROPERTY ATOMIX_LIBRARIES)
 atomix_protos(atomix_etcd_protos etcd/etcd.proto)
@@ -28,18 +47,10 @@ add_library(atomix_etcd STATIC ${of_etcd})
 target_include_directories(atomix_etcd PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_etcd PRIVATE ATOMIX_COMMON)
 target_link_libraries(
-  atomix_etcd PUBLIC atomix_etcd_protos absl::statusor absl::str_format
-  PRIVATE atomix_options atomix_net_protos atomix::asio atomix::caf nlohmann_json::nlohmann_json PkgConfig::ATOMIX_HTTP2
-          ${ATOMIX_HTTP_PARSER})
-include(CheckCXXSymbolExists)
-set(CMAKE_REQUIRED_LIBRARIES PkgConfig::ATOMIX_HTTP2)
-check_cxx_symbol_exists(nghttp2_option_set_stream_reset_rate_limit nghttp2/nghttp2.h ATOMIX_HAS_RESET_LIMIT)
-unset(CMAKE_REQUIRED_LIBRARIES)
-if(ATOMIX_HAS_RESET_LIMIT)
-  target_compile_definitions(atomix_etcd PRIVATE ATOMIX_HAS_RESET_LIMIT)
-endif()
-# Tests link the logic without these.
-set_source_files_properties(etcd/connection.cpp etcd/listener.cpp etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  atomix_etcd PUBLIC atomix_etcd_protos atomix_http absl::statusor absl::str_format
+  PRIVATE atomix_options atomix_net_protos atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json)
+# Tests link the logic without the port.
+set_source_files_properties(etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_compile_as(atomix_etcd library)
 
 # Servers and calls, for both programs: each links them with its own kind of the libraries.
@@ -50,12 +61,10 @@ add_library(
   atomix_serving OBJECT
   admin/admin_server.cpp
   admin/background_health.cpp
-  admin/http_port.cpp
   admin/metrics.cpp
   admin/overview.cpp
   admin/readiness.cpp
   admin/resource_tables.cpp
-  admin/timed_socket.cpp
   cli/call.cpp
   cli/health_watch.cpp
   cli/members.cpp
@@ -64,7 +73,7 @@ add_library(
 target_include_directories(atomix_serving SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/generated")
 target_compile_definitions(atomix_serving PRIVATE ATOMIX_COMMON)
 target_link_libraries(atomix_serving PRIVATE atomix_command_line atomix_options atomix::asio OpenSSL::SSL
-                                             PkgConfig::ATOMIX_HTTP protobuf::libprotobuf)
+                                             protobuf::libprotobuf)
 atomix_compile_as(atomix_serving program)
 
 # The atomix program.
@@ -81,7 +90,7 @@ add_executable(${program} ${atomix_commands})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME atomix)
 target_link_libraries(
   ${program} PRIVATE atomix_serving atomix_etcd atomix_command_line atomix_local_cluster atomix_actors atomix_options
-                     PkgConfig::ATOMIX_HTTP Threads::Threads)
+                     ${ATOMIX_HTTP_CLIENT} Threads::Threads)
 
 # The simulator: the same libraries, built with fault points and planted bugs.
 # It runs real servers too, of either kind.

@@ -76,8 +76,8 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "": ("history", "formats", "models", "search"),
     },
     "tools/": {
-        "os": (), "etcd": (), "cli": ("os",), "competitors": ("bench",),
-        **{folder: ("os", "cli") for folder in ("admin", "jobs", "bench", "sim", "")},
+        "os": (), "http": (), "etcd": ("http",), "admin": ("os", "cli", "http"), "cli": ("os",), "competitors": ("bench",),
+        **{folder: ("os", "cli") for folder in ("jobs", "bench", "sim", "")},
         "server": ("os", "cli", "admin", "etcd"), "cluster": ("os", "cli", "admin"),
         "resources": ("os", "cli", "jobs"),
     },
@@ -267,7 +267,8 @@ def check_subfolders(t: "tree") -> Iterator[Finding]:
             for line, _, name in includes(t.text(path)):
                 if not name.startswith(top) or name.endswith(".pb.h") or os.path.dirname(name) == os.path.dirname(path):
                     continue
-                if subfolder_of(name, top) not in arrows[here]:
+                is_of_same_part = here != "*" and subfolder_of(name, top) == here
+                if not is_of_same_part and subfolder_of(name, top) not in arrows[here]:
                     allowed = ", ".join(top + folder for folder in arrows[here]) or "its own folder"
                     yield Finding(path, line, "layers", f'must not see "{name}", use what is in {allowed} instead')
 

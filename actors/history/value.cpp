@@ -115,7 +115,7 @@ value::value(data d) {
     if constexpr (std::is_trivially_copyable_v<T>) {
       held_ = part;
     } else {
-      held_ = shared<T>{std::move(part)};
+      held_.emplace<shared<T>>(std::move(part));
     }
   };
   std::visit(hold, d);

@@ -187,7 +187,11 @@ class context {
   [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<datagram_socket>> open_datagrams(
       std::string_view address);
 
-  /// For the program's own actors, which must be neither blocking nor detached. In the simulator
+#ifdef ATOMIX_OWN_CAF
+ private:  // this build of Atomix has a copy of CAF that programs cannot use
+#endif
+           /// For the program's own actors, which must be neither blocking nor detached. In the
+           /// simulator
   /// the seed schedules them, and their clock is virtual. `caf::aout` writes to the log. An
   /// exception that leaves an actor ends the program.
   [[nodiscard]] virtual caf::actor_system& actor_system() = 0;

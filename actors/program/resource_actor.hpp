@@ -9,6 +9,10 @@
 /// It works in the actor system of a `context`, and in any other one of this process.
 #pragma once
 
+#ifdef ATOMIX_OWN_CAF
+#error "This Atomix was built with ATOMIX_OWN_CAF: programs cannot share its actors."
+#endif
+
 #include "resources/handle/future.hpp"
 
 #include <caf/actor_system.hpp>

@@ -23,6 +23,11 @@
 #include <utility>
 #include <vector>
 
+// Every program on CAF 0.18 or later has this function. Elsewhere its address is null.
+namespace caf::core {
+[[gnu::weak]] void init_global_meta_objects();
+}  // namespace caf::core
+
 namespace atomix::actors {
 
 struct runtime::parts {
@@ -208,6 +213,13 @@ void runtime::on_exception(std::function<void(const std::exception_ptr&)> listen
 
 void runtime::keep(std::shared_ptr<void> thing) {
   parts_->kept.push_back(std::move(thing));
+}
+
+absl::Status check_caf_version() {
+  if (&caf::core::init_global_meta_objects == nullptr) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "Atomix uses CAF 0.17, and this process has CAF 0.18 or later too, which has the same "
+      "symbols. Build Atomix with -DATOMIX_OWN_CAF=ON.");
 }
 
 absl::Status status_of_shortage(const std::system_error& error) {

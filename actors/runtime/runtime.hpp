@@ -88,9 +88,13 @@ class runtime {
 /// The error for a process that lacks threads or descriptors at the moment.
 [[nodiscard]] absl::Status status_of_shortage(const std::system_error& error);
 
-/// The result of `work`, which makes a runtime; or `status_of_shortage`.
+/// Errors: failed_precondition – the process has a later CAF too, whose symbols replace ours.
+[[nodiscard]] absl::Status check_caf_version();
+
+/// The result of `work`, which makes a runtime; or the error of one of the two functions above.
 template <class Work>
 [[nodiscard]] auto with_runtime(const Work& work) -> decltype(work()) {
+  if (absl::Status usable = check_caf_version(); !usable.ok()) return usable;
   try {
     return work();
   } catch (const std::system_error& error) {

@@ -17,7 +17,7 @@ absl::Status storage::recover() {
   if (!changes->empty()) log_.ParseFromString(changes->front());
   for (size_t i = 1; i < changes->size(); ++i) {
     wire::Log change;
-    change.ParseFromString((*changes)[i]);
+    static_cast<void>(change.ParseFromString((*changes)[i]));
     apply(change);
   }
   // This drops a torn end. It also syncs what a killed process has left in the page cache.

@@ -49,7 +49,7 @@ class run_context final : public commit_context {
   }
   void reply(const google::protobuf::MessageLite& result) override {
     if (result.ByteSizeLong() > answer_bytes_max) return fail(reply_too_large());
-    result.SerializeToString(&answer().result);
+    static_cast<void>(result.SerializeToString(&answer().result));
   }
   void fail(const absl::Status& status) override {
     if (status.ok()) throw std::logic_error("fail() needs an error");
@@ -113,7 +113,7 @@ class ask_context final : public query_context {
   void reply(const google::protobuf::MessageLite& result) override {
     if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
     answered_ = true;
-    result.SerializeToString(&result_.result);
+    static_cast<void>(result.SerializeToString(&result_.result));
   }
   void fail(const absl::Status& status) override {
     answered_ = true;

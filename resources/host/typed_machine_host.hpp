@@ -187,7 +187,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
   }
   template <class... Messages>
   static std::string name_of(op_list<Messages...>, std::string_view operation) {
-    const std::vector<std::string> names{Messages::default_instance().GetTypeName()...};
+    const std::vector<std::string> names{std::string{Messages{}.GetTypeName()}...};
     return names.at(static_cast<unsigned char>(operation.front()));
   }
 

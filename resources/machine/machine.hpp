@@ -57,7 +57,7 @@ template <class List, class Message>
   using position = op_position<List, Message>;
   static_assert(position::found, "this message is not in the machine's list");
   std::string bytes(1, static_cast<char>(position::value));
-  message.AppendToString(&bytes);
+  static_cast<void>(message.AppendToString(&bytes));  // fails only above 2 GB
   return bytes;
 }
 

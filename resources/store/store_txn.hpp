@@ -14,6 +14,8 @@ namespace atomix {
 
 /// A condition of a transaction. `stored_key` makes one.
 struct store_condition {
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wshadow"  // GCC 16 compares `version` with `atomix::version`
   /// What is compared.
   enum class field : std::uint8_t {
     version,   ///< see `store_entry`
@@ -22,6 +24,7 @@ struct store_condition {
     value,     ///< its bytes
     lease,     ///< see `store_entry`
   };
+#pragma GCC diagnostic pop
   /// How the field must relate to the operand.
   enum class relation : std::uint8_t {
     equal,      ///< `==`

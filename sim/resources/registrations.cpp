@@ -24,7 +24,7 @@ registration_step registration_step::of(const message_list& list, std::string_vi
   step.listener = message->GetReflection()->GetUInt64(*message, listener);
   if (const auto* const key = type->FindFieldByName("key"))
     step.key = message->GetReflection()->GetString(*message, key);
-  const std::string& name = type->name();
+  const std::string_view name = type->name();
   if (name == "Listen" || name == "Follow" || name == "Work" || name == "Consume")
     step.does = effect::begins;
   if (name == "Unlisten" || name.starts_with("Stop") || name == "Dismissed")

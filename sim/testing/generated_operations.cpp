@@ -27,8 +27,8 @@ std::string draw_scalar(const FieldDescriptor& field, const number_source& below
   if (type == FieldDescriptor::CPPTYPE_STRING) return one_of({"'a'", "'b'", "'c'", "'a'", "''"});
   if (type == FieldDescriptor::CPPTYPE_BOOL) return one_of({"false", "true"});
   if (const auto* const names = field.enum_type()) {
-    return names->value(static_cast<int>(below(static_cast<unsigned>(names->value_count()))))
-        ->name();
+    const unsigned drawn = below(static_cast<unsigned>(names->value_count()));
+    return std::string{names->value(static_cast<int>(drawn))->name()};
   }
   if (field.name().ends_with("_ms")) return one_of({"0", "50", "500", "3000"});
   const bool is_unsigned =
@@ -47,8 +47,9 @@ void fill_to_depth(Message& message, const number_source& below, unsigned depth)
     // Protobuf writes the entries of a map in another order each time.
     if (field->is_repeated()) count = below(field->is_map() ? 2 : 4);
     for (; count > 0 && !is_nested; --count) {
-      google::protobuf::TextFormat::ParseFieldValueFromString(
-          draw_scalar(*field, below), field, &message);
+      // A value that does not fit its field leaves it unset.
+      static_cast<void>(google::protobuf::TextFormat::ParseFieldValueFromString(
+          draw_scalar(*field, below), field, &message));
     }
     for (; count > 0 && depth > 0; --count) {
       Message* const inner = field->is_repeated() ? access.AddMessage(&message, field)
@@ -205,7 +206,7 @@ class operation_program {
     }
     const std::string wrong = mistake_in_call(kind, *operation, sent, certainty_of(told));
     if (wrong.empty()) co_return;
-    const std::string name = operation->GetDescriptor()->name();
+    const std::string name{operation->GetDescriptor()->name()};
     c.require(
         false,
         "a call is one operation",

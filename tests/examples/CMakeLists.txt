@@ -3,16 +3,19 @@
 foreach(way installed subproject headers mistakes)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
 endforeach()
-# Two examples that are projects of their own, and 2,000 seeds of libraft, take minutes.
+# Two examples that are projects of their own, and 2,000 seeds of libraft, take minutes. So does a client that is built from nothing.
 add_test(NAME examples.projects CONFIGURATIONS Full
          COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore LibraftCampaign)
+add_test(NAME examples.fetched_client CONFIGURATIONS Full
+         COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/subproject_test.py" FetchedClient)
 
 list(JOIN ATOMIX_SANITIZER_FLAGS " " atomix_link_flags)
 set_tests_properties(
-  examples.installed examples.subproject examples.headers examples.mistakes examples.projects
+  examples.installed examples.subproject examples.headers examples.mistakes examples.projects examples.fetched_client
   PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
              ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 set_tests_properties(examples.installed examples.projects PROPERTIES RESOURCE_LOCK installed_package)
-set_tests_properties(examples.projects PROPERTIES LABELS "compiles;e2e;examples")
+set_tests_properties(examples.subproject examples.fetched_client PROPERTIES RESOURCE_LOCK fetched_sources)
+set_tests_properties(examples.projects examples.fetched_client PROPERTIES LABELS "compiles;e2e;examples")
 # These two only read headers, and so can run before the build.
 set_tests_properties(examples.headers examples.mistakes PROPERTIES LABELS style)

@@ -30,6 +30,7 @@ sys.path.insert(0, os.path.join(SOURCE, "tests", "tools"))
 from cluster import Cluster, Process, call, free_ports, wait_until  # noqa: E402
 import embedded_cases  # noqa: E402
 import libraft_cases  # noqa: E402
+import linking_cases  # noqa: E402
 import own_system_cases  # noqa: E402
 import semaphore_cases  # noqa: E402
 
@@ -296,6 +297,10 @@ class Embedded(embedded_cases.Embedded):
 
 class OwnSystem(own_system_cases.OwnSystem):
     built = os.path.join(BUILT, "own_system")
+
+
+class Linking(linking_cases.Linking):
+    built, prefix = BUILT, PREFIX
 
 
 class Libraft(libraft_cases.Libraft):

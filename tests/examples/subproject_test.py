@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """atomix as a part of another project: fetched from a git URL (a file:// of what is here) into user_project/.
 
-Looks at what CMake made of it, and compiles two files only: one of the user's and one of ours. The user's program is
+The case Subproject looks at what CMake made of it, and compiles two files only: one of the user's and one of ours. The user's program is
 linked with the libraries that the build directory has already. The environment is that of installed_test.py.
 """
 
@@ -22,8 +22,9 @@ CHECKOUT = os.path.join(WORK, "checkout")
 FETCHED = os.path.join(WORK, "fetched")
 OURS = "_deps/atomix-build/"
 
-sys.path.insert(0, os.path.join(SOURCE, "tools"))
+sys.path[:0] = [os.path.join(SOURCE, "tools"), os.path.join(SOURCE, "tests", "tools")]
 from check_style import project_files  # noqa: E402
+from cluster import Cluster  # noqa: E402
 
 
 def check_out() -> str:
@@ -43,9 +44,15 @@ def check_out() -> str:
 COMMIT = check_out()
 
 
-def configure(build: str, *options: str) -> None:
-    run("cmake", "-S", USER, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}", "-DCMAKE_BUILD_TYPE=Debug",
+def configure(build: str, *options: str, source: str = USER) -> None:
+    run("cmake", "-S", source, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CXX}", "-DCMAKE_BUILD_TYPE=Debug",
         f"-DCMAKE_CXX_FLAGS={FLAGS}", f"-DATOMIX_URL=file://{CHECKOUT}", f"-DATOMIX_COMMIT={COMMIT}", *options)
+
+
+def configure_client() -> str:
+    build = os.path.join(WORK, "fetched_client")
+    configure(build, source=os.path.join(SOURCE, "tests", "examples", "fetched_client"))
+    return build
 
 
 def setUpModule() -> None:
@@ -109,6 +116,19 @@ class Subproject(unittest.TestCase):
         with open(os.path.join(build, OURS, "tools", "cmake_install.cmake"), encoding="utf-8") as file:
             self.assertIn("tools/atomix\"", file.read())
 
+    def test_a_client_only_needs_no_server(self) -> None:
+        needed = built_by_default(configure_client())
+        self.assertIn("libatomix_client.a", needed)
+        self.assertEqual({f"libatomix_{name}.a" for name in ("actors", "core", "storage", "resources", "net")} & needed, set())
+
+
+class FetchedClient(unittest.TestCase):
+    def test_it_is_built_and_runs(self) -> None:
+        build = configure_client()
+        run("cmake", "--build", build, "--parallel", str(os.cpu_count()))
+        with Cluster(1, program=os.path.join(BUILD, "tools", "atomix")) as cluster:
+            self.assertEqual(run(os.path.join(build, "client"), cluster.servers), "the counter is 1\n")
+
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(defaultTest="Subproject")  # FetchedClient takes minutes, and runs only if it is named

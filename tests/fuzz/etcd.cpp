@@ -4,12 +4,12 @@
 
 #include "tests/fuzz/target.hpp"
 #include "tools/etcd/front_end.hpp"
-#include "tools/etcd/http.hpp"
+#include "tools/http/protocol.hpp"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace atomix;
   using namespace tools::etcd;
-  google::protobuf::SetLogHandler(nullptr);
+  silence_protobuf();
   local_replica replica;
   cluster_access access;
   access.session = [session = replica.connect()](traffic, const auto&) {
@@ -28,8 +28,10 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   caller from;
 
   std::string_view input = fuzz::text_of(data, size);
-  const auto serve = input.starts_with(http2_mark) ? serve_http2 : serve_http1;
-  auto protocol = serve(std::bind_front(&front_end::open, &services, std::ref(from)), [] {});
+  const auto serve = input.starts_with(tools::http::http2_mark) ? tools::http::serve_http2
+                                                                : tools::http::serve_http1;
+  const tools::http::port_rules rules;
+  auto protocol = serve({services, rules, from, [] {}});
   for (std::uint64_t now_ms = 0; !input.empty() && !protocol->is_over(); now_ms += 100) {
     const std::string_view piece = input.substr(0, 1 + size % 97);
     input.remove_prefix(piece.size());

@@ -17,6 +17,7 @@ atomix_smoke_test(check_upgrade check_upgrade)
 atomix_smoke_test(compare_peers compare_peers)
 atomix_smoke_test(fuzz fuzz TinyProject)
 atomix_smoke_test(launcher launcher)
+atomix_smoke_test(platforms platforms)
 atomix_smoke_test(screenshots screenshots)
 
 atomix_slow_smoke_test(full.bench_tables bench_tables RowsUnderFullLoad)

@@ -6,11 +6,13 @@ What only an installation shows is in installed_package_test.py.
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import signal
 import subprocess
 import sys
+import tarfile
 import unittest
 from pathlib import Path
 
@@ -53,11 +55,29 @@ class Contents(unittest.TestCase):
             self.assertIn(f"lib{library}-dev", wanted)
         config = (LIBRARY / "usr/lib/cmake/atomix/atomixConfig.cmake").read_text(encoding="utf-8")
         # One for each of those, and Threads, which is the C library's.
-        self.assertEqual(config.count("\nfind_dependency("), 7)
+        self.assertEqual(config.count("find_dependency("), 7)
+
+    def test_the_archive_has_all_but_the_c_library(self) -> None:
+        (archive,) = FOLDER.glob("atomix-*.tar.gz")
+        run("tar", "-xf", archive, "-C", FOLDER, "--one-top-level=archive")
+        for program in ("atomix", "atomix-sim"):
+            (path,) = FOLDER.glob(f"archive/*/bin/{program}")
+            of_system = {line.split()[0] for line in run("ldd", path).splitlines() if "=>" in line and str(FOLDER) not in line}
+            self.assertEqual(of_system, {"libc.so.6", "libm.so.6"})
+        self.assertIn("seed 1: valid", run(path.with_name("atomix"), "sim", "--time", "1s"))
+
+    def test_the_image_has_the_program_and_another_user_than_root(self) -> None:
+        (file,) = FOLDER.glob("atomix-*.oci.tar")
+        with tarfile.open(file) as image:
+            (manifest,) = json.load(image.extractfile("manifest.json"))
+            self.assertEqual(json.load(image.extractfile(manifest["Config"]))["config"]["User"], "10001:10001")
+            with tarfile.open(fileobj=image.extractfile(manifest["Layers"][0])) as layer:
+                self.assertEqual({"usr/bin/atomix", "usr/bin/sh", "usr/lib/libc.so.6"} - set(layer.getnames()), set())
+                self.assertEqual(layer.getmember("var/lib/atomix").uid, 10001)
 
     def test_no_file_names_the_folder_of_the_build(self) -> None:
         for file in FOLDER.rglob("*"):
-            if file.suffix in (".cmake", ".hpp", ".service", ".toml", ".fish"):
+            if file.suffix in (".cmake", ".hpp", ".service", ".toml", ".fish", ".pc"):
                 self.assertNotIn(str(SOURCE), file.read_text(encoding="utf-8"), file)
 
     def test_the_configuration_is_a_conffile_with_the_options_that_the_server_has(self) -> None:

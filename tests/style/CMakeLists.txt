@@ -10,10 +10,13 @@ add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-di
                                   cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py tools/count_costs tools/testing
                                   tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
+# Apart, because its modules have the names of others.
+add_test(NAME style.platform_types COMMAND mypy --strict --cache-dir "${PROJECT_BINARY_DIR}/mypy-platforms" tools/platforms tests/tools/cluster.py
+         WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.lint_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
 add_test(NAME style.doc_tables_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/doc_tables_test.py")
 add_test(NAME style.sim_coverage_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/sim_coverage_test.py")
-set_tests_properties(style.rules style.self_test style.format style.types style.lint_test style.doc_tables_test style.sim_coverage_test
+set_tests_properties(style.rules style.self_test style.format style.types style.platform_types style.lint_test style.doc_tables_test style.sim_coverage_test
                      PROPERTIES LABELS style TIMEOUT 120)
 
 if(PROJECT_IS_TOP_LEVEL)

@@ -122,6 +122,19 @@ class AdminPort(unittest.TestCase):
 
         wait_until(is_closed, "a request that never ends is dropped")
 
+    def test_requests_as_people_type_them(self):
+        for request in (b"GET /readyz HTTP/1.0\n\n", b"GET /readyz?x=1&verbose=1 HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"):
+            connection = self.connect()
+            connection.sendall(request)
+            connection.shutdown(socket.SHUT_WR)  # as netcat does
+            with connection.makefile("rb") as answer:
+                self.assertRegex(answer.read(), rb"(?s)^HTTP/1.1 200 .*\nok\n$")
+
+    def test_a_refused_body_does_not_destroy_the_answer(self):
+        connection = self.connect()
+        connection.sendall(b"POST /livez HTTP/1.1\r\nContent-Length: 4000000\r\n\r\n" + b"x" * 4_000_000)
+        self.assertIn(b" 405 ", connection.recv(100))
+
     def test_silent_clients_keep_nobody_out(self):
         for _ in range(200):
             self.connect()

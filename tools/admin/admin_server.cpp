@@ -13,37 +13,51 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
-#include <httplib.h>
 
 #include <atomic>
 #include <mutex>
 #include <set>
 
 #include "tools/admin/background_health.hpp"
-#include "tools/admin/http_port.hpp"
 #include "tools/admin/metrics.hpp"
 #include "tools/admin/overview.hpp"
 #include "tools/admin/page.hpp"
 #include "tools/admin/readiness.hpp"
+#include "tools/http/threaded_port.hpp"
 
 namespace atomix::tools {
 namespace {
 
-using httplib::Request;
-using httplib::Response;
+using http::request_head;
+using http::response;
 
-void reply_text(Response& out, int status, const std::string& text) {
-  out.status = status;
-  out.set_content(text + "\n", "text/plain; charset=utf-8");
+constexpr http::port_rules admin_rules{
+    .connections_max = 64,
+    .head_bytes_max = 32U << 10U,
+    .client_seconds_max = 5,
+    .has_single_requests = true,
+    .is_https_for_all = true};
+
+response reply(std::string body, std::string_view type, int status = 200) {
+  constexpr std::string_view page_policy =
+      "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; "
+      "connect-src 'self'; img-src data:; frame-ancestors 'none'";
+  return {
+      status,
+      {{"Content-Type", type},
+       {"Cache-Control", "no-store"},
+       {"X-Content-Type-Options", "nosniff"},
+       {"Content-Security-Policy", page_policy}},
+      std::move(body)};
 }
 
-std::string caller_of(const Request& in) {
-  return in.ssl == nullptr ? std::string{} : net::peer_name(*in.ssl);
+response reply_text(int status, const std::string& text) {
+  return reply(text + "\n", "text/plain; charset=utf-8", status);
 }
 
 // A web site can point its own name at 127.0.0.1, and would then read the page (DNS rebinding).
-bool is_addressed_to(const std::string& own, const Request& in) {
-  const std::string header = in.get_header_value("Host");
+bool is_addressed_to(const std::string& own, const request_head& in) {
+  const std::string header{in.find("host").value_or("")};
   const std::string host = net::parse_address(header).value_or(net::address{header, 0}).host;
   return host == own || host == "localhost" || host == "127.0.0.1" || host == "::1";
 }
@@ -72,7 +86,7 @@ struct admin_server::parts {
   overview_builder overviews;
   health_watch own_health, cluster_health;
   background_health scraped_health{[this] { return ask_all(); }};
-  std::unique_ptr<http_port> http;
+  std::unique_ptr<http::threaded_port> port;
 
   [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
     const replica* const running = member;
@@ -87,16 +101,17 @@ struct admin_server::parts {
   }
 
   // Empty if the request is allowed.
-  [[nodiscard]] std::string refusal_of(const Request& in) const {
-    if (in.path == "/livez" || in.path == "/readyz") return {};
-    if (tls) return caller_of(in).empty() ? "This needs a client certificate." : "";
-    if (in.path == "/metrics" || in.path == "/version") return {};
+  [[nodiscard]] std::string refusal_of(const request_head& in, const std::string& principal) const {
+    const std::string_view path = in.path();
+    if (path == "/livez" || path == "/readyz") return {};
+    if (tls) return principal == http::no_certificate ? "This needs a client certificate." : "";
+    if (path == "/metrics" || path == "/version") return {};
     if (!is_on_loopback)
       return "The page needs a client certificate: turn TLS on, or use --admin on loopback.";
     return is_addressed_to(address.host, in) ? "" : "Open the page as localhost or 127.0.0.1.";
   }
 
-  void serve_readiness(const Request& in, Response& out) {
+  response serve_readiness(bool is_verbose) {
     const auto checks = check_readiness([this] { return status(); }, options.tls, own_health);
     std::string lines;
     bool is_ready = true;
@@ -105,55 +120,45 @@ struct admin_server::parts {
                                : absl::StrCat("[-]", name, " failed: ", failure, "\n");
       is_ready = is_ready && failure.empty();
     }
-    if (!is_ready) return reply_text(out, 503, lines + "not ready");
-    reply_text(out, 200, in.has_param("verbose") ? lines + "ok" : "ok");
+    if (!is_ready) return reply_text(503, lines + "not ready");
+    return reply_text(200, is_verbose ? lines + "ok" : "ok");
   }
 
-  void serve_metrics(Response& out) {
+  response serve_metrics() {
     const auto own = status();
-    if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
+    if (!own.ok()) return reply_text(503, std::string(own.status().message()));
     const auto health = own->role == "leader" ? scraped_health.latest() : std::nullopt;
     const std::lock_guard lock{mutex};
-    out.set_content(
+    return reply(
         metrics_text(*own, health, options.directory, forecast),
         "text/plain; version=0.0.4; charset=utf-8");
   }
 
-  void serve_overview(const Request& in, Response& out) {
-    const auto own = status({true, tls ? std::optional{caller_of(in)} : std::nullopt});
-    if (!own.ok()) return reply_text(out, 503, std::string(own.status().message()));
-    if (own->members.empty())
-      return reply_text(out, 503, "this member has not joined a cluster yet");
+  response serve_overview(const std::string& principal) {
+    const auto own = status({true, tls ? std::optional{principal} : std::nullopt});
+    if (!own.ok()) return reply_text(503, std::string(own.status().message()));
+    if (own->members.empty()) return reply_text(503, "this member has not joined a cluster yet");
     const examination found = cluster_health.examine([this] { return ask_all(); });
     const std::lock_guard lock{mutex};
-    out.set_content(overviews.next(found, *own).json(), "application/json; charset=utf-8");
+    return reply(overviews.next(found, *own).json(), "application/json; charset=utf-8");
   }
 
-  void serve(const Request& in, Response& out) {
-    if (in.method != "GET" && in.method != "HEAD")
-      return reply_text(out, 405, "Only GET is served.");
-    if (const std::string why = refusal_of(in); !why.empty()) return reply_text(out, 403, why);
-    if (in.path == "/livez") return reply_text(out, 200, "ok");
-    if (in.path == "/readyz") return serve_readiness(in, out);
-    if (in.path == "/metrics") return serve_metrics(out);
-    if (in.path == "/overview") return serve_overview(in, out);
-    if (in.path == "/") return out.set_content(admin_page, "text/html; charset=utf-8");
-    if (in.path == "/version") {
-      return out.set_content(
-          json_text(record{{"version", std::string(version)}}) + "\n", "application/json");
-    }
-    reply_text(out, 404, "There are /, /livez, /readyz, /metrics, /overview and /version.");
-  }
-
-  void make_server() {
-    httplib::Headers defaults{
-        {"Cache-Control", "no-store"},
-        {"X-Content-Type-Options", "nosniff"},
-        {"Content-Security-Policy",
-         "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; "
-         "connect-src 'self'; img-src data:; frame-ancestors 'none'"}};
-    http = std::make_unique<http_port>(
-        tls, std::move(defaults), [this](const Request& in, Response& out) { serve(in, out); });
+  // What asks the member may block, and so is returned as work for a thread.
+  http::threaded_port::answer serve(const request_head& in, const std::string& principal) {
+    const std::string_view path = in.path();
+    if (in.method() != "GET" && in.method() != "HEAD")
+      return reply_text(405, "Only GET is served.");
+    if (const std::string why = refusal_of(in, principal); !why.empty())
+      return reply_text(403, why);
+    if (path == "/livez") return reply_text(200, "ok");
+    if (path == "/readyz")
+      return std::bind_front(&parts::serve_readiness, this, in.has_parameter("verbose"));
+    if (path == "/metrics") return std::bind_front(&parts::serve_metrics, this);
+    if (path == "/overview") return std::bind_front(&parts::serve_overview, this, principal);
+    if (path == "/") return reply(admin_page, "text/html; charset=utf-8");
+    if (path == "/version")
+      return reply(json_text(record{{"version", std::string(version)}}) + "\n", "application/json");
+    return reply_text(404, "There are /, /livez, /readyz, /metrics, /overview and /version.");
   }
 };
 
@@ -164,7 +169,7 @@ admin_server::admin_server(const replica_options& options) : parts_(std::make_un
 admin_server::~admin_server() {
   parts_->own_health.stop();
   parts_->cluster_health.stop();
-  parts_->http.reset();
+  parts_->port.reset();
 }
 
 void admin_server::watch(const replica& member) {
@@ -197,10 +202,17 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
     return permanent(
         absl::InvalidArgumentError("--admin https:// needs --tls-cert, --tls-key and --tls-ca"));
   }
-  p.make_server();
-  const auto port = p.http->open(*address);
-  if (!port.ok()) return absl::UnavailableError(absl::StrCat("--admin: ", port.status().message()));
-  p.address.port = *port;
+  auto port = http::threaded_port::open(
+      *address, admin_rules, p.tls, {std::bind_front(&parts::serve, &p), reply_text});
+  if (!port.ok()) {
+    return absl::UnavailableError(
+        absl::StrCat(
+            "--admin: cannot listen on ",
+            address->to_string(),
+            ": the port is in use or needs privileges, or the address is not of this machine"));
+  }
+  p.port = *std::move(port);
+  p.address.port = p.port->number();
   return absl::StrCat(p.tls ? "https://" : "http://", p.address.to_string(), "/");
 }
 

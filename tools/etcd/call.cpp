@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/call.hpp"
 
+#include <absl/strings/str_format.h>
+
 #include <charconv>
 #include <limits>
 
@@ -28,20 +30,34 @@ std::optional<std::uint64_t> parse_timeout_ms(std::string_view text) {
   return number * ms_per_unit[unit].first / ms_per_unit[unit].second;
 }
 
+std::string percent_encoded(absl::string_view text) {
+  constexpr std::size_t text_bytes_max = 1'000;
+  std::string encoded;
+  for (const char each : text.substr(0, text_bytes_max)) {
+    const bool is_plain = each >= ' ' && each <= '~' && each != '%';
+    encoded += is_plain ? std::string(1, each)
+                        : absl::StrFormat("%%%02X", static_cast<unsigned char>(each));
+  }
+  return encoded;
+}
+
 }  // namespace
 
-void request_head::add_header(std::string_view name, std::string_view value) {
+call_head call_head::from(const http::request_head& headers) {
   constexpr std::size_t text_bytes_max = 200;
-  if (name == ":method") method = value.substr(0, text_bytes_max);
-  if (name == ":path") path = value.substr(0, std::min(value.find('?'), text_bytes_max));
-  if (name == "content-type" && value.starts_with("application/grpc")) body = encoding::grpc;
-  if (name == "hasleader" || name == "grpc-metadata-hasleader") requires_leader = value == "true";
-  if (name == "grpc-timeout") timeout_ms = parse_timeout_ms(value);
-  if (name == "origin") is_from_browser = true;
+  const bool is_grpc = headers.find("content-type").value_or("").starts_with("application/grpc");
+  return {
+      .method = std::string{headers.method().substr(0, text_bytes_max)},
+      .path = std::string{headers.path().substr(0, text_bytes_max)},
+      .body = is_grpc && headers.is_http2() ? encoding::grpc : encoding::json,
+      .requires_leader =
+          headers.find("hasleader") == "true" || headers.find("grpc-metadata-hasleader") == "true",
+      .is_from_browser = headers.find("origin").has_value(),
+      .timeout_ms = parse_timeout_ms(headers.find("grpc-timeout").value_or(""))};
 }
 
 // The clock moves in steps, so the client's deadline gets a second more.
-call::call(call_list& list, caller& from, const request_head& head, std::function<void()> on_output)
+call::call(call_list& list, caller& from, const call_head& head, std::function<void()> on_output)
     : list_(list),
       from_(from),
       place_(list.all.insert(list.all.end(), this)),
@@ -135,6 +151,18 @@ void call::consume_output(std::size_t bytes) {
   hold(-std::ssize(output_.front()) - response_overhead_bytes);
   output_.pop_front();
   if (!had_room && has_room()) handler_->on_room();
+}
+
+std::span<const http::header> call::headers() const {
+  static constexpr http::header grpc_type{"content-type", "application/grpc"};
+  return {encoding_ == encoding::grpc ? &grpc_type : &json_type, 1};
+}
+
+call::trailer_list call::trailers() const {
+  if (encoding_ != encoding::grpc || !end_) return {};
+  trailer_list made{{"grpc-status", std::to_string(end_->raw_code())}};
+  if (!end_->message().empty()) made.emplace_back("grpc-message", percent_encoded(end_->message()));
+  return made;
 }
 
 bool call::has_room() const {

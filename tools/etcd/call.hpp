@@ -8,17 +8,13 @@
 #include <optional>
 
 #include "tools/etcd/encoding.hpp"
+#include "tools/http/exchange.hpp"
 
 namespace atomix::tools::etcd {
 
 class call;
 
-/// What the calls of one connection share. It outlives them.
-struct caller {
-  std::string principal;        ///< empty without TLS
-  std::size_t held_bytes = 0;   ///< of requests and unread responses
-  std::uint64_t active_ms = 0;  ///< when it last made a call, or took output
-};
+using http::caller;
 
 /// All open calls of a member.
 struct call_list {
@@ -28,7 +24,7 @@ struct call_list {
 };
 
 /// What the headers of a request say.
-struct request_head {
+struct call_head {
   std::string method;
   std::string path;
   encoding body = encoding::json;
@@ -36,8 +32,7 @@ struct request_head {
   bool is_from_browser = false;
   std::optional<std::uint64_t> timeout_ms = {};
 
-  /// Requires: `name` is in lower case.
-  void add_header(std::string_view name, std::string_view value);
+  [[nodiscard]] static call_head from(const http::request_head& headers);
 };
 
 /// Serves the requests of one call, which owns it.
@@ -56,33 +51,36 @@ class call_handler {
   virtual void on_room() {}
 };
 
-/// Its connection owns it, and destroys it when it is over or the client has gone.
-class call : public std::enable_shared_from_this<call> {
+class call final : public http::exchange, public std::enable_shared_from_this<call> {
  public:
   /// `on_output` is told of each response and of the end. It must not call back.
-  call(call_list& list, caller& from, const request_head& head, std::function<void()> on_output);
+  call(call_list& list, caller& from, const call_head& head, std::function<void()> on_output);
   call(const call&) = delete;
   call& operator=(const call&) = delete;
-  ~call();
+  ~call() override;
 
   // For the connection.
 
-  void add_input(std::string_view bytes);
-  void end_input();
-  /// The rest of the oldest response that is not sent; empty if there is none.
-  [[nodiscard]] std::string_view output() const;
-  void consume_output(std::size_t bytes);
+  void add_input(std::string_view bytes) override;
+  void end_input() override;
+  [[nodiscard]] std::string_view output() const override;
+  void consume_output(std::size_t bytes) override;
+  [[nodiscard]] bool has_ended() const override { return end_.has_value(); }
+  [[nodiscard]] bool is_stream() const override { return is_stream_; }
+  [[nodiscard]] int status() const override {
+    return encoding_ == encoding::grpc ? 200 : http_status_;
+  }
+  [[nodiscard]] std::span<const http::header> headers() const override;
+  [[nodiscard]] trailer_list trailers() const override;
   /// It follows the output.
   [[nodiscard]] const std::optional<absl::Status>& end() const { return end_; }
-  [[nodiscard]] bool is_stream() const { return is_stream_; }
-  /// For JSON. Requires: there is output, or an end.
-  [[nodiscard]] int http_status() const { return http_status_; }
 
   // For the services. After the end, these do nothing.
 
   void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
   void send(const message& response);
   void finish(const absl::Status& status);
+  /// For JSON.
   void set_http_status(int status) { http_status_ = status; }
   /// The client keeps up with the responses.
   [[nodiscard]] bool has_room() const;
@@ -117,8 +115,7 @@ class call : public std::enable_shared_from_this<call> {
   std::shared_ptr<call_handler> handler_;
 };
 
-/// Makes a call, which may have ended already.
-using call_opener =
-    std::function<std::shared_ptr<call>(const request_head&, std::function<void()> on_output)>;
+/// The header of JSON responses.
+inline constexpr http::header json_type{"content-type", "application/json"};
 
 }  // namespace atomix::tools::etcd

@@ -8,6 +8,10 @@
 
 #include "tools/etcd/errors.hpp"
 
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+#include <absl/log/globals.h>
+#endif
+
 namespace atomix::tools::etcd {
 namespace {
 
@@ -87,7 +91,7 @@ std::string encode_response(const message& response, encoding as, bool is_in_str
     return is_in_stream ? absl::StrCat(R"({"result":)", text, "}\n") : std::move(text);
   }
   std::string bytes(prefix_bytes, '\0');
-  response.AppendToString(&bytes);
+  static_cast<void>(response.AppendToString(&bytes));
   for (std::size_t i = prefix_bytes - 1, size = bytes.size() - prefix_bytes; i > 0;
        --i, size >>= 8U)
     bytes[i] = static_cast<char>(size);
@@ -107,6 +111,14 @@ std::string json_error(const absl::Status& error, bool is_in_stream) {
       ",",
       common,
       "}}\n");
+}
+
+void silence_protobuf() {
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+  google::protobuf::SetLogHandler(nullptr);
+#else
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
+#endif
 }
 
 }  // namespace atomix::tools::etcd

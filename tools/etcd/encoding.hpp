@@ -43,4 +43,7 @@ class message_reader {
 [[nodiscard]] std::string encode_response(const message& response, encoding as, bool is_in_stream);
 [[nodiscard]] std::string json_error(const absl::Status& error, bool is_in_stream);
 
+/// For the whole process. Protobuf would print a line for each message that is malformed.
+void silence_protobuf();
+
 }  // namespace atomix::tools::etcd

@@ -36,7 +36,7 @@ auto single(Service& service, void (Service::*serve)(call&, const Request&)) {
   };
 }
 
-absl::Status not_served(const request_head& head) {
+absl::Status not_served(const call_head& head) {
   constexpr std::pair<const char*, const char*> remedies[] = {
       {"auth/", "Users are certificates; for their rights, use `atomix access`."},
       {"cluster/", "Use `atomix member` and `atomix server --join`."},
@@ -116,15 +116,15 @@ void front_end::add_route(
   }
 }
 
-std::shared_ptr<call> front_end::open(
-    caller& from, const request_head& head, std::function<void()> on_output) {
+std::shared_ptr<call> front_end::open_call(
+    caller& from, const call_head& head, std::function<void()> on_output) {
   auto opened = std::make_shared<call>(calls_, from, head, std::move(on_output));
-  if (const absl::Status refusal = dispatch(*opened, head); !refusal.ok()) opened->finish(refusal);
+  if (const absl::Status why = dispatch(*opened, head); !why.ok()) opened->finish(why);
   opened->check_deadlines(members_.has_leader());
   return opened;
 }
 
-absl::Status front_end::dispatch(call& c, const request_head& head) {
+absl::Status front_end::dispatch(call& c, const call_head& head) {
   if (is_stopped_) return server_stopped();
   if (calls_.all.size() > calls_max) return too_many_requests();
   // Any web page could make a browser send this, also to a port on loopback.

@@ -11,15 +11,24 @@
 namespace atomix::tools::etcd {
 
 /// It outlives its calls.
-class front_end {
+class front_end final : public http::service {
  public:
   front_end(cluster_access cluster, member_identity self);
   front_end(const front_end&) = delete;
   front_end& operator=(const front_end&) = delete;
-  ~front_end() = default;
+  ~front_end() override = default;
 
-  [[nodiscard]] std::shared_ptr<call> open(
-      caller& from, const request_head& head, std::function<void()> on_output);
+  [[nodiscard]] std::shared_ptr<http::exchange> open(
+      caller& from, const http::request_head& head, std::function<void()> on_output) override {
+    return open_call(from, call_head::from(head), std::move(on_output));
+  }
+  [[nodiscard]] http::response refusal(int status, const absl::Status& why) const override {
+    return {status, {json_type}, json_error(why, false)};
+  }
+  [[nodiscard]] std::size_t held_bytes() const override { return calls_.held_bytes; }
+
+  [[nodiscard]] std::shared_ptr<call> open_call(
+      caller& from, const call_head& head, std::function<void()> on_output);
   /// Before the first call, and then about ten times a second.
   void tick(std::uint64_t now_ms);
   /// Ends all streams, and refuses new calls. Single calls go on.
@@ -31,7 +40,7 @@ class front_end {
 
   /// `grpc` follows "/etcdserverpb.", and each of `json` follows "/v3/".
   void add_route(const char* grpc, std::initializer_list<const char*> json, const route& serve);
-  [[nodiscard]] absl::Status dispatch(call& c, const request_head& head);
+  [[nodiscard]] absl::Status dispatch(call& c, const call_head& head);
 
   call_list calls_;
   backend backend_;

@@ -16,7 +16,8 @@
 
 #include <future>
 
-#include "tools/etcd/listener.hpp"
+#include "tools/etcd/front_end.hpp"
+#include "tools/http/listener.hpp"
 
 namespace atomix::tools::etcd {
 namespace {
@@ -105,7 +106,7 @@ class port::parts {
             member.tls.loaded, nullptr, actors::log_sink{[](actors::severity, const auto&) {}}) {}
 
   absl::Status bind(const net::address& local, endpoint advertised) {
-    auto bound = bind_all(runtime_.loop(), local);
+    auto bound = http::bind_all(runtime_.loop(), local);
     if (absl::IsAlreadyExists(bound.status())) {
       return absl::AlreadyExistsError(
           "--etcd-listen: " + local.to_string()
@@ -128,11 +129,11 @@ class port::parts {
           access_by(sessions_, *world.network, member_.tls.is_on()),
           member_identity{
               member_.cluster, member_.name, url_, timeout_ms, told.ok() ? told->to_string() : ""});
-      const auto warn = [this](actors::severity, const auto& sentence) {
-        member_.log("warning", sentence);
+      const auto warn = [this](const std::string& sentence) {
+        member_.log("warning", "etcd port: " + sentence);
       };
-      listener_ = std::make_shared<listener>(
-          std::move(sockets_), *services_, member_.tls.loaded, actors::log_sink{warn});
+      listener_ = std::make_shared<http::listener>(
+          std::move(sockets_), *services_, http::port_rules{}, member_.tls.loaded, warn);
       tick();
     });
   }
@@ -194,7 +195,7 @@ class port::parts {
   asio::steady_timer timer_{runtime_.loop()};
   session_list sessions_;
   std::optional<front_end> services_;
-  std::shared_ptr<listener> listener_;
+  std::shared_ptr<http::listener> listener_;
   std::optional<std::chrono::steady_clock::time_point> stop_by_;
   std::promise<void> stopped_;
 };

@@ -70,7 +70,8 @@ int get(const store<>& s, const arguments& a) {
 
 int list(const store<>& s, const arguments& a) {
   const auto line_of = [&a](const store_entry<>& entry) {
-    return a.keys_only ? record{{"key", entry.key}} : store_command::record_of(entry);
+    if (a.keys_only) return record{{"key", entry.key}};
+    return store_command::record_of(entry);
   };
   std::vector<record> lines;
   const absl::Status read = read_pages(s, a, [&](const store_range<>& page) {

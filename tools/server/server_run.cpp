@@ -10,7 +10,6 @@
 #include <absl/strings/str_format.h>
 #include <absl/time/clock.h>
 #include <absl/time/time.h>
-#include <google/protobuf/stubs/logging.h>
 
 #include <atomic>
 #include <csignal>
@@ -19,6 +18,7 @@
 
 #include "tools/admin/admin_server.hpp"
 #include "tools/cli/output.hpp"
+#include "tools/etcd/encoding.hpp"
 #include "tools/etcd/port.hpp"
 #include "tools/os/open_files.hpp"
 #include "tools/os/stop_signals.hpp"
@@ -100,8 +100,7 @@ int run_server(const server_settings& settings) {
   const stop_signals signals;
   allow_all_open_files();
   std::signal(SIGXFSZ, SIG_IGN);  // a limit on file sizes is handled like a full disk
-  // It would print a line for each message that is malformed.
-  google::protobuf::SetLogHandler(nullptr);
+  etcd::silence_protobuf();
   const server_log log{settings};
   replica_options options = settings.options;
   options.log = log;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Installs missing packages (packaging/debian-12.txt), builds, and runs the tests.
+"""Installs missing packages (see tools/setup), builds, and runs the tests.
 
 A test that passed is not repeated until one of its inputs changes (tests/inputs.toml).
 Exits with 0 only if everything was built and every check passed.
@@ -59,7 +59,7 @@ class Run:
         self._suite.test("Second compiler", lambda test: "compiler" in test.labels, "Full")
 
     def examples(self) -> None:
-        """the examples scheduler and semaphore, and 2,000 seeds of libraft"""
+        """the examples scheduler and semaphore, a client by FetchContent, and 2,000 seeds of libraft"""
         self._suite.build("all")
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 

@@ -17,7 +17,8 @@ namespace {
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-std::string with_dashes(std::string name) {
+std::string with_dashes(std::string_view text) {
+  std::string name{text};
   std::replace(name.begin(), name.end(), '_', '-');
   return name;
 }

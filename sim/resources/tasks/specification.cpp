@@ -191,7 +191,8 @@ class tasks_specification final
     config_.change(m);
     tasks_proto::Configuration reply;
     if (version() >= 1)
-      reply.ParseFromString(config_.now().SerializeAsString());  // the same fields
+      static_cast<void>(
+          reply.ParseFromString(config_.now().SerializeAsString()));  // the same fields
     reply.set_tries_max(config_.now().tries_max());
     return with(reply);
   }

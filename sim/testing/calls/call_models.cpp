@@ -4,7 +4,6 @@
 #include "sim/checker/history/brief.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
 #include <absl/strings/strip.h>
 
 #include <cstdint>
@@ -14,16 +13,18 @@ namespace atomix::testing {
 namespace {
 
 /// Each `*` stands for any text, which may be empty.
-bool matches_pattern(const std::string& pattern, std::string_view name) {
-  const std::vector<std::string> pieces = absl::StrSplit(pattern, '*');
-  if (pieces.size() == 1 || !name.starts_with(pieces.front())) return false;
-  name.remove_prefix(pieces.front().size());
-  for (std::size_t i = 1; i + 1 < pieces.size(); ++i) {
-    const std::size_t at = name.find(pieces[i]);
+bool matches_pattern(std::string_view pattern, std::string_view name) {
+  std::size_t star = pattern.find('*');
+  if (star == std::string_view::npos || !name.starts_with(pattern.substr(0, star))) return false;
+  name.remove_prefix(star);
+  pattern.remove_prefix(star + 1);
+  while ((star = pattern.find('*')) != std::string_view::npos) {
+    const std::size_t at = name.find(pattern.substr(0, star));
     if (at == std::string_view::npos) return false;
-    name.remove_prefix(at + pieces[i].size());
+    name.remove_prefix(at + star);
+    pattern.remove_prefix(star + 1);
   }
-  return name.ends_with(pieces.back());
+  return name.ends_with(pattern);
 }
 
 // Our models read the files of other tools too, and so ignore most results that they cannot use.

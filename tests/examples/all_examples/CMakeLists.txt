@@ -13,6 +13,7 @@ endif()
 # These keep the default linker, for which the order of libraries matters.
 add_subdirectory("${FROM_DOCUMENTS}/documented" documented)
 add_subdirectory(../user_project user_project)
+add_subdirectory(../plugin plugin)
 
 find_program(MOLD mold)
 if(MOLD)

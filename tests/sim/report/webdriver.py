@@ -26,7 +26,7 @@ def find(program, package):
     path = shutil.which(program)
     if path is None:
         raise Missing(f"{program} is missing: install the Debian package {package} "
-                      "(tools/setup does, from packaging/debian-12.txt)")
+                      "(tools/setup does, from packaging/debian-test.txt)")
     return path
 
 

@@ -47,7 +47,7 @@ class etcd_user {
         {}};
   }
   std::shared_ptr<call> open(const std::string& method) {
-    return services_.open(caller_, {"POST", "/etcdserverpb." + method, encoding::grpc}, [] {});
+    return services_.open_call(caller_, {"POST", "/etcdserverpb." + method, encoding::grpc}, [] {});
   }
   static void send(call& to, const message& request) {
     to.add_input(encode_response(request, encoding::grpc, false));

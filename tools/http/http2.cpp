@@ -1,46 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
-// HTTP/2, for gRPC and for the JSON gateway.
-#include <absl/strings/str_format.h>
+// HTTP/2: many exchanges at a time, with trailers.
+#include <absl/container/inlined_vector.h>
 #include <nghttp2/nghttp2.h>
 
 #include <map>
 #include <vector>
 
-#include "tools/etcd/http.hpp"
+#include "tools/http/protocol.hpp"
 
-namespace atomix::tools::etcd {
+namespace atomix::tools::http {
 namespace {
 
 constexpr std::uint32_t streams_max = 10'000;  // each watch may take one
 constexpr std::int32_t window_bytes = 2 << 20;
+
+using field_list = absl::InlinedVector<nghttp2_nv, 4>;
 
 std::string_view text_at(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
 // The library copies them, and does not write to them.
-nghttp2_nv header(std::string_view name, std::string_view value) {
+nghttp2_nv field(std::string_view name, std::string_view value) {
   const auto bytes_of = [](std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
   };
   return {bytes_of(name), bytes_of(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
 }
 
-std::string percent_encoded(absl::string_view text) {
-  constexpr std::size_t text_bytes_max = 1'000;
-  std::string encoded;
-  for (const char each : text.substr(0, text_bytes_max)) {
-    const bool is_plain = each >= ' ' && each <= '~' && each != '%';
-    encoded += is_plain ? std::string(1, each)
-                        : absl::StrFormat("%%%02X", static_cast<unsigned char>(each));
-  }
-  return encoded;
-}
-
-class http2 final : public http_protocol {
+class http2 final : public protocol {
  public:
-  http2(call_opener open, std::function<void()> wake)
-      : open_(std::move(open)), wake_(std::move(wake)) {
+  explicit http2(protocol_context context) : context_(std::move(context)) {
     if (nghttp2_session_server_new2(&session_, callbacks(), this, options()) != 0)
       throw std::bad_alloc{};
     const nghttp2_settings_entry settings[] = {
@@ -90,8 +80,7 @@ class http2 final : public http_protocol {
 
  private:
   struct stream {
-    std::shared_ptr<call> served;
-    bool is_grpc = false;
+    std::shared_ptr<exchange> served;
     bool has_headers_out = false;
     bool is_listed = false;  // in `with_output_`
   };
@@ -122,13 +111,14 @@ class http2 final : public http_protocol {
     nghttp2_session_callbacks* made = nullptr;
     if (nghttp2_session_callbacks_new(&made) != 0) throw std::bad_alloc{};
     nghttp2_session_callbacks_set_on_begin_headers_callback(made, [](auto*, auto*, void* to) {
-      self(to).head_ = {};
+      self(to).head_.clear();
       return 0;
     });
     nghttp2_session_callbacks_set_on_header_callback(
         made,
         [](auto*, auto*, auto* name, auto name_size, auto* value, auto value_size, auto, void* to) {
-          self(to).head_.add_header(text_at(name, name_size), text_at(value, value_size));
+          if (!self(to).is_head_too_large())
+            self(to).head_.add(text_at(name, name_size), text_at(value, value_size));
           return 0;
         });
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(
@@ -171,17 +161,29 @@ class http2 final : public http_protocol {
   void on_frame(const nghttp2_frame& frame) {
     has_frame_ = true;
     const std::int32_t id = frame.hd.stream_id;
-    if (frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST) {
-      stream& added = streams_[id];
-      added.is_grpc = head_.body == encoding::grpc;
-      added.served = open_(head_, [this, id] { note_output(id); });
-    }
+    if (frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST) open(id);
     if (const stream* const s = ends_stream(frame) ? find(id) : nullptr) s->served->end_input();
+  }
+
+  [[nodiscard]] bool is_head_too_large() const {
+    return head_.bytes() > context_.rules.head_bytes_max;
+  }
+
+  void open(std::int32_t id) {
+    stream& added = streams_[id];
+    if (!is_head_too_large()) {
+      added.served = context_.served.open(context_.from, head_, [this, id] { note_output(id); });
+      return;
+    }
+    const auto refusal = std::make_shared<single_exchange>();
+    refusal->answer(head_too_large(context_));
+    added.served = refusal;
+    note_output(id);
   }
 
   void note_output(std::int32_t id) {
     if (!std::exchange(streams_.at(id).is_listed, true)) with_output_.push_back(id);
-    wake_();
+    context_.wake();
   }
 
   void submit(std::int32_t id, stream& s) {
@@ -190,44 +192,45 @@ class http2 final : public http_protocol {
       nghttp2_session_resume_data(session_, id);
       return;
     }
-    const std::string status = s.is_grpc ? "200" : std::to_string(s.served->http_status());
-    const nghttp2_nv headers[] = {
-        header(":status", status),
-        header("content-type", s.is_grpc ? "application/grpc" : "application/json")};
+    const std::string status = std::to_string(s.served->status());
+    field_list fields{field(":status", status)};
+    for (const header& each : s.served->headers())
+      fields.push_back(field(each.name, each.value));
     nghttp2_data_provider body{};
     body.read_callback =
         [](auto*, std::int32_t of, auto* into, auto room, auto* flags, auto*, void* to) {
           return self(to).fill_frame(of, reinterpret_cast<char*>(into), room, *flags);
         };
-    nghttp2_submit_response(session_, id, headers, std::size(headers), &body);
+    nghttp2_submit_response(session_, id, fields.data(), fields.size(), &body);
   }
 
   ssize_t fill_frame(std::int32_t id, char* into, std::size_t room, std::uint32_t& flags) {
-    const stream& s = streams_.at(id);
-    call& c = *s.served;
+    exchange& c = *streams_.at(id).served;
     std::size_t size = 0;
     while (size < room && !c.output().empty()) {
       const std::size_t part = c.output().copy(into + size, room - size);
       c.consume_output(part);
       size += part;
     }
-    const bool is_last = c.end() && c.output().empty();
+    const bool is_last = c.has_ended() && c.output().empty();
     if (size == 0 && !is_last) return NGHTTP2_ERR_DEFERRED;
     if (is_last) flags |= NGHTTP2_DATA_FLAG_EOF;
-    if (is_last && s.is_grpc) {
-      flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
-      const std::string code = std::to_string(c.end()->raw_code());
-      const std::string text = percent_encoded(c.end()->message());
-      const nghttp2_nv trailers[] = {header("grpc-status", code), header("grpc-message", text)};
-      nghttp2_submit_trailer(session_, id, trailers, text.empty() ? 1 : 2);
-    }
+    if (is_last && submit_trailers(id, c.trailers())) flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
     return static_cast<ssize_t>(size);
   }
 
-  const call_opener open_;
-  const std::function<void()> wake_;
+  // False if there are none.
+  bool submit_trailers(std::int32_t id, const exchange::trailer_list& trailers) {
+    field_list fields;
+    for (const auto& [name, value] : trailers)
+      fields.push_back(field(name, value));
+    if (!fields.empty()) nghttp2_submit_trailer(session_, id, fields.data(), fields.size());
+    return !fields.empty();
+  }
+
+  const protocol_context context_;
   nghttp2_session* session_ = nullptr;
-  request_head head_;  // the headers of two streams never mix
+  request_head head_{true};  // the headers of two streams never mix
   std::map<std::int32_t, stream> streams_;
   std::vector<std::int32_t> with_output_;
   bool has_frame_ = false;
@@ -236,8 +239,8 @@ class http2 final : public http_protocol {
 
 }  // namespace
 
-std::unique_ptr<http_protocol> serve_http2(call_opener open, std::function<void()> wake) {
-  return std::make_unique<http2>(std::move(open), std::move(wake));
+std::unique_ptr<protocol> serve_http2(protocol_context context) {
+  return std::make_unique<http2>(std::move(context));
 }
 
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::tools::http

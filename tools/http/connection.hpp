@@ -6,21 +6,22 @@
 
 #include <asio/ip/tcp.hpp>
 
-#include "tools/etcd/front_end.hpp"
-#include "tools/etcd/http.hpp"
+#include "tools/http/protocol.hpp"
 
-namespace atomix::tools::etcd {
+namespace atomix::tools::http {
 
 class connection;
 
 /// What the connections of a port share. It outlives those that are open.
 struct connection_context {
-  front_end& services;
-  std::shared_ptr<const net::tls_credentials> tls;  ///< null: none
+  service& served;
+  port_rules rules;
+  std::shared_ptr<net::tls_credentials> tls;  ///< null: none
   /// It has something to write: call `flush` at the end of the turn.
   std::function<void(connection&)> on_output;
   /// `why` is ok unless the operator should know.
   std::function<void(connection&, const absl::Status& why)> on_closed;
+  std::uint64_t now_ms = 0;
   std::string input = std::string(256U << 10U, '\0');
   std::string decoded = {};
 };
@@ -31,18 +32,20 @@ class connection : public std::enable_shared_from_this<connection> {
 
   void start() { await_input(); }
   void flush();
-  /// Once a second: closes it if the client is stuck in its headers, or its certificate has ended.
+  /// Once a second: closes it if the client is stuck, or its certificate has ended.
   void check(bool have_tls_files_changed);
-  /// It closes when its calls have ended.
+  /// It closes when its exchanges have ended.
   void shut_down();
   void close(const absl::Status& why = {});
 
   /// The bytes that it holds, times the milliseconds for which it has not moved.
   [[nodiscard]] double burden() const {
-    const std::uint64_t stalled_ms = context_.services.calls().now_ms - caller_.active_ms;
+    const std::uint64_t stalled_ms = context_.now_ms - caller_.active_ms;
     return static_cast<double>(caller_.held_bytes)
            * static_cast<double>(100 + std::min<std::uint64_t>(stalled_ms, 10'000));
   }
+  /// A single request is complete, and its answer is not ready.
+  [[nodiscard]] bool awaits_service() const;
   [[nodiscard]] const std::string& remote_host() const { return remote_host_; }
 
  private:
@@ -52,6 +55,8 @@ class connection : public std::enable_shared_from_this<connection> {
   void choose_stream(std::string_view first);
   void choose_protocol(std::string_view first);
   void wake();
+  void finish();
+  [[nodiscard]] bool is_stuck() const;
   [[nodiscard]] bool is_over() const;
 
   connection_context& context_;
@@ -60,12 +65,16 @@ class connection : public std::enable_shared_from_this<connection> {
   caller caller_;
   std::unique_ptr<net::byte_stream> stream_;  // null before the first byte
   std::string first_bytes_;                   // until the protocol is known
-  std::unique_ptr<http_protocol> protocol_;
+  std::unique_ptr<protocol> protocol_;
   std::string unsent_;
   absl::Status refusal_;  // it closes once the output is sent
   std::optional<std::int64_t> expires_s_;
   int stuck_s_ = 0;
-  bool is_woken_ = false;  // `flush` will be called
+  bool has_written_ = false;
+  bool has_input_ended_ = false;
+  bool is_shut_down_ = false;
+  bool is_finished_ = false;  // all is sent, and the client has yet to close its end
+  bool is_woken_ = false;     // `flush` will be called
 };
 
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::tools::http

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/connection.hpp"
+#include "tools/http/connection.hpp"
 
 #include "net/certificate.hpp"
 #include "net/tls_credentials.hpp"
 
-#include <absl/strings/str_cat.h>
 #include <netinet/tcp.h>
 
 #include <ctime>
 
-namespace atomix::tools::etcd {
+namespace atomix::tools::http {
 
 connection::connection(connection_context& context, asio::ip::tcp::socket socket)
     : context_(context), socket_(std::move(socket)) {
@@ -33,7 +32,13 @@ void connection::await_input() {
 void connection::read() {
   std::error_code error;
   const std::size_t size = socket_.read_some(asio::buffer(context_.input), error);
+  // A client may end its half of the connection after its single request.
+  has_input_ended_ = error == asio::error::eof;
+  if (has_input_ended_ && context_.rules.has_single_requests && (awaits_service() || has_written_)
+      && !is_finished_)
+    return;
   if (error && error != asio::error::would_block) return close(refusal_);
+  if (is_finished_) return await_input();
   if (size > 0 && refusal_.ok()) decode({context_.input.data(), size});
   wake();
   await_input();
@@ -52,32 +57,33 @@ void connection::choose_stream(std::string_view first) {
   constexpr char tls_handshake = 0x16;
   const bool is_tls = first.starts_with(tls_handshake);
   const auto& own = context_.tls;
-  stream_ = is_tls && own ? net::tls_from_http_client(*own) : std::make_unique<net::byte_stream>();
+  const bool is_for_all = context_.rules.is_https_for_all;
+  if (own && is_for_all) own->refresh();
+  const net::http_tls wanted{
+      .offers_http2 = !context_.rules.has_single_requests, .requires_certificate = !is_for_all};
+  stream_ = is_tls && own ? net::tls_from_http_client(*own, wanted)
+                          : std::make_unique<net::byte_stream>();
   if (is_tls && !own)
     refusal_ = absl::UnauthenticatedError("this server does not use TLS: connect with http://.");
-  if (!is_tls && own && own->mode() == tls_mode::require) {
+  if (!is_tls && own && is_for_all) {
+    refusal_ = absl::UnauthenticatedError("this port requires TLS: connect with https://.");
+  } else if (!is_tls && own && own->mode() == tls_mode::require) {
     refusal_ = absl::UnauthenticatedError(
         "this server requires TLS: connect with https:// and a client certificate.");
   }
-  if (refusal_.ok()) return;
-  const std::string body = json_error(refusal_, false);
-  unsent_ = absl::StrCat(
-      "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: ",
-      body.size(),
-      "\r\n\r\n",
-      body);
+  if (!refusal_.ok()) unsent_ = http1_text(context_.served.refusal(400, refusal_));
 }
 
-// No certificate has a name with a zero byte, so no rule admits a client without one.
 void connection::choose_protocol(std::string_view first) {
-  if (context_.tls) caller_.principal = std::string(1, '\0');
-  if (const SSL* const tls = stream_->tls()) {
-    caller_.principal = net::peer_name(*tls);
+  if (context_.tls) caller_.principal = no_certificate;
+  const SSL* const tls = stream_->tls();
+  if (const std::string name = tls == nullptr ? "" : net::peer_name(*tls); !name.empty()) {
+    caller_.principal = name;
     expires_s_ = net::first_expiry_s(net::verified_chain(*tls));
   }
-  const auto serve = first.starts_with(http2_mark) ? serve_http2 : serve_http1;
-  protocol_ = serve(
-      std::bind_front(&front_end::open, &context_.services, std::ref(caller_)), [this] { wake(); });
+  const bool is_http2 = first.starts_with(http2_mark) && !context_.rules.has_single_requests;
+  const auto serve = is_http2 ? serve_http2 : serve_http1;
+  protocol_ = serve({context_.served, context_.rules, caller_, [this] { wake(); }});
   protocol_->read(first);
 }
 
@@ -92,12 +98,13 @@ bool connection::is_over() const {
 // One write a turn: a client with much output takes turns with the others.
 void connection::flush() {
   is_woken_ = false;
-  if (!socket_.is_open() || stream_ == nullptr) return;
+  if (!socket_.is_open() || stream_ == nullptr || is_finished_) return;
   bool may_have_more = !unsent_.empty();
   if (unsent_.empty()) {
     std::string plain;
     if (protocol_ != nullptr) protocol_->write(plain);
-    may_have_more = plain.size() >= http_protocol::write_bytes;
+    may_have_more = plain.size() >= protocol::write_bytes;
+    if (!plain.empty() && !std::exchange(has_written_, true)) stuck_s_ = 0;
     stream_->encode(plain, unsent_);
   }
   std::error_code error;
@@ -105,7 +112,7 @@ void connection::flush() {
   if (error && error != asio::error::would_block) return close(refusal_);
   if (unsent_.empty()) {
     unsent_.shrink_to_fit();
-    if (!may_have_more) return is_over() ? close(refusal_) : void();
+    if (!may_have_more) return is_over() ? finish() : void();
   }
   if (std::exchange(is_woken_, true)) return;
   socket_.async_wait(
@@ -114,10 +121,31 @@ void connection::flush() {
       });
 }
 
+// The client closes first. Unread bytes would make the kernel reset the connection, which can
+// destroy the response.
+void connection::finish() {
+  std::error_code ignored;
+  const std::string notice = stream_->closing_notice();
+  if (!notice.empty()) socket_.write_some(asio::buffer(notice), ignored);
+  if (is_shut_down_ || has_input_ended_) return close(refusal_);
+  is_finished_ = true;
+  stuck_s_ = 0;
+  protocol_.reset();
+  socket_.shutdown(asio::socket_base::shutdown_send, ignored);
+}
+
+bool connection::awaits_service() const {
+  return protocol_ != nullptr && protocol_->awaits_service();
+}
+
+bool connection::is_stuck() const {
+  if (context_.rules.has_single_requests) return !awaits_service();
+  return protocol_ == nullptr || protocol_->awaits_head() || is_over();
+}
+
 void connection::check(bool have_tls_files_changed) {
-  constexpr int stuck_s_max = 10;
-  stuck_s_ = protocol_ == nullptr || protocol_->awaits_head() || is_over() ? stuck_s_ + 1 : 0;
-  if (stuck_s_ > stuck_s_max) return close(refusal_);
+  stuck_s_ = is_stuck() ? stuck_s_ + 1 : 0;
+  if (stuck_s_ > (is_finished_ ? 1 : context_.rules.client_seconds_max)) return close(refusal_);
   if (expires_s_ && std::time(nullptr) > *expires_s_)
     return close(absl::UnauthenticatedError("its certificate has expired."));
   if (!have_tls_files_changed || stream_ == nullptr || stream_->tls() == nullptr) return;
@@ -129,7 +157,8 @@ void connection::check(bool have_tls_files_changed) {
 }
 
 void connection::shut_down() {
-  if (protocol_ == nullptr) return close();
+  is_shut_down_ = true;
+  if (protocol_ == nullptr) return close(refusal_);
   protocol_->shut_down();
   wake();
 }
@@ -142,4 +171,4 @@ void connection::close(const absl::Status& why) {
   context_.on_closed(*this, absl::IsUnavailable(why) ? absl::OkStatus() : why);
 }
 
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::tools::http

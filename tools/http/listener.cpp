@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/listener.hpp"
+#include "tools/http/listener.hpp"
 
 #include "net/tcp/tcp_errors.hpp"
 #include "net/tcp/tcp_lookup.hpp"
@@ -9,7 +9,7 @@
 #include <asio/post.hpp>
 #include <sys/resource.h>
 
-namespace atomix::tools::etcd {
+namespace atomix::tools::http {
 namespace {
 
 using asio::ip::tcp;
@@ -17,10 +17,10 @@ using asio::ip::tcp;
 constexpr std::size_t held_bytes_max = 512U << 20U;
 
 // Half of the descriptors stay with the log, the members and their own clients.
-std::size_t connections_max() {
+std::size_t connections_max(const port_rules& rules) {
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
-  return std::min<std::size_t>(10'000, limit.rlim_cur / 2);
+  return std::min<std::size_t>(rules.connections_max, limit.rlim_cur / 2);
 }
 
 }  // namespace
@@ -45,26 +45,27 @@ absl::StatusOr<std::list<tcp::acceptor>> bind_all(
 
 listener::listener(
     std::list<tcp::acceptor> sockets,
-    front_end& services,
-    std::shared_ptr<const net::tls_credentials> tls,
-    actors::log_sink log)
+    service& served,
+    const port_rules& rules,
+    std::shared_ptr<net::tls_credentials> tls,
+    warning_sink log)
     : sockets_(std::move(sockets)),
       log_(std::move(log)),
-      context_{services, std::move(tls), {}, {}} {
+      context_{served, rules, std::move(tls), {}, {}} {
   context_.on_output = [this](connection& c) {
     flush_soon(c);
   };
   context_.on_closed = [this](connection& c, const absl::Status& why) {
     if (!why.ok())
       warn(absl::StrCat("closed the connection of ", c.remote_host(), ": ", why.message()));
-    open_.erase(c.shared_from_this());
+    open_.erase(places_.extract(&c).mapped());
   };
   for (tcp::acceptor& each : sockets_)
     resting_.push_back(&each);
 }
 
 void listener::warn(const std::string& sentence) {
-  if (!std::exchange(has_warned_, true)) log_(actors::severity::warning, "etcd port: " + sentence);
+  if (!std::exchange(has_warned_, true)) log_(sentence);
 }
 
 void listener::accept(tcp::acceptor& from) {
@@ -79,11 +80,19 @@ void listener::accept(tcp::acceptor& from) {
 }
 
 void listener::add(tcp::socket socket) {
-  if (open_.size() >= connections_max()) {
+  const std::size_t limit = connections_max(context_.rules);
+  // Slow clients cannot keep a health check out: they lose their place to it.
+  if (open_.size() >= limit && context_.rules.has_single_requests) {
+    const auto slow = std::ranges::find(open_, false, &connection::awaits_service);
+    std::shared_ptr{slow == open_.end() ? open_.front() : *slow}->close();
+  }
+  if (open_.size() >= limit) {
     return warn(
         absl::StrCat("refused a connection: ", open_.size(), " are open, which is the limit."));
   }
-  (*open_.insert(std::make_shared<connection>(context_, std::move(socket))).first)->start();
+  const auto added = std::make_shared<connection>(context_, std::move(socket));
+  places_[added.get()] = open_.insert(open_.end(), added);
+  added->start();
 }
 
 void listener::flush_soon(connection& c) {
@@ -101,7 +110,7 @@ void listener::flush_all() {
 }
 
 void listener::limit_memory() {
-  while (context_.services.calls().held_bytes > held_bytes_max && !open_.empty()) {
+  while (context_.served.held_bytes() > held_bytes_max && !open_.empty()) {
     const std::shared_ptr<connection> largest = std::ranges::max(open_, {}, &connection::burden);
     largest->close(
         absl::ResourceExhaustedError(
@@ -110,6 +119,7 @@ void listener::limit_memory() {
 }
 
 void listener::tick(std::uint64_t now_ms) {
+  context_.now_ms = now_ms;
   for (tcp::acceptor* each : std::exchange(resting_, {}))
     accept(*each);
   limit_memory();
@@ -131,4 +141,4 @@ void listener::shut_down() {
     each->shut_down();
 }
 
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::tools::http

@@ -2,16 +2,16 @@
 /// \file Accepts connections, and bounds what they hold together.
 #pragma once
 
-#include "actors/base/world.hpp"
+#include "net/address.hpp"
 
 #include <asio/io_context.hpp>
 
 #include <list>
-#include <set>
+#include <map>
 
-#include "tools/etcd/connection.hpp"
+#include "tools/http/connection.hpp"
 
-namespace atomix::tools::etcd {
+namespace atomix::tools::http {
 
 /// One socket for each address of the host. Errors: as `net::transport::listen`.
 [[nodiscard]] absl::StatusOr<std::list<asio::ip::tcp::acceptor>> bind_all(
@@ -19,15 +19,19 @@ namespace atomix::tools::etcd {
 
 class listener : public std::enable_shared_from_this<listener> {
  public:
+  /// Gets one sentence a second at most.
+  using warning_sink = std::function<void(const std::string&)>;
+
   listener(
       std::list<asio::ip::tcp::acceptor> sockets,
-      front_end& services,
-      std::shared_ptr<const net::tls_credentials> tls,
-      actors::log_sink log);
+      service& served,
+      const port_rules& rules,
+      std::shared_ptr<net::tls_credentials> tls,
+      warning_sink log);
 
-  /// At the start, and then about ten times a second.
+  /// At the start, and then several times a second.
   void tick(std::uint64_t now_ms);
-  /// Accepts no more. Connections close when their calls have ended.
+  /// Accepts no more. Connections close when their exchanges have ended.
   void shut_down();
   [[nodiscard]] bool has_connections() const { return !open_.empty(); }
 
@@ -41,13 +45,14 @@ class listener : public std::enable_shared_from_this<listener> {
 
   std::list<asio::ip::tcp::acceptor> sockets_;
   std::vector<asio::ip::tcp::acceptor*> resting_;  // until the next tick
-  const actors::log_sink log_;
+  const warning_sink log_;
   connection_context context_;
-  std::set<std::shared_ptr<connection>> open_;
+  std::list<std::shared_ptr<connection>> open_;  // the oldest first
+  std::map<const connection*, std::list<std::shared_ptr<connection>>::iterator> places_;
   std::vector<std::weak_ptr<connection>> unflushed_;
   std::uint64_t next_check_ms_ = 0;
   std::uint64_t tls_reloads_ = 0;
   bool has_warned_ = false;  // in this second
 };
 
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::tools::http

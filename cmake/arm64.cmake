@@ -1,0 +1,13 @@
+# The toolchain of `tools/package --arch arm64`: Debian's cross compiler, and the libraries below ATOMIX_SYSROOT.
+set(CMAKE_SYSTEM_NAME Linux)
+set(CMAKE_SYSTEM_PROCESSOR aarch64)
+set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
+list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES ATOMIX_SYSROOT)
+set(CMAKE_SYSROOT "${ATOMIX_SYSROOT}")
+set(CMAKE_EXE_LINKER_FLAGS_INIT "-Wl,-rpath-link,${ATOMIX_SYSROOT}/usr/lib/aarch64-linux-gnu:${ATOMIX_SYSROOT}/lib/aarch64-linux-gnu")
+set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
+foreach(kind LIBRARY INCLUDE PACKAGE)
+  set(CMAKE_FIND_ROOT_PATH_MODE_${kind} ONLY)
+endforeach()
+set(ENV{PKG_CONFIG_SYSROOT_DIR} "${ATOMIX_SYSROOT}")
+set(ENV{PKG_CONFIG_LIBDIR} "${ATOMIX_SYSROOT}/usr/lib/aarch64-linux-gnu/pkgconfig:${ATOMIX_SYSROOT}/usr/share/pkgconfig")

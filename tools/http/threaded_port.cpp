@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/http/threaded_port.hpp"
+
+#include <asio/post.hpp>
+#include <asio/steady_timer.hpp>
+
+#include <future>
+#include <thread>
+
+#include "tools/http/listener.hpp"
+
+namespace atomix::tools::http {
+
+using namespace std::chrono_literals;
+
+// After `start`, all but `stop` runs on `thread_`.
+class threaded_port::parts final : public service {
+ public:
+  parts(const port_rules& rules, handlers with) : rules_(rules), handlers_(std::move(with)) {}
+
+  absl::Status start(const net::address& local, std::shared_ptr<net::tls_credentials> tls) {
+    auto sockets = bind_all(loop_, local);
+    if (!sockets.ok()) return sockets.status();
+    number_ = sockets->front().local_endpoint().port();
+    listener_ = std::make_shared<listener>(
+        *std::move(sockets), *this, rules_, std::move(tls), [](const auto&) {});
+    tick();
+    thread_ = std::thread{[this] { loop_.run(); }};
+    return absl::OkStatus();
+  }
+
+  void stop() {
+    asio::post(loop_, [this] {
+      listener_->shut_down();
+      stop_by_ = std::chrono::steady_clock::now() + 1s;
+      timer_.cancel();
+    });
+    thread_.join();
+  }
+
+  [[nodiscard]] std::uint16_t number() const { return number_; }
+
+  [[nodiscard]] std::shared_ptr<exchange> open(
+      caller& from, const request_head& head, std::function<void()> on_output) override {
+    auto opened = std::make_shared<single_exchange>();
+    answer found = handlers_.serve(head, from.principal);
+    if (auto* const work = std::get_if<std::function<response()>>(&found)) {
+      if (start_job(std::move(*work), opened, on_output)) return opened;
+      found = handlers_.refuse(503, "Too many requests are in progress.");
+    }
+    opened->answer(std::get<response>(std::move(found)));
+    on_output();
+    return opened;
+  }
+
+  [[nodiscard]] response refusal(int status, const absl::Status& why) const override {
+    return handlers_.refuse(status, std::string{why.message()});
+  }
+
+ private:
+  // A job goes on when its client has gone, so jobs have a limit of their own.
+  struct job {
+    std::weak_ptr<single_exchange> asked;
+    std::function<void()> on_output;
+    std::future<response> result;
+  };
+
+  // False if there is no thread for it.
+  bool start_job(
+      std::function<response()> work,
+      const std::shared_ptr<single_exchange>& asked,
+      const std::function<void()>& on_output) {
+    if (jobs_.size() >= rules_.connections_max) return false;
+    const auto place = jobs_.insert(jobs_.end(), {asked, on_output, {}});
+    try {
+      place->result = std::async(std::launch::async, [this, place, work = std::move(work)] {
+        response made = run_job(work);
+        asio::post(loop_, [this, place] { end_job(place); });
+        return made;
+      });
+    } catch (const std::system_error&) {
+      jobs_.erase(place);
+      return false;
+    }
+    return true;
+  }
+
+  [[nodiscard]] response run_job(const std::function<response()>& work) const {
+    try {
+      return work();
+    } catch (const std::exception& error) {
+      return handlers_.refuse(500, error.what());
+    }
+  }
+
+  void end_job(std::list<job>::iterator place) {
+    response made = place->result.get();
+    if (const auto asked = place->asked.lock()) {
+      asked->answer(std::move(made));
+      place->on_output();
+    }
+    jobs_.erase(place);
+  }
+
+  void tick() {
+    const auto now = std::chrono::steady_clock::now();
+    if (stop_by_ && !jobs_.empty()) stop_by_ = now + 1s;
+    if (stop_by_ && jobs_.empty() && (now >= *stop_by_ || !listener_->has_connections()))
+      return listener_.reset();
+    listener_->tick(static_cast<std::uint64_t>(now.time_since_epoch() / 1ms));
+    timer_.expires_after(stop_by_ ? 10ms : 250ms);
+    timer_.async_wait([this](const std::error_code&) { tick(); });
+  }
+
+  const port_rules rules_;
+  const handlers handlers_;
+  asio::io_context loop_{1};
+  asio::steady_timer timer_{loop_};
+  std::shared_ptr<listener> listener_;
+  std::list<job> jobs_;
+  std::optional<std::chrono::steady_clock::time_point> stop_by_;
+  std::uint16_t number_ = 0;
+  std::thread thread_;
+};
+
+absl::StatusOr<std::unique_ptr<threaded_port>> threaded_port::open(
+    const net::address& local,
+    const port_rules& rules,
+    std::shared_ptr<net::tls_credentials> tls,
+    handlers with) {
+  auto made = std::make_unique<parts>(rules, std::move(with));
+  if (absl::Status started = made->start(local, std::move(tls)); !started.ok()) return started;
+  return std::unique_ptr<threaded_port>{new threaded_port{std::move(made)}};
+}
+
+threaded_port::threaded_port(std::unique_ptr<parts> all) : parts_(std::move(all)) {}
+
+threaded_port::~threaded_port() {  // NOLINT(bugprone-exception-escape): an exception ends the
+                                   // process
+  parts_->stop();
+}
+
+std::uint16_t threaded_port::number() const {
+  return parts_->number();
+}
+
+}  // namespace atomix::tools::http
