@@ -3,7 +3,9 @@
 #include <atomix/counter.hpp>
 #include <atomix/run.hpp>
 
+#include <cstdio>
 #include <iostream>
+#include <string>
 
 #ifdef WITH_OWN_ACTORS
 #include <caf/all.hpp>
@@ -13,7 +15,7 @@ namespace {
 
 atomix::task<absl::Status> count(atomix::context& c) {
   const auto sum = co_await c.get<atomix::counter>("fetched").add_and_get(1);
-  if (sum.ok()) std::cout << "the counter is " << *sum << "\n";
+  if (sum.ok()) std::printf("the counter is %s\n", std::to_string(*sum).c_str());
   co_return sum.status();
 }
 
@@ -28,8 +30,7 @@ int main(int /*argc*/, char** argv) {
   const caf::scoped_actor self{system};
   self->request(doubler, caf::infinite, 21)
       .receive(
-          [](int answer) { std::cout << "the actor says " << answer << "\n"; },
-          [](const caf::error&) {});
+          [](int answer) { std::printf("the actor says %d\n", answer); }, [](const caf::error&) {});
 #endif
   atomix::run_options options;
   options.client.servers = {argv[1]};

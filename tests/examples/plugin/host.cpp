@@ -2,27 +2,35 @@
 // host SERVERS PLUGIN...: loads, uses and unloads each plugin, twice. Nothing of it may stay open.
 #include <dlfcn.h>
 
-#include <chrono>
+#include <algorithm>
 #include <cstdint>
+#include <cstdio>
 #include <filesystem>
+#include <fstream>
+#include <functional>
 #include <iostream>
 #include <span>
+#include <string>
 #include <thread>
 
 namespace {
 
-std::ptrdiff_t threads_and_descriptors() {
-  using std::filesystem::directory_iterator;
-  return std::distance(directory_iterator{"/proc/self/task"}, {})
-         + std::distance(directory_iterator{"/proc/self/fd"}, {});
+// The kernel lists a thread for a moment after it was joined, with this flag.
+bool is_exiting(const std::filesystem::directory_entry& thread) {
+  constexpr unsigned exiting_flag = 4;
+  std::ifstream stat{thread.path() / "stat"};
+  std::string skipped;
+  std::getline(stat, skipped, ')');
+  for (int field = 3; field < 9; ++field)
+    stat >> skipped;
+  unsigned flags = 0;
+  return !(stat >> flags) || (flags & exiting_flag) != 0;
 }
 
-// The kernel lists a thread for a moment after it was joined, and has no event for that.
-bool returns_to(std::ptrdiff_t before) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{10};
-  while (threads_and_descriptors() != before && std::chrono::steady_clock::now() < deadline)
-    std::this_thread::yield();
-  return threads_and_descriptors() == before;
+std::ptrdiff_t threads_and_descriptors() {
+  using std::filesystem::directory_iterator;
+  return std::count_if(directory_iterator{"/proc/self/task"}, {}, std::not_fn(is_exiting))
+         + std::distance(directory_iterator{"/proc/self/fd"}, {});
 }
 
 bool use(const char* path, const char* servers) {
@@ -34,7 +42,7 @@ bool use(const char* path, const char* servers) {
   const auto count_call =
       reinterpret_cast<std::int64_t (*)(const char*)>(::dlsym(plugin, "count_call"));
   const std::int64_t count = count_call(servers);
-  std::cout << "call " << count << "\n";
+  std::printf("call %s\n", std::to_string(count).c_str());
   return ::dlclose(plugin) == 0 && count > 0;
 }
 
@@ -46,7 +54,7 @@ int main(int argc, char** argv) {
   for (int round = 0; round < 2; ++round) {
     for (const char* path : std::span{argv + 2, argv + argc}) {
       if (!use(path, argv[1])) return 1;
-      if (returns_to(before)) continue;
+      if (threads_and_descriptors() == before) continue;
       std::cerr << path << " has left threads or descriptors\n";
       return 1;
     }
