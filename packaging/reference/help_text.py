@@ -84,7 +84,7 @@ def read_option(name: str, text: str) -> Option:
     name, _, excluded = name.partition(" Excludes: ")
     if excluded:
         text = f"{text} (not with {', '.join(excluded.split())})"
-    match = OPTION.fullmatch(name)
+    match = OPTION.fullmatch(re.sub(r" \[(.+?)\] ?", r"=\1", name))  # CLI11 2.2 and later put a default in brackets
     if match is None:
         raise ValueError(f"not understood in --help: {name!r}")
     part = match.groupdict(default="")

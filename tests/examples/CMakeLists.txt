@@ -19,3 +19,8 @@ set_tests_properties(examples.subproject examples.fetched_client PROPERTIES RESO
 set_tests_properties(examples.projects examples.fetched_client PROPERTIES LABELS "compiles;e2e;examples")
 # These two only read headers, and so can run before the build.
 set_tests_properties(examples.headers examples.mistakes PROPERTIES LABELS style)
+
+# The sources of the projects in this folder, so that tools/lint finds them. Those projects build them.
+add_library(example_project_sources OBJECT EXCLUDE_FROM_ALL fetched_client/main.cpp plugin/host.cpp plugin/plugin.cpp)
+target_include_directories(example_project_sources PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
+target_link_libraries(example_project_sources PRIVATE atomix_context atomix_options)

@@ -10,8 +10,10 @@ from pathlib import Path
 REPROS = Path(__file__).resolve().parents[2] / "examples/libraft/repros"
 LIBRARY_BUGS = ("commits_an_entry_of_an_earlier_term", "acknowledges_stale_entries")
 LOST_ENTRY = '"(servers apply the same commands|libraft does not shut itself down|linearizability of register)" is violated'
+VERSION = subprocess.run(["pkg-config", "--modversion", "raft"], capture_output=True, text=True, check=True).stdout.strip()
 
 
+@unittest.skipUnless(VERSION == "0.15.0", f"the example is for libraft 0.15.0, and this system has {VERSION}")
 class Case(unittest.TestCase):
     program = ""
 

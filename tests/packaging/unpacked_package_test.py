@@ -93,6 +93,8 @@ class Contents(unittest.TestCase):
         if shutil.which("systemd-analyze") is None:
             self.skipTest("needs systemd-analyze: apt-get install systemd")
         unit = SERVER / "lib/systemd/system/atomix.service"
+        # In an installed system /lib is /usr/lib, and later versions of systemd look only there.
+        shutil.copytree(SERVER / "lib", SERVER / "usr/lib", dirs_exist_ok=True)
         said = run("systemd-analyze", "verify", f"--root={SERVER}", "--man=no", "--recursive-errors=no", unit.name)
         self.assertNotIn("atomix", said)
         # 0 is perfect, 100 is no protection at all.

@@ -88,7 +88,8 @@ def comparable(answer, name=""):
         return sorted(map(str, answer)) if name in ("keys", "leases") else [comparable(each) for each in answer]
     if not isinstance(answer, dict):
         return answer
-    left_out = {"cluster_id", "member_id", "raft_term", "header" if name == "response_txn" else "", "TTL" if "grantedTTL" in answer else ""}
+    # Debian's etcd 3.5 has an error's text only as "message".
+    left_out = {"error" if "message" in answer else "", "cluster_id", "member_id", "raft_term", "header" if name == "response_txn" else "", "TTL" if "grantedTTL" in answer else ""}
     return {key: comparable(value, key) for key, value in answer.items() if key not in left_out}
 
 
@@ -126,7 +127,7 @@ class SameAnswers(unittest.TestCase):
             for _ in range(400):
                 answer = self.both(*requests.next())
                 requests.revision = int(answer.get("header", {}).get("revision", requests.revision))
-                outcomes.add(answer.get("error"))
+                outcomes.add(answer.get("message"))
             last = int(self.both("kv/put", {"key": b64("b/1")})["header"]["revision"])
             for streams in (*watches, self.watch_both(requests, first + 1)):
                 self.assertEqual(*(events_until(each, last) for each in streams), f"seed {seed}")

@@ -47,7 +47,8 @@ class Authority:
         (self.folder / "ca.cnf").write_text(SETTINGS)
         (self.folder / "index").touch()
         self.openssl("req", "-x509", *NEW_KEY, "-subj", f"/CN={name or self.folder.name}", "-keyout", "ca.key", "-out", "ca.crt",
-                     "-days", str(days), *(("-CA", parent.folder / "ca.crt", "-CAkey", parent.folder / "ca.key") if parent else ()))
+                     "-addext", "keyUsage=keyCertSign,cRLSign", "-days", str(days),
+                     *(("-CA", parent.folder / "ca.crt", "-CAkey", parent.folder / "ca.key") if parent else ()))
         self.ca("-gencrl", "-out", "ca.crl")
 
     def openssl(self, *arguments):

@@ -54,6 +54,7 @@ class Workplace:
                 (copy / file).parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy(SOURCE / file, copy / file)
         run("git", "-C", copy, "reset", "--quiet", "--mixed", "FETCH_HEAD")
+        run("git", "-C", copy, "add", "--intent-to-add", "--all")
         return copy
 
     def in_debian(self, release: str, script: str, shows_output: bool = True) -> str:

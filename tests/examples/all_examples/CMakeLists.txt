@@ -22,7 +22,12 @@ endif()
 add_subdirectory("${FROM_DOCUMENTS}/tutorial" tutorial)
 add_subdirectory("${examples}" examples)
 add_subdirectory("${FROM_DOCUMENTS}/own_system" own_system)
-add_subdirectory("${examples}/libraft" libraft)
+# This example shows the bugs of one version, which Debian 12 has.
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(example_libraft QUIET raft=0.15.0)
+if(example_libraft_FOUND)
+  add_subdirectory("${examples}/libraft" libraft)
+endif()
 add_subdirectory("${examples}/scheduler" scheduler EXCLUDE_FROM_ALL)
 add_subdirectory("${examples}/semaphore" semaphore EXCLUDE_FROM_ALL)
 set_target_properties(bank_test PROPERTIES EXCLUDE_FROM_ALL ON)  # `documented` has the same sources
