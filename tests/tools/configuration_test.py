@@ -123,7 +123,8 @@ class AdminPort(unittest.TestCase):
         wait_until(is_closed, "a request that never ends is dropped")
 
     def test_requests_as_people_type_them(self):
-        for request in (b"GET /readyz HTTP/1.0\n\n", b"GET /readyz?x=1&verbose=1 HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"):
+        for request in (b"GET /readyz HTTP/1.0\n\n", b"\r\nGET /readyz HTTP/1.1\nHost: a\n\n",
+                        b"GET /readyz?x=1&verbose=1 HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"):
             connection = self.connect()
             connection.sendall(request)
             connection.shutdown(socket.SHUT_WR)  # as netcat does

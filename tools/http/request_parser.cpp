@@ -3,6 +3,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <utility>
+
 #ifdef ATOMIX_HAS_LLHTTP
 #include <llhttp.h>
 #else
@@ -100,6 +102,22 @@ const library_settings& settings() {
 
 struct request_parser::state {
   library_parser parser{};
+  char last = '\n';       // of the request line, until that is whole
+  bool has_text = false;  // empty lines may come first
+  bool has_line = false;
+
+  // llhttp misreads a request line that ends without a carriage return, so this adds one.
+  absl::StatusOr<std::size_t> read_request_line(std::string_view bytes) {
+    if (const std::string_view text = bytes.substr(0, bytes.find('\n')); !text.empty()) {
+      has_text = has_text || text != "\r";
+      last = text.back();
+      return execute(parser, settings(), text);
+    }
+    has_line = has_text;
+    auto size = execute(parser, settings(), std::exchange(last, '\n') == '\r' ? "\n" : "\r\n");
+    if (size.ok()) size = std::size_t{1};
+    return size;
+  }
 };
 
 request_parser::request_parser(reader& to) : reader_(to), state_(std::make_unique<state>()) {
@@ -109,12 +127,14 @@ request_parser::request_parser(reader& to) : reader_(to), state_(std::make_uniqu
 request_parser::~request_parser() = default;
 
 void request_parser::restart() {
+  *state_ = {};
   start(state_->parser, settings());
   state_->parser.data = &reader_;
 }
 
 absl::StatusOr<std::size_t> request_parser::read(std::string_view bytes) {
-  auto size = execute(state_->parser, settings(), bytes);
+  auto size = state_->has_line ? execute(state_->parser, settings(), bytes)
+                               : state_->read_request_line(bytes);
   if (size.ok()) return size;
   return absl::InvalidArgumentError(absl::StrCat("malformed HTTP: ", size.status().message()));
 }

@@ -33,8 +33,8 @@ class request_parser {
   request_parser& operator=(const request_parser&) = delete;
   ~request_parser();
 
-  /// Returns the number of bytes that it has read: all, or those up to the end of a request.
-  /// Errors: invalid_argument – what is malformed.
+  /// Returns the number of bytes that it has read, which ends with a request at the latest.
+  /// Requires: there are some. Errors: invalid_argument – what is malformed.
   [[nodiscard]] absl::StatusOr<std::size_t> read(std::string_view bytes);
   /// Prepares for the next request.
   void restart();
