@@ -57,6 +57,8 @@ class Store(unittest.TestCase):
 
     def test_import_takes_files_as_editors_save_them_and_export_loses_no_byte(self):
         self.start()
+        for wrong, words in (('[{"key": "k", "value": "v"}]', "JSON array"), ('{"key": "k", "value": "edited", "value_base64": "gA=="}', "differ")):
+            self.assertIn(words, self.cluster.call("store", "import", "s", input=wrong).stderr)
         lines = '{"key": "é", "value": "a\\nb"}\r\n\r\n{"key_base64": "/wA=", "value_base64": "gA=="}'
         for encoding in ("utf-8-sig", "utf-16"):
             (self.folder / "in").write_bytes(lines.encode(encoding))

@@ -199,9 +199,10 @@ void add_keys(store_verbs& verbs) {
       {take_key(),
        takes::value("Value"),
        takes::option(
-           "--lease", &arguments::lease, "The key ends with this lease", {.type_name = "ID"})},
+           "--lease", &arguments::lease, "The key ends with this lease", {.type_name = "ID"}),
+       check_lease()},
       [](auto& s, auto& a) {
-        return show_number(a, "revision", await(s.put(a.key, a.value, a.lease), a.timeout));
+        return show_number(a, "revision", await(s.put(a.key, a.value, lease_in(a)), a.timeout));
       });
   verbs.add(
       "remove",

@@ -6,6 +6,7 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
@@ -70,6 +71,12 @@ std::string text_in(const json& object, const std::string& name) {
   std::string text = found->get<std::string>();
   if (is_encoded && !absl::Base64Unescape(std::string{text}, &text))
     reject("\"" + name + "_base64\" is not Base64");
+  // An export has both, with a replacement character for each byte that is not UTF-8.
+  const auto shown = [](const json& value) {
+    return value.dump(-1, ' ', false, json::error_handler_t::replace);
+  };
+  if (is_encoded && object.contains(name) && shown(object.at(name)) != shown(text))
+    reject("\"" + name + "\" and \"" + name + "_base64\" differ; keep only the one that you mean");
   return text;
 }
 
@@ -186,6 +193,8 @@ absl::StatusOr<std::string> read_input(const std::string& path) {
 
 void read_line(absl::string_view line, imported_keys& into) {
   if (absl::StripAsciiWhitespace(line).empty()) return;
+  if (absl::StartsWith(absl::StripAsciiWhitespace(line), "["))
+    reject("this is a JSON array. Write one object a line, for example with `jq -c '.[]'`");
   const json entry = parse_json(line);
   expect_fields(entry, {"key", "value", "lease", "created", "modified", "version"});
   const absl::Status added =

@@ -2,14 +2,27 @@
 // `atomix store lease VERB NAME ...`
 #include "resources/store/requests.hpp"
 
+#include <absl/strings/numbers.h>
+
 #include "tools/resources/store_verbs.hpp"
 #include "tools/resources/verb_output.hpp"
 
 namespace atomix::tools::store_command {
 namespace {
 
+// etcdctl pads its ids with zeros. Only a restored cluster has ids of 16 decimal digits.
+std::optional<lease_id> parse_lease(const std::string& text) {
+  lease_id decimal = 0;
+  const bool is_decimal = absl::SimpleAtoi(text, &decimal);
+  const bool is_of_etcdctl = text.size() == 16 && (text.front() == '0' || !is_decimal);
+  if (!is_of_etcdctl && !text.starts_with("0x"))
+    return is_decimal ? std::optional{decimal} : std::nullopt;
+  lease_id hexadecimal = 0;
+  return absl::SimpleHexAtoi(text, &hexadecimal) ? std::optional{hexadecimal} : std::nullopt;
+}
+
 int show_lease(const store<>& s, const arguments& a) {
-  const auto found = await(s.lease(a.lease), a.timeout);
+  const auto found = await(s.lease(lease_in(a)), a.timeout);
   if (!found.ok()) return show(a, found.status());
   if (!*found) return fail("The lease has ended, or was never granted by this store.");
   const auto& [id, ttl, remaining, keys] = **found;
@@ -24,9 +37,24 @@ int show_lease(const store<>& s, const arguments& a) {
 
 }  // namespace
 
+verb_option check_lease() {
+  return takes::rule<arguments>([](const arguments& a) -> std::string {
+    if (parse_lease(a.lease)) return {};
+    return "'" + a.lease + "' is no id of a lease. Write a decimal number, or a hexadecimal one with 16 digits or after 0x.";
+  });
+}
+
+lease_id lease_in(const arguments& a) {
+  return parse_lease(a.lease).value_or(0);
+}
+
 void add_leases(const store_verbs& parent) {
   store_verbs verbs{parent, "lease", "Leases: when one ends, its keys are removed"};
-  const verb_option id = takes::required("ID", &arguments::lease, "The lease");
+  const verb_option id = takes::option(
+      "ID",
+      &arguments::lease,
+      "The lease: a number, or the 16 hexadecimal digits that etcdctl prints",
+      {.is_required = true, .type_name = "ID"});
   verbs.add(
       "grant",
       "Create a lease, and print its id",
@@ -39,17 +67,18 @@ void add_leases(const store_verbs& parent) {
   verbs.add(
       "renew",
       "Give a lease its whole time again; exit code 1 if it has ended",
-      {id, takes::no_as_answer},
-      [](auto& s, auto& a) { return finish(a, s.renew(a.lease)); });
+      {id, check_lease(), takes::no_as_answer},
+      [](auto& s, auto& a) { return finish(a, s.renew(lease_in(a))); });
   verbs.add(
       "revoke",
       "End a lease now; exit code 1 if it had ended",
-      {id, takes::no_as_answer},
-      [](auto& s, auto& a) { return finish(a, s.revoke(a.lease)); });
+      {id, check_lease(), takes::no_as_answer},
+      [](auto& s, auto& a) { return finish(a, s.revoke(lease_in(a))); });
   verbs.add(
       "show",
       "Print the time that a lease has left; exit code 1 if it has ended",
       {id,
+       check_lease(),
        takes::option("--keys", &arguments::keys_only, "Print its keys instead"),
        takes::no_header,
        takes::no_as_answer},

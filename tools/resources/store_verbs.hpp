@@ -18,7 +18,7 @@ struct arguments : verb_arguments {
   bool drops_all = false;
   store_revision revision = 0;
   std::uint64_t limit = 0;
-  lease_id lease = 0;
+  std::string lease = "0";  ///< see `lease_in`
   std::string file = "-";
   std::string etcd_url;
   std::string etcd_ca;
@@ -52,6 +52,10 @@ inline int show_row(const arguments& a, const record& line) {
     const arguments& a,
     absl::FunctionRef<absl::Status(const store_range<>&)> take);
 
+/// Checks `arguments::lease`: a decimal number, or a hexadecimal one as etcdctl prints it.
+[[nodiscard]] verb_option check_lease();
+/// Requires: the verb has `check_lease`.
+[[nodiscard]] lease_id lease_in(const arguments& a);
 void add_leases(const store_verbs& parent);
 
 // In store_json.cpp.
