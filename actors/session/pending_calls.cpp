@@ -4,8 +4,10 @@
 #include "actors/base/call_contents.hpp"
 #include "actors/base/refusal.hpp"
 #include "actors/session/complete_call.hpp"
+#include "actors/session/withdrawable.hpp"
 
 #include "net/flat_message.hpp"
+#include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
 #include "raft/base/probe.hpp"
@@ -79,6 +81,19 @@ void pending_calls::send(command& c, net::request_writer& out) const {
   out.add(net::command_request{session_.value(), c.sequence, c.entry});
 }
 
+// The cluster applies one command for each number, so the first copy that it gets counts.
+void pending_calls::send_late(command& c, net::request_writer& out) {
+  log::Entry entry;
+  if (const withdrawable* const gone = as_withdrawn(c.done);
+      gone != nullptr && entry.ParseFromString(c.entry)) {
+    entry.mutable_command()->set_operation(std::string{gone->substitute});
+    bytes_ -= c.entry.size();
+    c.entry = entry.SerializeAsString();
+    bytes_ += c.entry.size();
+  }
+  send(c, out);
+}
+
 void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& out) const {
   out.add(
       net::query_request{
@@ -96,7 +111,7 @@ void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {
   // not propose them twice.
   const std::uint64_t first = first_unanswered();
   for (auto& c : commands_)
-    if (c.sequence >= first) send(c, out);
+    if (c.sequence >= first) send_late(c, out);
   for (const auto& [id, q] : queries_)
     send(id, q, out);
 }
@@ -104,7 +119,7 @@ void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {
 bool pending_calls::resend_from(std::uint64_t sequence, net::request_writer& out) {
   if (!commands_.empty() && sequence <= last_completed()) return false;
   for (auto& c : commands_)
-    if (c.sequence >= sequence) send(c, out);
+    if (c.sequence >= sequence) send_late(c, out);
   return true;
 }
 

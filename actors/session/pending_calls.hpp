@@ -93,6 +93,8 @@ class pending_calls {
   };
 
   void send(command& c, net::request_writer& out) const;
+  /// Sends the substitute if the command was withdrawn meanwhile.
+  void send_late(command& c, net::request_writer& out);
   void send(std::uint64_t id, const query& q, net::request_writer& out) const;
   void release_bytes(std::size_t bytes);
 

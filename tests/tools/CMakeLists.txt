@@ -8,7 +8,7 @@ endforeach()
 set_tests_properties(tools.lock_run tools.costs PROPERTIES RUN_SERIAL ON)
 
 # etcd's API, with Debian's Python: it has the client library.
-foreach(theme etcd etcd_answers etcd_patroni)
+foreach(theme etcd etcd_answers etcd_locks etcd_patroni)
   add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()

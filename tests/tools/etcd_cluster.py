@@ -34,6 +34,19 @@ class Gateway:
         response = self.connection.getresponse()
         return response.status, json.load(response)
 
+    def get(self, path):
+        """The HTTP status, and the text. The status is 0 if there is no connection."""
+        try:
+            self.connection.request("GET", path)
+            response = self.connection.getresponse()
+            return response.status, response.read().decode()
+        except OSError:
+            self.connection.close()
+            return 0, ""
+
+    def keys(self):
+        return [base64.b64decode(each["key"]).decode() for each in self.post("kv/range", EVERYTHING)[1].get("kvs", [])]
+
     def put(self, key, value=""):
         return int(self.post("kv/put", {"key": b64(key), "value": b64(value)})[1]["header"]["revision"])
 

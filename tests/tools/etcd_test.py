@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """etcd's API on real processes: etcdctl, Python's client, the JSON gateway, failures, limits, TLS and rules."""
 
+import collections
 import itertools
 import json
 import signal
@@ -13,6 +14,11 @@ from cluster import PATIENCE, PROGRAM, Process, call, free_ports, wait_until
 from etcd_cluster import EVERYTHING, EtcdCluster, Gateway, b64, start_etcd
 
 WATCH_ALL = {"create_request": EVERYTHING}
+Frame = collections.namedtuple("Frame", "kind flags stream body")
+
+
+def frame(kind, flags, stream, body=b""):
+    return len(body).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + body
 
 
 class Clients(unittest.TestCase):
@@ -67,6 +73,30 @@ class Clients(unittest.TestCase):
         self.assertEqual(gateway.post("kv/range", {**EVERYTHING, "serializable": True})[1]["count"], "1")
         self.assertEqual(gateway.post("kv/put", {"key": "AA=="}, needs_leader)[1]["error"], "etcdserver: no leader")
         self.assertEqual(gateway.post("kv/range", EVERYTHING)[1]["error"], "etcdserver: request timed out")
+        reading = gateway.post("kv/txn", {"success": [{"request_range": {**EVERYTHING, "serializable": True}}]})[1]
+        self.assertEqual(reading["responses"][0]["response_range"]["count"], "1")
+        self.assertEqual([gateway.get(path)[0] for path in ("/livez", "/health?serializable=true", "/readyz", "/health")], [200, 200, 503, 503])
+
+    def test_a_write_whose_client_has_gone_is_not_sent_later(self):
+        cluster = EtcdCluster(self.addCleanup)
+        cluster.kill("n2")
+        cluster.kill("n3")
+        cluster.kill("n1")
+        cluster.start("n1")
+        gateway = cluster.gateway()
+        wait_until(lambda: gateway.get("/livez")[0] == 200, "n1 listens")
+        left = gateway.connect()
+        left.request("POST", "/v3/kv/put", json.dumps({"key": b64("given up")}))
+        left.close()
+        cluster.start("n2")
+        wait_until(lambda: gateway.post("kv/put", {"key": b64("later")})[0] == 200, "a write")
+        self.assertEqual(gateway.keys(), ["later"])
+
+    def test_a_removed_member_loses_its_url(self):
+        cluster = EtcdCluster(self.addCleanup)
+        cluster.output("member", "remove", "n3")
+        wait_until(lambda: cluster.call("store", "get", "etcd.members", "n3").returncode == 1, "the URL is gone")
+        self.assertEqual(cluster.call("store", "get", "etcd.members", "n2").returncode, 0)
 
 
 class OneMember(unittest.TestCase):
@@ -107,7 +137,52 @@ class OneMember(unittest.TestCase):
             self.assertEqual((got, words in answer["error"]), (status, True), answer)
         with socket.create_connection(("127.0.0.1", self.gateway.port), PATIENCE) as raw, raw.makefile() as answers:
             raw.sendall(b"GET /version HTTP/1.1\r\n\r\nnonsense\r\n\r\n")
-            self.assertRegex(answers.read(), "(?s)200 OK.*3.5.13.*400 Bad Request")
+            self.assertRegex(answers.read(), "(?s)200 OK.*3.5.24.*400 Bad Request")
+
+    def test_an_unknown_condition_is_refused_and_an_unknown_field_is_not(self):
+        write = {"success": [{"request_put": {"key": b64("k"), "comment": [{"a": 1}]}}], "other": None}
+        for condition in ({"result": "NOTEQUAL"}, {"target": "MOD_REVISION"}, {"result": 7}, {"target": 9}):
+            self.assertEqual(self.gateway.post("kv/txn", {"compare": [{"key": b64("k"), **condition}], **write})[0], 400, condition)
+        self.assertEqual(self.gateway.keys(), [])
+        self.assertTrue(self.gateway.post("kv/txn", {"compare": [{"key": b64("k"), "target": "MOD", "modRevision": 0}], **write})[1]["succeeded"])
+
+    def test_the_command_line_takes_the_lease_ids_of_etcdctl(self):
+        for number in (10, 16):
+            self.gateway.post("lease/grant", {"ID": number, "TTL": 600})
+        self.cluster.output("store", "lease", "revoke", "etcd", f"{16:016x}")
+        self.assertEqual(self.gateway.post("lease/leases")[1]["leases"], [{"ID": "10"}])
+        self.assertEqual([self.cluster.call("store", "lease", "renew", "etcd", each).returncode for each in (f"{10:016x}", "0xa", "10", "a")], [0, 0, 0, 2])
+
+    def test_a_large_event_is_held_once_for_all_watchers(self):
+        watches = [self.gateway.watch(WATCH_ALL) for _ in range(600)]
+        for each in watches:
+            next(each)
+        self.gateway.put("k", "x" * 1_000_000)
+        self.assertEqual({len(next(each)["events"][0]["kv"]["value"]) for each in watches}, {1_333_336})
+
+    def test_an_error_without_a_response_is_one_frame(self):
+        path, grpc = b"/etcdserverpb.KV/Other", b"application/grpc"
+        head = bytes([0x83, 4, len(path)]) + path + bytes([0x0f, 0x10, len(grpc)]) + grpc
+        first = next(each for each in self.frames_after(frame(1, 5, 1, head)) if each.stream == 1)
+        self.assertEqual((first.kind, first.flags), (1, 5))  # headers, which end the stream
+
+    def test_a_large_range_takes_turns_with_other_calls(self):
+        for i in range(30):
+            self.gateway.put(f"{i:02}", "x" * 1_000_000)
+        path, window = b"/v3/kv/range", (1 << 30).to_bytes(4, "big")
+        frames = self.frames_after(frame(4, 0, 0, b"\0\4" + window) + frame(8, 0, 0, window) + frame(1, 4, 1, bytes([0x83, 4, len(path)]) + path)
+                                   + frame(0, 1, 1, json.dumps(EVERYTHING).encode()))
+        next(each for each in frames if each.stream == 1)
+        self.raw.sendall(frame(1, 5, 3, b"\x82\x04\x08/version"))
+        self.assertEqual(next(each.stream for each in frames if each.kind == 0 and each.flags & 1), 3)
+
+    def frames_after(self, sent):
+        """What the server sends on a new connection of HTTP/2."""
+        self.raw = self.enterContext(socket.create_connection(("127.0.0.1", self.gateway.port), PATIENCE))
+        self.raw.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0) + sent)
+        answers = self.enterContext(self.raw.makefile("rb"))
+        return (Frame(head[3], head[4], int.from_bytes(head[5:], "big"), answers.read(int.from_bytes(head[:3], "big")))
+                for head in iter(lambda: answers.read(9), b""))
 
     def test_a_full_cluster_takes_puts_after_the_usual_remedy(self):
         self.cluster.call("quota", "set", "10MiB")
@@ -119,14 +194,11 @@ class OneMember(unittest.TestCase):
         wait_until(lambda: self.gateway.post("kv/put", {"key": "AA==", "value": "A" * 1_400_000})[0] == 200, "there is room")
 
     def test_many_cancelled_streams_keep_their_connection(self):
-        def frame(kind, flags, stream, body=b""):
-            return len(body).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + body
-
         path = b"/etcdserverpb.Watch/Watch"
         calls = [frame(1, 4, i, bytes([0x83, 4, len(path)]) + path) + frame(3, 0, i, bytes([0, 0, 0, 8])) for i in range(1, 6000, 2)]
         with socket.create_connection(("127.0.0.1", self.gateway.port), PATIENCE) as raw:
             raw.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0) + b"".join(calls) + frame(1, 5, 6001, b"\x82\x04\x08/version"))
-            self.assertTrue(any(b"3.5.13" in seen for seen in itertools.accumulate(iter(lambda: raw.recv(4096), b""))))
+            self.assertTrue(any(b"3.5.24" in seen for seen in itertools.accumulate(iter(lambda: raw.recv(4096), b""))))
 
     def test_stalled_readers_give_way_to_one_that_reads(self):
         for i in range(50):

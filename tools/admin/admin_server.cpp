@@ -152,7 +152,7 @@ struct admin_server::parts {
       return reply_text(403, why);
     if (path == "/livez") return reply_text(200, "ok");
     if (path == "/readyz")
-      return std::bind_front(&parts::serve_readiness, this, in.has_parameter("verbose"));
+      return std::bind_front(&parts::serve_readiness, this, in.parameter("verbose").has_value());
     if (path == "/metrics") return std::bind_front(&parts::serve_metrics, this);
     if (path == "/overview") return std::bind_front(&parts::serve_overview, this, principal);
     if (path == "/") return reply(admin_page, "text/html; charset=utf-8");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/backend.hpp"
 
+#include "actors/session/withdrawable.hpp"
+
 namespace atomix::tools::etcd {
 
 // FNV-1a.
@@ -11,14 +13,28 @@ std::uint64_t id_of(const std::string& name) {
   return name.empty() ? 0 : hash;
 }
 
-const remote& backend::store(traffic kind, const std::optional<std::string>& principal) {
+const backend::entry& backend::entry_for(
+    traffic kind, const std::optional<std::string>& principal) {
   const std::pair key{kind, principal};
-  if (const auto known = stores_.find(key); known != stores_.end()) return known->second.second;
+  if (const auto known = stores_.find(key); known != stores_.end()) return known->second;
   const std::shared_ptr<invoker> session = cluster_.session(kind, principal);
   const remote made{session, store_name};
   const bool is_for_streams = kind == traffic::watches || kind == traffic::renewals;
-  return stores_.try_emplace(key, session, is_for_streams ? made.patient() : made)
-      .first->second.second;
+  return stores_.try_emplace(key, session, is_for_streams ? made.patient() : made).first->second;
+}
+
+void backend::send_write(call& c, std::string operation, completion done) {
+  using resources::store::operations;
+  static const std::string nothing = resources::encode_op<operations::commands>(kv::Renew{});
+  const auto has_ended = [weak = c.weak_from_this()] {
+    const auto open = weak.lock();
+    return open == nullptr || open->has_ended();
+  };
+  entry_for(traffic::writes, c.principal())
+      .first->command(
+          {store_name, std::string{operations::type_name}},
+          std::move(operation),
+          actors::withdrawable{std::move(done), has_ended, nothing});
 }
 
 void backend::fill(kv::Header& header, std::int64_t revision) {

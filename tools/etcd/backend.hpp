@@ -57,7 +57,22 @@ class backend {
   [[nodiscard]] const cluster_access& cluster() const { return cluster_; }
   [[nodiscard]] const member_identity& self() const { return self_; }
   /// Without a principal, with the rights of this member.
-  [[nodiscard]] const remote& store(traffic kind, const std::optional<std::string>& principal = {});
+  [[nodiscard]] const remote& store(
+      traffic kind, const std::optional<std::string>& principal = {}) {
+    return entry_for(kind, principal).second;
+  }
+
+  /// Sends a write for the call, with its rights. It is not sent, or sent again, once the call has
+  /// ended: its client may have written something newer by then. `done` runs in any case.
+  template <class Reply, class Command, class Done>
+  void write(call& c, const Command& op, Done done) {
+    send_write(
+        c,
+        resources::encode_op<resources::store::operations::commands>(op),
+        [done = std::move(done)](const absl::StatusOr<outcome>& reply) {
+          done(resources::parse_reply<Reply>(reply));
+        });
+  }
 
   /// Completes the header of a response, and sends it.
   template <class Response>
@@ -65,22 +80,23 @@ class backend {
     fill(*response.mutable_header(), revision);
     to.send(response);
   }
+  void fill(kv::Header& header, std::int64_t revision);
   /// The highest revision that a response of this member has shown.
   [[nodiscard]] std::int64_t reported() const { return reported_; }
   /// The store was deleted, and counts from the start.
   void forget_revisions() { reported_ = 0; }
 
  private:
-  void fill(kv::Header& header, std::int64_t revision);
+  using entry = std::pair<std::shared_ptr<invoker>, remote>;
+
+  [[nodiscard]] const entry& entry_for(traffic kind, const std::optional<std::string>& principal);
+  void send_write(call& c, std::string operation, completion done);
 
   const cluster_access cluster_;
   const member_identity self_;
   const std::uint64_t cluster_id_ = id_of(self_.cluster);
   const std::uint64_t member_id_ = id_of(self_.name);
-  std::map<
-      std::pair<traffic, std::optional<std::string>>,
-      std::pair<std::shared_ptr<invoker>, remote>>
-      stores_;
+  std::map<std::pair<traffic, std::optional<std::string>>, entry> stores_;
   std::int64_t reported_ = 0;
 };
 

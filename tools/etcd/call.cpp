@@ -15,7 +15,7 @@ constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t request_ms_max = 30'000;
 constexpr std::uint64_t answer_ms_max = 7'000;
 constexpr std::size_t unread_bytes_max = 1U << 20U;
-constexpr std::ptrdiff_t response_overhead_bytes = 64;
+constexpr std::size_t response_overhead_bytes = 160;
 
 // Up to eight digits, and a unit.
 std::optional<std::uint64_t> parse_timeout_ms(std::string_view text) {
@@ -53,6 +53,7 @@ call_head call_head::from(const http::request_head& headers) {
       .requires_leader =
           headers.find("hasleader") == "true" || headers.find("grpc-metadata-hasleader") == "true",
       .is_from_browser = headers.find("origin").has_value(),
+      .is_serializable = headers.parameter("serializable") == "true",
       .timeout_ms = parse_timeout_ms(headers.find("grpc-timeout").value_or(""))};
 }
 
@@ -73,6 +74,8 @@ call::call(call_list& list, caller& from, const call_head& head, std::function<v
 call::~call() {
   handler_.reset();
   hold(-held_bytes_);
+  while (!output_.empty())
+    drop_oldest_output();
   list_.all.erase(place_);
 }
 
@@ -116,45 +119,73 @@ void call::end_input() {
   lacks_request ? dispatch() : handler_->on_last_request();
 }
 
+std::shared_ptr<const std::string> call::hold_for_all(std::string bytes) {
+  list_.held_bytes += bytes.size();
+  const auto release = [&all = list_](const std::string* held) {
+    all.held_bytes -= std::unique_ptr<const std::string>{held}->size();
+  };
+  return {std::make_unique<std::string>(std::move(bytes)).release(), release};
+}
+
 void call::send(const message& response) {
+  if (!end_) send(encoded_response{encode_response(response, encoding_, is_stream_)});
+}
+
+void call::send(encoded_response response) {
   if (end_) return;
   if (http_status_ == 0) http_status_ = http_status_of(absl::StatusCode::kOk);
-  add_output(encode_response(response, encoding_, is_stream_));
+  add_output(std::move(response));
   if (!is_stream_) end_ = absl::OkStatus();
   on_output_();
+}
+
+void call::send_text(int status, std::string text) {
+  http_status_ = status;
+  is_text_ = true;
+  send(encoded_response{std::move(text)});
 }
 
 void call::finish(const absl::Status& status) {
   if (end_) return;
   if (http_status_ == 0) http_status_ = http_status_of(status.code());
-  if (!status.ok() && encoding_ == encoding::json) add_output(json_error(status, is_stream_));
+  if (!status.ok() && encoding_ == encoding::json)
+    add_output(encoded_response{json_error(status, is_stream_)});
   end_ = status;
   on_output_();
 }
 
-void call::add_output(std::string bytes) {
-  output_bytes_ += bytes.size();
-  hold(std::ssize(bytes) + response_overhead_bytes);
-  output_.push_back(std::move(bytes));
+// Shared bytes weigh on each caller that has not taken them, and on the member only once.
+void call::add_output(encoded_response response) {
+  output_bytes_ += response.size();
+  from_.held_bytes += response.size();
+  list_.held_bytes += response.own_bytes() + response_overhead_bytes;
+  output_.push_back(std::move(response));
 }
 
 std::string_view call::output() const {
-  return output_.empty() ? std::string_view{} : std::string_view{output_.front()}.substr(consumed_);
+  return output_.empty() ? std::string_view{} : output_.front().next();
 }
 
 void call::consume_output(std::size_t bytes) {
   from_.active_ms = list_.now_ms;
-  consumed_ += bytes;
-  if (output_.empty() || consumed_ < output_.front().size()) return;
+  if (bytes == 0) return;
   const bool had_room = has_room();
-  output_bytes_ -= std::exchange(consumed_, 0);
-  hold(-std::ssize(output_.front()) - response_overhead_bytes);
-  output_.pop_front();
+  output_.front().consume(bytes);
+  if (output_.front().size() == 0) drop_oldest_output();
   if (!had_room && has_room()) handler_->on_room();
+}
+
+void call::drop_oldest_output() {
+  output_bytes_ -= output_.front().whole_size();
+  from_.held_bytes -= output_.front().whole_size();
+  list_.held_bytes -= output_.front().own_bytes() + response_overhead_bytes;
+  output_.pop_front();
 }
 
 std::span<const http::header> call::headers() const {
   static constexpr http::header grpc_type{"content-type", "application/grpc"};
+  static constexpr http::header text_type{"content-type", "text/plain; charset=utf-8"};
+  if (is_text_) return {&text_type, 1};
   return {encoding_ == encoding::grpc ? &grpc_type : &json_type, 1};
 }
 
@@ -169,6 +200,11 @@ bool call::has_room() const {
   return !end_ && output_bytes_ < unread_bytes_max;
 }
 
+void call::if_late(std::uint64_t delay_ms, std::function<void()> act) {
+  late_ms_ = list_.now_ms + delay_ms;
+  if_late_ = std::move(act);
+}
+
 void call::await_cluster(bool is_so) {
   deadline_ms_ = is_so ? list_.now_ms + answer_ms_max : never;
 }
@@ -180,6 +216,7 @@ void call::check_deadlines(bool has_leader) {
     finish(absl::DeadlineExceededError("context deadline exceeded"));
   if (list_.now_ms >= deadline_ms_) finish(timed_out());
   if (requires_leader_ && !has_leader && (is_stream_ || !has_request_)) finish(no_leader());
+  if (if_late_ && !end_ && list_.now_ms > late_ms_) std::exchange(if_late_, {})();
 }
 
 }  // namespace atomix::tools::etcd

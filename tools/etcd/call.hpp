@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "tools/etcd/encoded_response.hpp"
 #include "tools/etcd/encoding.hpp"
 #include "tools/http/exchange.hpp"
 
@@ -30,6 +31,7 @@ struct call_head {
   encoding body = encoding::json;
   bool requires_leader = false;
   bool is_from_browser = false;
+  bool is_serializable = false;  ///< the parameter of /health
   std::optional<std::uint64_t> timeout_ms = {};
 
   [[nodiscard]] static call_head from(const http::request_head& headers);
@@ -64,6 +66,9 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   void add_input(std::string_view bytes) override;
   void end_input() override;
   [[nodiscard]] std::string_view output() const override;
+  [[nodiscard]] std::size_t message_bytes() const override {
+    return output_.empty() ? 0 : output_.front().size();
+  }
   void consume_output(std::size_t bytes) override;
   [[nodiscard]] bool has_ended() const override { return end_.has_value(); }
   [[nodiscard]] bool is_stream() const override { return is_stream_; }
@@ -79,6 +84,10 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
 
   void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
   void send(const message& response);
+  /// Requires: it is encoded as `body` says.
+  void send(encoded_response response);
+  /// The whole answer, as plain text.
+  void send_text(int status, std::string text);
   void finish(const absl::Status& status);
   /// For JSON.
   void set_http_status(int status) { http_status_ = status; }
@@ -86,13 +95,19 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   [[nodiscard]] bool has_room() const;
   /// Counts memory that the handler holds, or has freed.
   void hold(std::ptrdiff_t bytes);
+  /// Bytes for several calls. They count once, until the last owner drops them.
+  [[nodiscard]] std::shared_ptr<const std::string> hold_for_all(std::string bytes);
+  /// Calls `act` once if the call is still open after the delay. Replaces an earlier function.
+  void if_late(std::uint64_t delay_ms, std::function<void()> act);
   /// The call fails if the cluster has not answered in seven seconds from now; or it does not.
   void await_cluster(bool is_so = true);
   void check_deadlines(bool has_leader);
+  [[nodiscard]] encoding body() const { return encoding_; }
   [[nodiscard]] const std::string& principal() const { return from_.principal; }
 
  private:
-  void add_output(std::string bytes);
+  void add_output(encoded_response response);
+  void drop_oldest_output();
   void dispatch();
 
   call_list& list_;
@@ -103,12 +118,14 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   const bool requires_leader_;
   const std::uint64_t client_deadline_ms_;
   std::uint64_t deadline_ms_;
+  std::uint64_t late_ms_ = 0;
+  std::function<void()> if_late_;
   message_reader reader_;
   bool is_stream_ = false;
   bool has_request_ = false;
   int http_status_ = 0;
-  std::list<std::string> output_;
-  std::size_t consumed_ = 0;  // of the first one
+  bool is_text_ = false;
+  std::list<encoded_response> output_;
   std::size_t output_bytes_ = 0;
   std::ptrdiff_t held_bytes_ = 0;
   std::optional<absl::Status> end_;

@@ -8,8 +8,9 @@ namespace atomix::tools::etcd {
 namespace {
 
 constexpr const char* urls_name = "etcd.members";
-// Kubernetes relies on progress requests from this version on. Patroni reads each part as a number.
-constexpr const char* server_version = "3.5.13";
+// kubeadm 1.34 needs this version, and Kubernetes uses progress requests from 3.5.13 on. Patroni
+// reads each part as a number.
+constexpr const char* server_version = "3.5.24";
 constexpr const char* cluster_version = "3.5.0";
 
 bool is_learner(const cluster_member& member) {
@@ -64,6 +65,32 @@ void cluster_service::tick(std::uint64_t now_ms) {
   if (now_ms < next_attempt_ms_) return;
   next_attempt_ms_ = now_ms + 2'000;
   publication_ = publish_url(backend_, is_the_member());
+  if (is_serving() && is_the_member()) remove_former_members();
+}
+
+// A member that has just joined may lose its URL here, and publishes it again.
+void cluster_service::remove_former_members() {
+  std::set<std::string> names;
+  for (const cluster_member& each : backend_.cluster().members())
+    names.insert(each.name);
+  if (!names.contains(backend_.self().name) || names == *tidied_for_) return;
+  const remote urls{backend_.cluster().session(traffic::renewals, {}), urls_name};
+  const auto remove_others = [urls, names, tidied = tidied_for_](
+                                 const absl::StatusOr<resources::store::range_answer>& published) {
+    if (!published.ok()) return;
+    bool is_tidy = true;
+    for (const kv::Entry& each : published->result.kvs()) {
+      if (names.contains(each.key())) continue;
+      is_tidy = false;
+      urls.command<kv::RemoveResult>(
+          resources::store::request_for<kv::Remove>(each.key()), [](const auto&) {});
+    }
+    if (is_tidy) *tidied = names;
+  };
+  resources::store::read_range(
+      urls,
+      {resources::store::request_for<kv::Range>(key_range::all()), consistency::atomic},
+      remove_others);
 }
 
 // The member reads its own state, so this works without a leader.
@@ -147,14 +174,50 @@ void cluster_service::version(call& c, const api::Empty& /*request*/) {
 void cluster_service::health(call& c, const api::Empty& /*request*/) {
   api::Health response;
   response.set_health(is_serving() ? "true" : "false");
-  if (!is_serving()) c.set_http_status(http_status_of(absl::StatusCode::kUnavailable));
+  if (!is_serving()) {
+    response.set_reason("RAFT NO LEADER");
+    c.set_http_status(http_status_of(absl::StatusCode::kUnavailable));
+  }
   c.send(response);
 }
 
-void cluster_service::check_serving(call& c, const api::Empty& /*request*/) {
+// NOLINTNEXTLINE(readability-convert-member-functions-to-static): routes call members.
+void cluster_service::health_without_leader(call& c, const api::Empty& /*request*/) {
+  api::Health response;
+  response.set_health("true");
+  c.send(response);
+}
+
+// NOLINTNEXTLINE(readability-convert-member-functions-to-static): routes call members.
+void cluster_service::liveness(call& c, const api::Empty& /*request*/) {
+  c.send_text(200, "ok\n");
+}
+
+void cluster_service::readiness(call& c, const api::Empty& /*request*/) {
+  is_serving() ? c.send_text(200, "ok\n")
+               : c.send_text(503, "[-]linearizable_read failed: etcdserver: no leader\n");
+}
+
+api::Serving cluster_service::serving() const {
   api::Serving response;
   response.set_status(is_serving() ? 1 : 2);
-  c.send(response);
+  return response;
+}
+
+void cluster_service::check_serving(call& c, const api::Empty& /*request*/) {
+  c.send(serving());
+}
+
+// The stream stays open, and gets each change.
+void cluster_service::watch_serving(call& c, const api::Empty& /*request*/) {
+  report_serving(c, 0);
+}
+
+void cluster_service::report_serving(call& c, int reported) {
+  const api::Serving now = serving();
+  const bool is_news = now.status() != reported && c.has_room();
+  if (is_news) c.send(now);
+  c.if_late(0, [this, &c, known = is_news ? now.status() : reported] { report_serving(c, known); });
 }
 
 }  // namespace atomix::tools::etcd

@@ -4,6 +4,8 @@
 
 #include "resources/store/store.hpp"
 
+#include <set>
+
 #include "tools/etcd/backend.hpp"
 
 namespace atomix::tools::etcd {
@@ -23,16 +25,26 @@ class cluster_service {
   void alarm(call& c, const api::AlarmRequest& request);
   void version(call& c, const api::Empty& request);
   void health(call& c, const api::Empty& request);
+  void health_without_leader(call& c, const api::Empty& request);
+  void liveness(call& c, const api::Empty& request);
+  void readiness(call& c, const api::Empty& request);
   void check_serving(call& c, const api::Empty& request);
+  void watch_serving(call& c, const api::Empty& request);
 
  private:
   void confirm(call& c);
+  void remove_former_members();
+  void report_serving(call& c, int reported);
+  [[nodiscard]] api::Serving serving() const;
   [[nodiscard]] bool is_the_member() const;
   [[nodiscard]] bool is_serving() const { return has_leader_ && is_published_; }
 
   backend& backend_;
   const std::shared_ptr<invoker> reads_;
   future<store_revision> publication_ = ready_future<store_revision>(absl::UnavailableError(""));
+  // The members at the last time when no URL of another one was published.
+  const std::shared_ptr<std::set<std::string>> tidied_for_ =
+      std::make_shared<std::set<std::string>>();
   bool is_published_ = false;
   std::uint64_t next_attempt_ms_ = 0;
   std::optional<std::uint64_t> leader_seen_ms_;

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tools/etcd/errors.hpp"
+#include "tools/etcd/json_request.hpp"
 
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
 #include <absl/log/globals.h>
@@ -72,29 +73,33 @@ absl::StatusOr<bool> message_reader::read_json(std::string_view& input, message&
     return too_large(partial_.size() + size, json_bytes_max);
   fill(input, partial_.size() + size);
   if (depth_ > 0) return false;
-  google::protobuf::util::JsonParseOptions options;
-  options.ignore_unknown_fields = options.case_insensitive_enum_parsing = true;
-  const auto parsed = JsonStringToMessage(std::exchange(partial_, {}), &into, options);
-  if (parsed.ok()) return true;
-  constexpr std::size_t reason_bytes_max = 200;
-  return absl::InvalidArgumentError(
-      "the request is malformed (keys and values are in Base64): "
-      + std::string{parsed.message().substr(0, reason_bytes_max)});
+  const absl::Status parsed = parse_json_request(std::exchange(partial_, {}), into);
+  if (!parsed.ok()) return parsed;
+  return true;
+}
+
+std::string grpc_prefix(std::size_t size) {
+  std::string bytes(prefix_bytes, '\0');
+  for (std::size_t i = prefix_bytes - 1; i > 0; --i, size >>= 8U)
+    bytes[i] = static_cast<char>(size);
+  return bytes;
+}
+
+std::string json_of(const message& any) {
+  google::protobuf::util::JsonPrintOptions options;
+  options.preserve_proto_field_names = true;
+  std::string text;
+  static_cast<void>(MessageToJsonString(any, &text, options));
+  return text;
 }
 
 std::string encode_response(const message& response, encoding as, bool is_in_stream) {
-  if (as == encoding::json) {
-    google::protobuf::util::JsonPrintOptions options;
-    options.preserve_proto_field_names = true;
-    std::string text;
-    static_cast<void>(MessageToJsonString(response, &text, options));
-    return is_in_stream ? absl::StrCat(R"({"result":)", text, "}\n") : std::move(text);
-  }
+  if (as == encoding::json)
+    return is_in_stream ? absl::StrCat(R"({"result":)", json_of(response), "}\n")
+                        : json_of(response);
   std::string bytes(prefix_bytes, '\0');
   static_cast<void>(response.AppendToString(&bytes));
-  for (std::size_t i = prefix_bytes - 1, size = bytes.size() - prefix_bytes; i > 0;
-       --i, size >>= 8U)
-    bytes[i] = static_cast<char>(size);
+  bytes.replace(0, prefix_bytes, grpc_prefix(bytes.size() - prefix_bytes));
   return bytes;
 }
 

@@ -40,6 +40,9 @@ class message_reader {
   bool is_escaped_ = false;
 };
 
+/// What precedes a message of that size in gRPC.
+[[nodiscard]] std::string grpc_prefix(std::size_t size);
+[[nodiscard]] std::string json_of(const message& any);
 [[nodiscard]] std::string encode_response(const message& response, encoding as, bool is_in_stream);
 [[nodiscard]] std::string json_error(const absl::Status& error, bool is_in_stream);
 

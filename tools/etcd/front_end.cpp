@@ -11,6 +11,7 @@ namespace atomix::tools::etcd {
 namespace {
 
 constexpr std::size_t calls_max = 100'000;
+constexpr const char* own_health_path = "/health?serializable=true";
 
 template <class Service, class Request>
 class single_request final : public call_handler {
@@ -30,9 +31,13 @@ class single_request final : public call_handler {
 };
 
 template <class Service, class Request>
-auto single(Service& service, void (Service::*serve)(call&, const Request&)) {
-  return [&service, serve](call& c) {
-    c.serve_by(std::make_shared<single_request<Service, Request>>(service, serve, c), false);
+auto single(
+    Service& service,
+    void (Service::*serve)(call&, const Request&),
+    bool has_many_responses = false) {
+  return [&service, serve, has_many_responses](call& c) {
+    c.serve_by(
+        std::make_shared<single_request<Service, Request>>(service, serve, c), has_many_responses);
   };
 }
 
@@ -43,10 +48,6 @@ absl::Status not_served(const call_head& head) {
       {"/snapshot", "Use `atomix snapshot save`."},
       {"/hash", "Members compare their states themselves; see `atomix status`."},
       {"/downgrade", "See `atomix upgrade`."},
-      {"lock/", "Use the locks of your client library, or `etcdctl lock`."},
-      {"election/", "Use the elections of your client library, or `etcdctl elect`."},
-      {"/readyz", "Use /health."},
-      {"/livez", "Use /version."},
       {"/metrics", "Metrics are on the port of `atomix server --admin`."}};
   const std::string sentence = absl::StrCat("Atomix does not serve ", head.path, ". ");
   for (const auto& [part, remedy] : remedies) {
@@ -55,7 +56,7 @@ absl::Status not_served(const call_head& head) {
   }
   return {
       head.body == encoding::grpc ? absl::StatusCode::kUnimplemented : absl::StatusCode::kNotFound,
-      sentence + "Use the KV, Watch and Lease calls of version 3.5."};
+      sentence + "Use the KV, Watch, Lease, Lock and Election calls of version 3.5."};
 }
 
 }  // namespace
@@ -102,14 +103,40 @@ front_end::front_end(cluster_access cluster, member_identity self)
   add_route("Auth/Authenticate", {"auth/authenticate"}, [](call& c) {
     c.finish(absl::FailedPreconditionError("etcdserver: authentication is not enabled"));
   });
+  add_lock_routes();
   routes_["/grpc.health.v1.Health/Check"] = single(members_, &members::check_serving);
-  routes_["/version"] = single(members_, &members::version);
-  routes_["/health"] = single(members_, &members::health);
+  routes_["/grpc.health.v1.Health/Watch"] = single(members_, &members::watch_serving, true);
+  probes_["/version"] = single(members_, &members::version);
+  probes_["/health"] = single(members_, &members::health);
+  probes_[own_health_path] = single(members_, &members::health_without_leader);
+  probes_["/livez"] = single(members_, &members::liveness);
+  probes_["/readyz"] = single(members_, &members::readiness);
+}
+
+void front_end::add_lock_routes() {
+  add_route("/v3lockpb.Lock/Lock", {"lock/lock"}, [this](call& c) {
+    c.serve_by(locks_.open_lock(c), false);
+  });
+  add_route("/v3lockpb.Lock/Unlock", {"lock/unlock"}, single(locks_, &lock_service::unlock));
+  add_route("/v3electionpb.Election/Campaign", {"election/campaign"}, [this](call& c) {
+    c.serve_by(locks_.open_campaign(c), false);
+  });
+  add_route(
+      "/v3electionpb.Election/Proclaim",
+      {"election/proclaim"},
+      single(locks_, &lock_service::proclaim));
+  add_route(
+      "/v3electionpb.Election/Resign", {"election/resign"}, single(locks_, &lock_service::resign));
+  add_route(
+      "/v3electionpb.Election/Leader", {"election/leader"}, single(locks_, &lock_service::leader));
+  add_route("/v3electionpb.Election/Observe", {"election/observe"}, [this](call& c) {
+    c.serve_by(locks_.open_observation(c), true);
+  });
 }
 
 void front_end::add_route(
     const char* grpc, std::initializer_list<const char*> json, const route& serve) {
-  routes_[absl::StrCat("/etcdserverpb.", grpc)] = serve;
+  routes_[absl::StrCat(*grpc == '/' ? "" : "/etcdserverpb.", grpc)] = serve;
   for (const char* path : json) {
     for (const char* version : {"/v3/", "/v3beta/", "/v3alpha/"})
       routes_[absl::StrCat(version, path)] = serve;
@@ -130,9 +157,15 @@ absl::Status front_end::dispatch(call& c, const call_head& head) {
   // Any web page could make a browser send this, also to a port on loopback.
   if (head.is_from_browser)
     return absl::PermissionDeniedError("requests with an Origin header are refused");
+  const bool is_own_health = head.path == "/health" && head.is_serializable;
+  if (const auto probe = probes_.find(is_own_health ? own_health_path : head.path);
+      probe != probes_.end()) {
+    probe->second(c);
+    return absl::OkStatus();
+  }
   const auto found = routes_.find(head.path);
   if (found == routes_.end()) return not_served(head);
-  if (head.method != "POST" && head.path != "/version" && head.path != "/health") {
+  if (head.method != "POST") {
     c.set_http_status(405);
     return absl::UnimplementedError("this call needs the method POST");
   }

@@ -6,6 +6,7 @@
 #include "tools/etcd/cluster_service.hpp"
 #include "tools/etcd/kv_service.hpp"
 #include "tools/etcd/lease_service.hpp"
+#include "tools/etcd/lock_service.hpp"
 #include "tools/etcd/watch_feed.hpp"
 
 namespace atomix::tools::etcd {
@@ -38,17 +39,20 @@ class front_end final : public http::service {
  private:
   using route = std::function<void(call&)>;
 
-  /// `grpc` follows "/etcdserverpb.", and each of `json` follows "/v3/".
+  /// `grpc` is a path or follows "/etcdserverpb.", and each of `json` follows "/v3/".
   void add_route(const char* grpc, std::initializer_list<const char*> json, const route& serve);
+  void add_lock_routes();
   [[nodiscard]] absl::Status dispatch(call& c, const call_head& head);
 
   call_list calls_;
   backend backend_;
   kv_service keys_{backend_};
   lease_service leases_{backend_};
+  lock_service locks_{backend_};
   cluster_service members_{backend_};
   watch_feed feed_{backend_};
   std::map<std::string, route> routes_;  // by path
+  std::map<std::string, route> probes_;  // the same for those that take any method
   bool is_stopped_ = false;
 };
 

@@ -12,6 +12,29 @@ constexpr std::uint64_t range_bytes_max = 256U << 20U;
 constexpr std::size_t long_reads_max = 4;
 constexpr std::size_t long_reads_waiting_max = 10'000;
 
+// The store would take an unknown comparison for another one.
+bool has_known_conditions(const kv::Txn& request) {
+  const auto are_known = [](const kv::Txn& of) {
+    return std::ranges::all_of(of.compare(), [](const kv::Compare& each) {
+      return kv::Compare::Relation_IsValid(each.result())
+             && kv::Compare::Target_IsValid(each.target());
+    });
+  };
+  bool is_known = are_known(request);
+  resources::store::for_each_step(
+      request, [&](const kv::Step& step) { is_known = is_known && are_known(step.request_txn()); });
+  return is_known;
+}
+
+// As etcd decides it: all steps are serializable ranges.
+bool is_serializable(const kv::Txn& request) {
+  const auto is_such_range = [](const kv::Step& step) {
+    return step.request_range().serializable();
+  };
+  return std::ranges::all_of(request.success(), is_such_range)
+         && std::ranges::all_of(request.failure(), is_such_range);
+}
+
 }  // namespace
 
 void kv_service::long_reads::release() {
@@ -26,12 +49,12 @@ void kv_service::long_reads::release() {
 // It may outlive its call, and then uses neither the backend nor the request.
 class kv_service::range_call : public std::enable_shared_from_this<range_call> {
  public:
-  range_call(const kv_service& of, call& c, const kv::Range& request)
+  range_call(const kv_service& of, call& c, const kv::Range& request, consistency level)
       : backend_(of.backend_),
         long_reads_(of.long_reads_),
         call_(c.weak_from_this()),
         request_(request),
-        level_(request.serializable() ? consistency::sequential : consistency::atomic) {}
+        level_(level) {}
 
   void start(const call& c) {
     const auto may_go_on = [this](std::uint64_t bytes) {
@@ -61,6 +84,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     const auto c = open_call();
     if (c == nullptr || !take_place()) return absl::CancelledError();
     c->await_cluster();
+    if (level_ == consistency::sequential) c->if_late({}, {});  // this member is answering
     if (bytes <= range_bytes_max) return absl::OkStatus();
     return absl::ResourceExhaustedError(
         "the range has more than 256 MiB: read it in pages, with a limit and in the order of the "
@@ -84,10 +108,12 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     const bool is_behind =
         answer.ok() ? answer->result.header().revision() < reported_
                     : is_error_for(resources::store::refusal::future_revision, answer.status());
-    if (is_behind && std::exchange(level_, consistency::atomic) != consistency::atomic)
+    if (is_behind && level_ == consistency::sequential) {
+      level_ = consistency::atomic;
       return start(*c);
+    }
     if (!answer.ok()) return c->finish(translate(answer.status()));
-    if (is_behind) backend_.forget_revisions();
+    if (is_behind && level_ == consistency::atomic) backend_.forget_revisions();
     backend_.respond(*c, answer->result, answer->result.header().revision());
   }
 
@@ -100,17 +126,23 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
   bool has_place_ = false;
 };
 
+// A serializable read shows the writes that this member has confirmed. That may need the leader; if
+// none answers in time, the read shows what this member has.
 void kv_service::range(call& c, const kv::Range& request) {
-  std::make_shared<range_call>(*this, c, request)->start(c);
+  const auto read = [this, &c, &request](consistency level) {
+    std::make_shared<range_call>(*this, c, request, level)->start(c);
+  };
+  if (!request.serializable()) return read(consistency::atomic);
+  c.if_late(backend_.self().election_timeout_ms, std::bind_front(read, consistency::local));
+  read(consistency::sequential);
 }
 
 template <class Result, class Request>
 void kv_service::write(call& c, const Request& request) {
   if (request.ByteSizeLong() > write_bytes_max) return c.finish(request_too_large());
-  backend_.store(traffic::writes, c.principal())
-      .command<Result>(request, while_open(c, [this, &c](Result& result) {
-                         backend_.respond(c, result, result.header().revision());
-                       }));
+  backend_.write<Result>(c, request, while_open(c, [this, &c](Result& result) {
+                           backend_.respond(c, result, result.header().revision());
+                         }));
 }
 
 void kv_service::put(call& c, const kv::Put& request) {
@@ -122,12 +154,20 @@ void kv_service::remove(call& c, const kv::Remove& request) {
 }
 
 void kv_service::txn(call& c, const kv::Txn& request) {
+  if (!has_known_conditions(request))
+    return c.finish(absl::InvalidArgumentError("a comparison has an unknown result or target"));
   if (resources::store::may_write(request)) return write<kv::TxnResult>(c, request);
   const auto answer = [this, &c](kv::TxnResult& result) {
     backend_.respond(c, result, result.header().revision());
   };
-  backend_.store(traffic::reads, c.principal())
-      .query<kv::TxnResult>(request, consistency::atomic, while_open(c, answer));
+  const auto read = [this, &c, &request, answer](consistency level) {
+    backend_.store(traffic::reads, c.principal())
+        .query<kv::TxnResult>(request, level, while_open(c, answer));
+  };
+  // A transaction without steps may check a lock, so it never gets an old answer.
+  if (is_serializable(request) && request.success_size() + request.failure_size() > 0)
+    c.if_late(backend_.self().election_timeout_ms, std::bind_front(read, consistency::local));
+  read(consistency::atomic);
 }
 
 // After a compaction at the newest revision, the store still has the values that this one removed.
@@ -141,7 +181,7 @@ void kv_service::defragment(call& c, const api::Empty& /*request*/) {
     if (usage.compacted() < usage.revision() || usage.history_bytes() == 0) return answer(usage);
     kv::Skip op;
     op.set_revision(usage.revision() + 1);
-    backend_.store(traffic::writes, c.principal()).command<kv::Usage>(op, while_open(c, answer));
+    backend_.write<kv::Usage>(c, op, while_open(c, answer));
   };
   backend_.store(traffic::reads, c.principal())
       .query<kv::Usage>(kv::GetUsage{}, consistency::atomic, while_open(c, free_the_rest));
@@ -152,7 +192,7 @@ void kv_service::compact(call& c, const kv::Compact& request) {
     api::Done done;
     backend_.respond(c, done, usage.revision());
   };
-  backend_.store(traffic::writes, c.principal()).command<kv::Usage>(request, while_open(c, answer));
+  backend_.write<kv::Usage>(c, request, while_open(c, answer));
 }
 
 }  // namespace atomix::tools::etcd

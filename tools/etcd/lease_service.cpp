@@ -78,7 +78,7 @@ void lease_service::grant(call& c, const api::GrantRequest& request) {
     response.set_ttl(granted_seconds(granted.leases(0)));
     backend_.respond(c, response, granted.revision());
   };
-  backend_.store(traffic::writes, c.principal()).command<kv::Leases>(op, while_open(c, answer));
+  backend_.write<kv::Leases>(c, op, while_open(c, answer));
 }
 
 void lease_service::revoke(call& c, const api::LeaseRequest& request) {
@@ -88,7 +88,7 @@ void lease_service::revoke(call& c, const api::LeaseRequest& request) {
     api::Done done;
     backend_.respond(c, done, reply.revision());
   };
-  backend_.store(traffic::writes, c.principal()).command<kv::Leases>(op, while_open(c, answer));
+  backend_.write<kv::Leases>(c, op, while_open(c, answer));
 }
 
 void lease_service::time_to_live(call& c, const api::LeaseRequest& request) {
@@ -106,7 +106,7 @@ void lease_service::time_to_live(call& c, const api::LeaseRequest& request) {
     }
     backend_.respond(c, response, found.revision());
   };
-  backend_.store(traffic::writes, c.principal()).command<kv::Leases>(op, while_open(c, answer));
+  backend_.write<kv::Leases>(c, op, while_open(c, answer));
 }
 
 void lease_service::list(call& c, const api::Empty& /*request*/) {

@@ -14,6 +14,7 @@
 #include <absl/strings/strip.h>
 #include <asio/steady_timer.hpp>
 
+#include <cstdlib>
 #include <future>
 
 #include "tools/etcd/front_end.hpp"
@@ -169,9 +170,23 @@ class port::parts {
     }
   }
 
+  // A session ends for good only with its actor, for lack of memory for example. Without it, calls
+  // or watches would fail while the port looks healthy. The log survives this as it does a crash.
+  void check_sessions() const {
+    for (const auto& [kind, session] : sessions_) {
+      if (session->state() != session_state::closed) continue;
+      member_.log(
+          "error",
+          "etcd port: a session has failed, perhaps for lack of memory. The server ends; start it "
+          "again.");
+      std::_Exit(EXIT_FAILURE);
+    }
+  }
+
   void tick() {
     const auto now = std::chrono::steady_clock::now();
     if (stop_by_ && (now >= *stop_by_ || !listener_->has_connections())) return end();
+    if (!stop_by_) check_sessions();
     const auto now_ms = static_cast<std::uint64_t>(now.time_since_epoch() / 1ms);
     services_->tick(now_ms);
     listener_->tick(now_ms);

@@ -74,10 +74,12 @@ void watch_feed::on_answer(absl::StatusOr<kv::Changed>& answer) {
   ask();
 }
 
-void watch_feed::hand_out(const std::vector<kv::Event>& events, std::int64_t revision) {
+void watch_feed::hand_out(std::vector<kv::Event> events, std::int64_t revision) {
+  std::vector<shared_event> all(
+      std::make_move_iterator(events.begin()), std::make_move_iterator(events.end()));
   std::map<ticket, event_refs> shares;
-  for (const kv::Event& event : events)
-    ranges_.find(event.kv().key(), [&](ticket joined) { shares[joined].push_back(&event); });
+  for (shared_event& event : all)
+    ranges_.find(event.get().kv().key(), [&](ticket joined) { shares[joined].push_back(&event); });
   for (const auto& [joined, share] : shares) {
     const auto to = followers_.find(joined);
     if (to != followers_.end()) to->second.reader->on_events(to->second.watcher, share, revision);

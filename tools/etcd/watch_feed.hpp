@@ -8,10 +8,11 @@
 #include <set>
 
 #include "tools/etcd/backend.hpp"
+#include "tools/etcd/shared_event.hpp"
 
 namespace atomix::tools::etcd {
 
-using event_refs = std::vector<const kv::Event*>;
+using event_refs = std::vector<shared_event*>;
 
 /// The watchers of one client stream.
 class feed_reader {
@@ -66,7 +67,7 @@ class watch_feed {
 
   void ask();
   void on_answer(absl::StatusOr<kv::Changed>& answer);
-  void hand_out(const std::vector<kv::Event>& events, std::int64_t revision);
+  void hand_out(std::vector<kv::Event> events, std::int64_t revision);
 
   backend& backend_;
   std::shared_ptr<resources::store::change_cursor> cursor_;  // null: no query is under way

@@ -204,9 +204,11 @@ class watch_stream final : public call_handler, private feed_reader {
     if (!slice.ok()) return cancel(id, slice.status());
     if (slice->compacted() != 0) return cancel(id, {}, slice->compacted());
     watcher& w = watchers_.at(id);
-    const std::vector<kv::Event> events = w.cursor->advance(*slice);
+    std::vector<kv::Event> read = w.cursor->advance(*slice);
+    std::vector<shared_event> events(
+        std::make_move_iterator(read.begin()), std::make_move_iterator(read.end()));
     event_refs refs(events.size());
-    std::ranges::transform(events, refs.begin(), [](const kv::Event& each) { return &each; });
+    std::ranges::transform(events, refs.begin(), [](shared_event& each) { return &each; });
     send_events(id, refs, slice->revision());
     w.next = std::max(w.next, w.cursor->through() + 1);
     place(id, *slice);
@@ -214,7 +216,7 @@ class watch_stream final : public call_handler, private feed_reader {
 
   void on_events(std::int64_t id, const event_refs& events, std::int64_t revision) override {
     call_.has_room() ? send_events(id, events, revision)
-                     : fall_behind(id, events.front()->kv().mod_revision());
+                     : fall_behind(id, events.front()->revision());
   }
 
   void on_gap(std::int64_t id, std::int64_t through) override {
@@ -226,31 +228,29 @@ class watch_stream final : public call_handler, private feed_reader {
   // Clients resume behind the revision of their last event, so only fragments split a revision.
   void send_events(std::int64_t id, const event_refs& events, std::int64_t revision) {
     watcher& w = watchers_.at(id);
-    api::WatchResponse response;
+    const bool with_previous = w.request.prev_kv();
+    event_refs gathered;
     std::size_t bytes = 0;
-    for (const kv::Event* event : events) {
-      if (!w.wants(*event)) continue;
-      kv::Event next;
-      next.set_type(event->type());
-      *next.mutable_kv() = event->kv();
-      if (w.request.prev_kv() && event->has_prev_kv()) *next.mutable_prev_kv() = event->prev_kv();
-      const std::size_t size = next.ByteSizeLong();
-      const bool continues =
-          bytes > 0 && response.events().rbegin()->kv().mod_revision() == next.kv().mod_revision();
-      if (bytes > 0
-          && (continues ? w.request.fragment() && bytes + size > fragment_bytes
-                        : bytes + size > response_bytes)) {
-        response.set_fragment(continues);
-        send(id, response, revision);
-        response.Clear();
-        bytes = 0;
-      }
+    const auto send_gathered = [&](bool is_fragment) {
+      api::WatchResponse head;
+      backend_.fill(*head.mutable_header(), revision);
+      head.set_watch_id(id);
+      head.set_fragment(is_fragment);
+      send_with_events(call_, head, std::exchange(gathered, {}), with_previous);
+      bytes = 0;
+      w.is_idle = false;
+    };
+    for (shared_event* event : events) {
+      if (!w.wants(event->get())) continue;
+      const std::size_t size = event->size(with_previous);
+      const bool continues = bytes > 0 && gathered.back()->revision() == event->revision();
+      const bool is_full = continues ? w.request.fragment() && bytes + size > fragment_bytes
+                                     : bytes + size > response_bytes;
+      if (bytes > 0 && is_full) send_gathered(continues);
       bytes += size;
-      *response.add_events() = std::move(next);
+      gathered.push_back(event);
     }
-    if (bytes == 0) return;
-    w.is_idle = false;
-    send(id, response, revision);
+    if (!gathered.empty()) send_gathered(false);
   }
 
   // A response without events promises that all were sent. It must not lie before the start.

@@ -36,15 +36,16 @@ std::string_view request_head::path() const {
   return target.substr(0, target.find('?'));
 }
 
-bool request_head::has_parameter(std::string_view name) const {
+std::optional<std::string_view> request_head::parameter(std::string_view name) const {
   std::string_view rest = find(":path").value_or("").substr(path().size());
   while (!rest.empty()) {
     rest.remove_prefix(1);
-    const std::string_view parameter = rest.substr(0, rest.find('&'));
-    if (parameter.substr(0, parameter.find('=')) == name) return true;
-    rest.remove_prefix(parameter.size());
+    const std::string_view pair = rest.substr(0, rest.find('&'));
+    if (pair.substr(0, pair.find('=')) == name)
+      return pair.substr(std::min(pair.size(), name.size() + 1));
+    rest.remove_prefix(pair.size());
   }
-  return false;
+  return std::nullopt;
 }
 
 }  // namespace atomix::tools::http

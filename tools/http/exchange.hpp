@@ -37,8 +37,8 @@ class request_head {
   [[nodiscard]] bool is_http2() const { return is_http2_; }
   /// Without the query.
   [[nodiscard]] std::string_view path() const;
-  /// Whether the query has this parameter, with or without a value.
-  [[nodiscard]] bool has_parameter(std::string_view name) const;
+  /// The value of this parameter of the query, which may be empty. It is not decoded.
+  [[nodiscard]] std::optional<std::string_view> parameter(std::string_view name) const;
   /// The size of the headers as HTTP/1.1 writes them.
   [[nodiscard]] std::size_t bytes() const { return text_.size() + (4 * sizes_.size()); }
 
@@ -73,8 +73,11 @@ class exchange {
   virtual void add_input(std::string_view bytes) = 0;
   virtual void end_input() = 0;
 
-  /// The rest of the oldest message that is not sent; empty if there is none.
+  /// The next bytes of the oldest message that is not sent; empty if there is none.
   [[nodiscard]] virtual std::string_view output() const = 0;
+  /// The size of all that is left of that message.
+  [[nodiscard]] virtual std::size_t message_bytes() const { return output().size(); }
+  /// Requires: `output` has so many.
   virtual void consume_output(std::size_t bytes) = 0;
   /// Nothing will be added to the output.
   [[nodiscard]] virtual bool has_ended() const = 0;

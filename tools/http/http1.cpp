@@ -142,7 +142,7 @@ class http1 final : public protocol, private request_parser::reader {
     const exchange& e = *now_.served;
     append_headers(output, e.status(), e.headers(), is_last_);
     if (now_.is_chunked) output += "Transfer-Encoding: chunked\r\n";
-    if (!e.is_stream()) absl::StrAppend(&output, "Content-Length: ", e.output().size(), "\r\n");
+    if (!e.is_stream()) absl::StrAppend(&output, "Content-Length: ", e.message_bytes(), "\r\n");
     output += "\r\n";
   }
 
@@ -153,9 +153,9 @@ class http1 final : public protocol, private request_parser::reader {
     if (!std::exchange(now_.has_headers_out, true)) write_headers(output);
     while (!e.output().empty() && output.size() < write_bytes) {
       if (now_.is_chunked && !is_in_chunk_)
-        absl::StrAppend(&output, absl::Hex(e.output().size()), "\r\n");
+        absl::StrAppend(&output, absl::Hex(e.message_bytes()), "\r\n");
       const std::string_view part = e.output().substr(0, write_bytes);
-      is_in_chunk_ = part.size() < e.output().size();
+      is_in_chunk_ = part.size() < e.message_bytes();
       if (now_.head.method() != "HEAD") output += part;
       if (now_.is_chunked && !is_in_chunk_) output += "\r\n";
       e.consume_output(part.size());

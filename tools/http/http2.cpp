@@ -196,6 +196,17 @@ class http2 final : public protocol {
     field_list fields{field(":status", status)};
     for (const header& each : s.served->headers())
       fields.push_back(field(each.name, each.value));
+    // Clients of gRPC repeat a call only if its error comes in the first and only headers.
+    if (s.served->has_ended() && s.served->output().empty()) {
+      const exchange::trailer_list trailers = s.served->trailers();
+      for (const auto& [name, value] : trailers)
+        fields.push_back(field(name, value));
+      nghttp2_submit_response(session_, id, fields.data(), fields.size(), nullptr);
+      return;
+    }
+    // Else each response waits for the end of all earlier ones.
+    constexpr nghttp2_extpri in_turns{.urgency = NGHTTP2_EXTPRI_DEFAULT_URGENCY, .inc = 1};
+    nghttp2_session_change_extpri_stream_priority(session_, id, &in_turns, 1);
     nghttp2_data_provider body{};
     body.read_callback =
         [](auto*, std::int32_t of, auto* into, auto room, auto* flags, auto*, void* to) {

@@ -10,8 +10,8 @@ namespace atomix::tools::http {
 
 class protocol {
  public:
-  /// `write` appends about this much at most.
-  static constexpr std::size_t write_bytes = 256U << 10U;
+  /// `write` appends about this much at most. Each connection may keep a copy of it.
+  static constexpr std::size_t write_bytes = 64U << 10U;
 
   protocol() = default;
   protocol(const protocol&) = delete;

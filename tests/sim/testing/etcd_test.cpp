@@ -43,7 +43,7 @@ class etcd_user {
     return {
         [&world](traffic, const auto&) { return world.session(); },
         [] { return cluster_leader{"n1", 1}; },
-        {},
+        [] { return std::vector<cluster_member>{}; },
         {}};
   }
   std::shared_ptr<call> open(const std::string& method) {
@@ -53,9 +53,13 @@ class etcd_user {
     to.add_input(encode_response(request, encoding::grpc, false));
   }
   static bool receive(call& from, message& into) {
-    std::string_view bytes = from.output();
-    const bool is_there = message_reader{encoding::grpc}.read(bytes, into).value();
-    from.consume_output(from.output().size());
+    message_reader reader{encoding::grpc};
+    bool is_there = false;
+    while (!is_there && !from.output().empty()) {
+      std::string_view bytes = from.output();
+      is_there = reader.read(bytes, into).value();
+      from.consume_output(from.output().size());
+    }
     return is_there;
   }
 

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A response that its client has not taken yet. Responses may share a part of their bytes.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::tools::etcd {
+
+class encoded_response {
+ public:
+  explicit encoded_response(std::string first);
+
+  void append(std::string_view bytes);
+  /// Keeps a reference in place of a copy, unless there are few bytes.
+  void share(const std::shared_ptr<const std::string>& bytes);
+
+  [[nodiscard]] std::size_t whole_size() const { return size_; }
+  /// What is left.
+  [[nodiscard]] std::size_t size() const { return size_ - all_consumed_; }
+  /// The memory that it holds alone, until it is destroyed.
+  [[nodiscard]] std::size_t own_bytes() const { return own_bytes_; }
+  /// The rest of the first piece that is not consumed. Requires: `size() > 0`.
+  [[nodiscard]] std::string_view next() const { return pieces_[first_].bytes().substr(consumed_); }
+  /// Requires: `next` has so many.
+  void consume(std::size_t bytes);
+
+ private:
+  struct piece {
+    std::string own;
+    std::shared_ptr<const std::string> shared;
+
+    [[nodiscard]] std::string_view bytes() const { return shared ? *shared : own; }
+  };
+
+  std::vector<piece> pieces_;
+  std::size_t first_ = 0;
+  std::size_t consumed_ = 0;  // of that piece
+  std::size_t all_consumed_ = 0;
+  std::size_t size_ = 0;
+  std::size_t own_bytes_ = 0;
+};
+
+}  // namespace atomix::tools::etcd

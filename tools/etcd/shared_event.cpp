@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/shared_event.hpp"
+
+#include <absl/strings/str_cat.h>
+
+namespace atomix::tools::etcd {
+
+std::size_t shared_event::size(bool with_previous) {
+  std::size_t& known = sizes_.at(with_previous ? 1 : 0);
+  if (known == 0) known = with_previous ? event_.ByteSizeLong() : event_.kv().ByteSizeLong();
+  return known;
+}
+
+std::string shared_event::encode(encoding as, bool with_previous) {
+  // Protobuf messages that follow each other are read as one.
+  api::WatchResponse carrier;
+  event& carried = *carrier.add_events();
+  carried.set_type(event_.type());
+  carried.mutable_kv()->Swap(event_.mutable_kv());
+  const bool has_previous = with_previous && event_.has_prev_kv();
+  if (has_previous) carried.mutable_prev_kv()->Swap(event_.mutable_prev_kv());
+  std::string bytes = as == encoding::grpc ? carrier.SerializeAsString() : json_of(carried);
+  carried.mutable_kv()->Swap(event_.mutable_kv());
+  if (has_previous) carried.mutable_prev_kv()->Swap(event_.mutable_prev_kv());
+  return bytes;
+}
+
+const std::shared_ptr<const std::string>& shared_event::bytes_for(call& c, bool with_previous) {
+  auto& known = encoded_.at((c.body() == encoding::grpc ? 0U : 2U) + (with_previous ? 1U : 0U));
+  if (known == nullptr) known = c.hold_for_all(encode(c.body(), with_previous));
+  return known;
+}
+
+void send_with_events(
+    call& to,
+    const api::WatchResponse& head,
+    std::span<shared_event* const> events,
+    bool with_previous) {
+  const bool is_json = to.body() == encoding::json;
+  std::string first = is_json ? json_of(head) : head.SerializeAsString();
+  if (is_json) {
+    first.pop_back();
+    first = absl::StrCat(R"({"result":)", first, R"(,"events":[)");
+  } else {
+    std::size_t size = first.size();
+    for (shared_event* each : events)
+      size += each->bytes_for(to, with_previous)->size();
+    first.insert(0, grpc_prefix(size));
+  }
+  encoded_response response{std::move(first)};
+  for (shared_event* each : events) {
+    response.share(each->bytes_for(to, with_previous));
+    if (is_json) response.append(each == events.back() ? "]}}\n" : ",");
+  }
+  to.send(std::move(response));
+}
+
+}  // namespace atomix::tools::etcd

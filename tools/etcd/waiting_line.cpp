@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/waiting_line.hpp"
+
+#include "resources/store/requests.hpp"
+
+#include <absl/strings/str_cat.h>
+
+namespace atomix::tools::etcd {
+namespace {
+
+using resources::store::request_for;
+
+std::string key_for(const std::string& name, std::int64_t lease) {
+  const auto bits = static_cast<std::uint64_t>(lease);
+  return absl::StrCat(name, lease < 0 ? "/-" : "/", absl::Hex(lease < 0 ? 0 - bits : bits));
+}
+
+// Removes the key unless another call has written it since: that call has taken the place over.
+kv::Txn removal_of(const std::string& key, std::int64_t written) {
+  kv::Txn txn;
+  kv::Compare& unchanged = *txn.add_compare();
+  unchanged.set_key(key);
+  unchanged.set_target(kv::Compare::MOD);
+  unchanged.set_mod_revision(written);
+  txn.add_success()->mutable_request_delete_range()->set_key(key);
+  return txn;
+}
+
+bool has_made_key(const kv::TxnResult& entered) {
+  return entered.responses(0).response_put().prev_kv().create_revision() == 0;
+}
+
+}  // namespace
+
+kv::Range first_in_line(const std::string& name) {
+  auto range = request_for<kv::Range>(key_range::prefix(name + "/"));
+  range.set_sort_target(kv::Range::CREATE);
+  range.set_sort_order(kv::Range::ASCEND);
+  range.set_limit(1);
+  return range;
+}
+
+kv::Compare is_created_at(const std::string& key, std::int64_t revision) {
+  kv::Compare condition;
+  condition.set_key(key);
+  condition.set_target(kv::Compare::CREATE);
+  condition.set_create_revision(revision);
+  return condition;
+}
+
+void await_change(
+    backend& cluster,
+    call& c,
+    const key_range& keys,
+    std::int64_t revision,
+    const std::function<void(std::int64_t)>& then) {
+  auto query = request_for<kv::Changes>(keys);
+  query.set_from(revision + 1);
+  query.set_waits(true);
+  const auto use = [&cluster, &c, keys, revision, then, weak = c.weak_from_this()](
+                       const absl::StatusOr<kv::Changed>& seen) {
+    if (weak.expired() || c.has_ended()) return;
+    if (resources::store::is_outage(seen.status()))
+      return await_change(cluster, c, keys, revision, then);
+    if (!seen.ok()) return c.finish(translate(seen.status()));
+    if (!seen->events().empty()) return then(seen->events(0).kv().mod_revision());
+    // A store that was deleted counts from the start. A slice may also end within a large revision.
+    if (seen->compacted() != 0 || seen->revision() < revision || seen->position() != 0)
+      return then(0);
+    await_change(cluster, c, keys, seen->from() - 1, then);
+  };
+  cluster.store(traffic::watches, c.principal())
+      .query<kv::Changed>(query, consistency::sequential, use);
+}
+
+place_in_line::~place_in_line() {  // NOLINT(bugprone-exception-escape): an exception ends the
+                                   // process
+  if (leaving_)
+    backend_.store(traffic::renewals, principal_)
+        .command<kv::TxnResult>(*leaving_, [](const auto&) {});
+}
+
+void place_in_line::enter(const api::CampaignRequest& request) {
+  own_.set_name(request.name());
+  own_.set_lease(request.lease());
+  if (own_.lease() != 0) return put_key(request.value());
+  kv::Grant grant;
+  grant.set_ttl_ms(60'000);
+  backend_.write<kv::Leases>(
+      call_, grant, while_open(call_, [this, value = request.value()](const kv::Leases& granted) {
+        own_.set_lease(granted.leases(0).id());
+        put_key(value);
+      }));
+}
+
+// It writes the key also if that exists, so that an earlier call that leaves does not remove it.
+void place_in_line::put_key(const std::string& value) {
+  own_.set_key(key_for(own_.name(), own_.lease()));
+  kv::Txn txn;
+  kv::Put& put = *txn.add_success()->mutable_request_put();
+  put.set_key(own_.key());
+  put.set_value(value);
+  put.set_lease(own_.lease());
+  put.set_prev_kv(true);
+  *txn.add_success()->mutable_request_range() = first_in_line(own_.name());
+  const auto receive = [weak = weak_from_this(),
+                        store = backend_.store(traffic::renewals, principal_),
+                        key = own_.key()](const absl::StatusOr<kv::TxnResult>& result) {
+    const auto self = weak.lock();
+    if (self != nullptr && !self->call_.has_ended())
+      return result.ok() ? self->on_entered(*result)
+                         : self->call_.finish(translate(result.status()));
+    // The caller has gone. The reply of a withdrawn write has no steps.
+    if (result.ok() && result->responses_size() == 2 && has_made_key(*result))
+      store.command<kv::TxnResult>(
+          removal_of(key, result->header().revision()), [](const auto&) {});
+  };
+  backend_.write<kv::TxnResult>(call_, txn, receive);
+}
+
+void place_in_line::on_entered(const kv::TxnResult& result) {
+  const std::int64_t revision = result.header().revision();
+  const bool is_new = has_made_key(result);
+  own_.set_rev(is_new ? revision : result.responses(0).response_put().prev_kv().create_revision());
+  const kv::Entry& first = result.responses(1).response_range().kvs(0);
+  if (first.key() == own_.key()) return win(revision);
+  leaving_ = removal_of(own_.key(), revision);
+  // Another call with the same lease may wait too, and must keep what it wins.
+  if (!is_new) *leaving_->add_compare() = is_created_at(first.key(), first.create_revision());
+  call_.await_cluster(false);
+  look_ahead();
+}
+
+void place_in_line::look_ahead() {
+  kv::Txn query;
+  *query.add_compare() = is_created_at(own_.key(), own_.rev());
+  kv::Range& ahead = *query.add_success()->mutable_request_range() = first_in_line(own_.name());
+  ahead.set_sort_order(kv::Range::DESCEND);
+  ahead.set_max_create_revision(own_.rev() - 1);
+  ahead.set_keys_only(true);
+  const auto receive = [this,
+                        weak = weak_from_this()](const absl::StatusOr<kv::TxnResult>& result) {
+    if (weak.expired() || call_.has_ended()) return;
+    if (resources::store::is_outage(result.status())) return look_ahead();
+    result.ok() ? on_seen(*result) : call_.finish(translate(result.status()));
+  };
+  backend_.store(traffic::watches, principal_)
+      .query<kv::TxnResult>(query, consistency::atomic, receive);
+}
+
+void place_in_line::on_seen(const kv::TxnResult& result) {
+  if (!result.succeeded()) {
+    leaving_.reset();
+    return call_.finish(absl::UnknownError("mutex: session is expired"));
+  }
+  const auto& ahead = result.responses(0).response_range().kvs();
+  const std::int64_t revision = result.header().revision();
+  if (ahead.empty()) return win(revision);
+  await_change(backend_, call_, ahead[0].key(), revision, [this](std::int64_t) { look_ahead(); });
+}
+
+void place_in_line::win(std::int64_t revision) {
+  leaving_.reset();
+  then_(own_, revision);
+}
+
+}  // namespace atomix::tools::etcd

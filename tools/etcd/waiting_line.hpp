@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The line for a lock or a leadership, as etcd's libraries keep it: each contender has the
+/// key NAME/LEASE, and the oldest key wins. So they and the services can contend for one name.
+#pragma once
+
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+/// A range that gives the key of the winner.
+[[nodiscard]] kv::Range first_in_line(const std::string& name);
+/// Holds while `key` is the one that was created at that revision.
+[[nodiscard]] kv::Compare is_created_at(const std::string& key, std::int64_t revision);
+
+/// Calls `then` with the revision of the next change of `keys` after `revision`, or with 0 if that
+/// is not known any more. It does nothing once the call has ended.
+void await_change(
+    backend& cluster,
+    call& c,
+    const key_range& keys,
+    std::int64_t revision,
+    const std::function<void(std::int64_t)>& then);
+
+/// The place of one call. It leaves the line if it is destroyed before its turn.
+class place_in_line : public std::enable_shared_from_this<place_in_line> {
+ public:
+  using on_turn = std::function<void(const api::LeaderKey&, std::int64_t revision)>;
+
+  /// The call owns the place.
+  place_in_line(backend& cluster, call& c, on_turn then)
+      : backend_(cluster), call_(c), principal_(c.principal()), then_(std::move(then)) {}
+  place_in_line(const place_in_line&) = delete;
+  place_in_line& operator=(const place_in_line&) = delete;
+  ~place_in_line();
+
+  /// Without a lease, it is granted one of 60 seconds.
+  void enter(const api::CampaignRequest& request);
+
+ private:
+  void put_key(const std::string& value);
+  void on_entered(const kv::TxnResult& result);
+  void look_ahead();
+  void on_seen(const kv::TxnResult& result);
+  void win(std::int64_t revision);
+
+  backend& backend_;
+  call& call_;
+  const std::string principal_;
+  const on_turn then_;
+  api::LeaderKey own_;
+  std::optional<kv::Txn> leaving_;  // while it waits
+};
+
+}  // namespace atomix::tools::etcd
