@@ -75,7 +75,7 @@ void connection::choose_stream(std::string_view first) {
 }
 
 void connection::choose_protocol(std::string_view first) {
-  if (context_.tls) caller_.principal = no_certificate;
+  if (context_.tls) caller_.principal = std::string{no_certificate};
   const SSL* const tls = stream_->tls();
   if (const std::string name = tls == nullptr ? "" : net::peer_name(*tls); !name.empty()) {
     caller_.principal = name;
