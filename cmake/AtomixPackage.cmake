@@ -18,6 +18,11 @@ install(FILES "${files}/debian/atomix.service" DESTINATION /lib/systemd/system C
 install(FILES "${files}/debian/server.toml" DESTINATION /etc/atomix COMPONENT service EXCLUDE_FROM_ALL)
 install(DIRECTORY "${files}/monitoring" DESTINATION share/atomix-server COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES "${files}/debian/copyright" DESTINATION share/doc/atomix-server COMPONENT service EXCLUDE_FROM_ALL)
+# These libraries are compiled into the programs.
+foreach(package libasio-dev libcli11-dev libtomlplusplus-dev nlohmann-json3-dev)
+  install(FILES /usr/share/doc/${package}/copyright DESTINATION share/doc/atomix-server RENAME ${package}.copyright
+          COMPONENT service EXCLUDE_FROM_ALL OPTIONAL)
+endforeach()
 install(FILES "${files}/debian/copyright" DESTINATION share/doc/libatomix-dev COMPONENT dev_documents
         EXCLUDE_FROM_ALL)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples" DESTINATION share/doc/libatomix-dev COMPONENT dev_documents

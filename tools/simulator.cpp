@@ -50,7 +50,8 @@ int become_simulator(char** argv) {
   const std::string simulator = (self.parent_path() / "atomix-sim").string();
   execv(simulator.c_str(), argv);
   std::cerr << "atomix " << argv[1] << ": cannot run " << simulator << ": " << std::strerror(errno)
-            << ". It is installed together with this program; build the target atomix-sim.\n";
+            << ". It belongs in the folder of this program: link to atomix instead of copying it, "
+               "or build the target atomix-sim.\n";
   return exit_internal_error;
 }
 

@@ -48,6 +48,20 @@ class Linking(unittest.TestCase):
         test = self.link("atomix-testing", self.objects_of("simulate"))
         self.assertIn("shrunk to", subprocess.run([test], cwd=self.folder, capture_output=True, text=True, check=False).stdout)
 
+    def test_cmake_takes_the_files_of_pkg_config(self):
+        (self.folder / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\nfind_package(PkgConfig)\n"
+            "pkg_check_modules(ours REQUIRED IMPORTED_TARGET atomix-client)\n"
+            f'add_executable(user "{self.objects_of("distributed_value")[0]}")\nset_target_properties(user PROPERTIES LINKER_LANGUAGE CXX)\n'
+            "target_link_libraries(user PkgConfig::ours)\n", encoding="utf-8")
+        run("cmake", "-S", str(self.folder), "-B", str(self.folder), "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
+            f"-DCMAKE_CXX_COMPILER={os.environ['ATOMIX_CXX']}", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
+        run("ninja", "-C", str(self.folder))
+
+    def test_mold_leaves_the_server_out_of_a_client(self):
+        program = self.link("atomix-client", self.objects_of("distributed_value"), "-fuse-ld=mold")
+        self.assertNotIn("atomix::replica::", run("nm", "-C", program))
+
     def test_a_program_with_a_later_caf_is_refused(self):
         later = self.folder / "later_caf.cpp"
         later.write_text("namespace caf::core { void init_global_meta_objects() {} }\n", encoding="ascii")

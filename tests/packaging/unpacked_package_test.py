@@ -64,6 +64,8 @@ class Contents(unittest.TestCase):
             (path,) = FOLDER.glob(f"archive/*/bin/{program}")
             of_system = {line.split()[0] for line in run("ldd", path).splitlines() if "=>" in line and str(FOLDER) not in line}
             self.assertEqual(of_system, {"libc.so.6", "libm.so.6"})
+        for package in ("libssl*", "libasio-dev"):
+            self.assertTrue(any(FOLDER.glob(f"archive/*/share/doc/atomix/{package}.copyright")), package)
         self.assertIn("seed 1: valid", run(path.with_name("atomix"), "sim", "--time", "1s"))
 
     def test_the_image_has_the_program_and_another_user_than_root(self) -> None:

@@ -17,6 +17,8 @@ from commands import SOURCE, Failed, run
 PROCESSORS = {"Advanced Micro Devices X86-64": ("amd64", "x86_64-linux-gnu"), "AArch64": ("arm64", "aarch64-linux-gnu")}
 # The parts of the C library. They must match the loader, so an archive takes them from the system that runs it.
 OF_C_LIBRARY = re.compile(r"ld-linux.*|lib(c|m|dl|rt|pthread|resolv)\.so.*")
+# Libraries that are compiled into the programs.
+COMPILED_IN = ("libasio-dev", "libcli11-dev", "libtomlplusplus-dev", "nlohmann-json3-dev")
 
 
 def cached(build: Path, name: str) -> str:
@@ -40,6 +42,8 @@ class Bundle:
         self.architecture, self._triplet = PROCESSORS[processor]
         self._licences.mkdir(parents=True)
         shutil.copy(SOURCE / "LICENSE", self._licences)
+        for package in COMPILED_IN:
+            self._add_licence(package)
         self._add_libraries(self._programs, with_c_library=False)
         for program in self._programs:
             # Unlike RUNPATH, RPATH also counts for the libraries' own needs.
