@@ -4,6 +4,7 @@
 import json
 import os
 import resource
+import signal
 import socket
 import tempfile
 import tomllib
@@ -124,6 +125,7 @@ class AdminPort(unittest.TestCase):
 
     def test_requests_as_people_type_them(self):
         for request in (b"GET /readyz HTTP/1.0\n\n", b"\r\nGET /readyz HTTP/1.1\nHost: a\n\n",
+                        b"OPTIONS /readyz HTTP/1.0\r\n\r\n", b"GET http://localhost/livez HTTP/1.1\r\n\r\n",
                         b"GET /readyz?x=1&verbose=1 HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"):
             connection = self.connect()
             connection.sendall(request)
@@ -136,6 +138,14 @@ class AdminPort(unittest.TestCase):
         connection.sendall(b"POST /livez HTTP/1.1\r\nContent-Length: 4000000\r\n\r\n" + b"x" * 4_000_000)
         self.assertIn(b" 405 ", connection.recv(100))
 
+    def test_a_burst_of_requests_is_answered(self):
+        self.cluster.kill("n1", signal.SIGSTOP)
+        burst = [self.connect() for _ in range(200)]
+        for each in burst:
+            each.sendall(b"GET /metrics HTTP/1.1\r\n\r\n")
+        self.cluster.kill("n1", signal.SIGCONT)
+        self.assertEqual({each.recv(12) for each in burst}, {b"HTTP/1.1 200"})
+
     def test_silent_clients_keep_nobody_out(self):
         for _ in range(200):
             self.connect()
@@ -147,6 +157,7 @@ class AdminPort(unittest.TestCase):
         in_use = {int(name) for name in os.listdir(f"/proc/{pid}/fd")}
         resource.prlimit(pid, resource.RLIMIT_NOFILE, (min(set(range(len(in_use) + 1)) - in_use) - 3, limits[1]))
         self.assertEqual(self.cluster.get("n1", "/livez", "--max-time", "1")[0], 0)
+        wait_until(lambda: "admin port: cannot accept connections" in self.cluster.log("n1"), "a warning")
         resource.prlimit(pid, resource.RLIMIT_NOFILE, limits)
         self.assertEqual(self.cluster.get("n1", "/livez")[0], 200)
 

@@ -4,6 +4,7 @@
 import base64
 import concurrent.futures
 import json
+import signal
 import unittest
 
 import grpc
@@ -55,13 +56,6 @@ class Alike(Calls):
             self.assertEqual(self.gateway.post("lock/lock", {"name": b64("l"), "lease": 10})[1]["key"], b64("l/a"))
         self.assertEqual(self.gateway.post("lock/lock", {"name": b64("l"), "lease": 9})[1]["message"], "etcdserver: requested lease not found")
         self.assertIn("key", self.gateway.post("lock/lock", {"name": b64("without a lease")})[1])
-
-    def test_a_waiter_whose_lease_has_ended_gets_no_lock(self):
-        self.grant(10, 11)
-        _, waiter = map(self.lock, (10, 11))
-        self.gateway.post("lease/revoke", {"ID": 11})
-        self.gateway.post("lease/revoke", {"ID": 10})
-        self.assertIn("session is expired", json.load(waiter.getresponse())["message"])
 
     def test_an_election(self):
         name = {"name": b64("e")}
@@ -115,6 +109,31 @@ class Cluster(Calls):
             list(threads.map(count, leases))
         self.assertEqual(self.cluster.output("store", "get", "etcd", "sum").strip(), "120")
 
+    def test_a_waiter_whose_lease_has_ended_gets_no_lock(self):
+        """etcd 3.5 agrees. etcd 3.4 grants the lock."""
+        self.grant(10, 11)
+        _, waiter = map(self.lock, (10, 11))
+        self.gateway.post("lease/revoke", {"ID": 11})
+        self.gateway.post("lease/revoke", {"ID": 10})
+        self.assertIn("session is expired", json.load(waiter.getresponse())["message"])
+
+    def test_a_waiter_outlives_another_call_with_its_lease(self):
+        self.grant(10, 11)
+        _, waiter, twin = map(self.lock, (10, 11, 11))
+        wait_until(lambda: self.gateway.post("kv/range", {"key": b64("l/b")})[1]["kvs"][0]["version"] == "2", "both calls wait")
+        twin.close()
+        wait_until(lambda: "l/b" not in self.gateway.keys(), "the second call has left")
+        self.gateway.post("lease/revoke", {"ID": 10})
+        self.assertEqual(json.load(waiter.getresponse())["key"], b64("l/b"))
+
+    def test_a_waiter_hears_of_a_shutdown(self):
+        self.grant(10, 11)
+        _, waiter = map(self.lock, (10, 11))
+        self.gateway.put("after the reply to the waiter's write")
+        self.cluster.kill(self.others[0], signal.SIGTERM)
+        self.assertEqual(json.load(waiter.getresponse())["message"], "etcdserver: server stopped")
+        wait_until(lambda: "l/b" not in self.cluster.gateway(self.leader).keys(), "the waiter has left")
+
     def test_the_service_waits_for_a_lock_of_etcdctl(self):
         holder = self.enterContext(Process(*self.cluster.etcdctl_command("lock", "l")))
         holder.line_with("l/")
@@ -124,7 +143,7 @@ class Cluster(Calls):
         lock, request = channel.unary_unary("/v3lockpb.Lock/Lock"), b"\x0a\x01l\x10\x0a"
         self.assertEqual(lock.future(request, 0.5).code(), grpc.StatusCode.DEADLINE_EXCEEDED)
         waiting = lock.future(request, PATIENCE)
-        holder.signal(2)
+        holder.signal(signal.SIGINT)
         self.assertTrue(waiting.result().endswith(b"l/a"))
         self.assertEqual(self.gateway.keys(), ["l/a"])
 

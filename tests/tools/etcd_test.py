@@ -166,6 +166,10 @@ class OneMember(unittest.TestCase):
         first = next(each for each in self.frames_after(frame(1, 5, 1, head)) if each.stream == 1)
         self.assertEqual((first.kind, first.flags), (1, 5))  # headers, which end the stream
 
+    def test_head_gets_no_body_in_http2(self):
+        first = next(each for each in self.frames_after(frame(1, 5, 1, b"\x02\x04HEAD\x04\x06/livez")) if each.stream == 1)
+        self.assertEqual((first.kind, first.flags), (1, 5))
+
     def test_a_large_range_takes_turns_with_other_calls(self):
         for i in range(30):
             self.gateway.put(f"{i:02}", "x" * 1_000_000)

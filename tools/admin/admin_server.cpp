@@ -55,6 +55,12 @@ response reply_text(int status, const std::string& text) {
   return reply(text + "\n", "text/plain; charset=utf-8", status);
 }
 
+response wrong_method() {
+  response refusal = reply_text(405, "Only GET and HEAD are served.");
+  refusal.headers.push_back({"Allow", "GET, HEAD"});
+  return refusal;
+}
+
 // A web site can point its own name at 127.0.0.1, and would then read the page (DNS rebinding).
 bool is_addressed_to(const std::string& own, const request_head& in) {
   const std::string header{in.find("host").value_or("")};
@@ -146,8 +152,9 @@ struct admin_server::parts {
   // What asks the member may block, and so is returned as work for a thread.
   http::threaded_port::answer serve(const request_head& in, const std::string& principal) {
     const std::string_view path = in.path();
-    if (in.method() != "GET" && in.method() != "HEAD")
-      return reply_text(405, "Only GET is served.");
+    // HAProxy checks health with OPTIONS.
+    const bool is_probe = in.method() == "OPTIONS" && (path == "/livez" || path == "/readyz");
+    if (in.method() != "GET" && in.method() != "HEAD" && !is_probe) return wrong_method();
     if (const std::string why = refusal_of(in, principal); !why.empty())
       return reply_text(403, why);
     if (path == "/livez") return reply_text(200, "ok");
@@ -202,8 +209,11 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
     return permanent(
         absl::InvalidArgumentError("--admin https:// needs --tls-cert, --tls-key and --tls-ca"));
   }
+  const auto warn = [&p](const std::string& sentence) {
+    p.options.log("warning", "admin port: " + sentence);
+  };
   auto port = http::threaded_port::open(
-      *address, admin_rules, p.tls, {std::bind_front(&parts::serve, &p), reply_text});
+      *address, admin_rules, p.tls, {std::bind_front(&parts::serve, &p), reply_text, warn});
   if (!port.ok()) {
     return absl::UnavailableError(
         absl::StrCat(

@@ -11,7 +11,7 @@ namespace atomix::tools {
 
 class admin_server {
  public:
-  /// Requires: the TLS files of `options` are loaded (`net::with_files_loaded`).
+  /// Requires: the TLS files of `options` are loaded (`net::with_files_loaded`), and it has a log.
   explicit admin_server(const replica_options& options);
   admin_server(const admin_server&) = delete;
   admin_server& operator=(const admin_server&) = delete;

@@ -209,6 +209,10 @@ void call::await_cluster(bool is_so) {
   deadline_ms_ = is_so ? list_.now_ms + answer_ms_max : never;
 }
 
+bool call::may_wait_for_ever() const {
+  return is_stream_ || deadline_ms_ == never;
+}
+
 // Clients take "no leader" to mean that nothing has happened, so a single call that was passed on
 // does not get it.
 void call::check_deadlines(bool has_leader) {

@@ -101,6 +101,8 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   void if_late(std::uint64_t delay_ms, std::function<void()> act);
   /// The call fails if the cluster has not answered in seven seconds from now; or it does not.
   void await_cluster(bool is_so = true);
+  /// It waits for other clients, such as the holder of a lock, and has no deadline of ours.
+  [[nodiscard]] bool may_wait_for_ever() const;
   void check_deadlines(bool has_leader);
   [[nodiscard]] encoding body() const { return encoding_; }
   [[nodiscard]] const std::string& principal() const { return from_.principal; }

@@ -28,6 +28,19 @@ future<store_revision> publish_url(const backend& of, bool overwrites) {
       });
 }
 
+// False if there was nothing to remove.
+bool remove_all_but(
+    const std::set<std::string>& names, const kv::RangeResult& found, const remote& from) {
+  bool has_removed = false;
+  for (const kv::Entry& each : found.kvs()) {
+    if (names.contains(each.key())) continue;
+    has_removed = true;
+    from.command<kv::RemoveResult>(
+        resources::store::request_for<kv::Remove>(each.key()), [](const auto&) {});
+  }
+  return has_removed;
+}
+
 api::MemberList list_of(
     const std::vector<cluster_member>& members, const std::map<std::string, std::string>& urls) {
   api::MemberList list;
@@ -77,15 +90,7 @@ void cluster_service::remove_former_members() {
   const remote urls{backend_.cluster().session(traffic::renewals, {}), urls_name};
   const auto remove_others = [urls, names, tidied = tidied_for_](
                                  const absl::StatusOr<resources::store::range_answer>& published) {
-    if (!published.ok()) return;
-    bool is_tidy = true;
-    for (const kv::Entry& each : published->result.kvs()) {
-      if (names.contains(each.key())) continue;
-      is_tidy = false;
-      urls.command<kv::RemoveResult>(
-          resources::store::request_for<kv::Remove>(each.key()), [](const auto&) {});
-    }
-    if (is_tidy) *tidied = names;
+    if (published.ok() && !remove_all_but(names, published->result, urls)) *tidied = names;
   };
   resources::store::read_range(
       urls,

@@ -73,7 +73,7 @@ absl::StatusOr<bool> message_reader::read_json(std::string_view& input, message&
     return too_large(partial_.size() + size, json_bytes_max);
   fill(input, partial_.size() + size);
   if (depth_ > 0) return false;
-  const absl::Status parsed = parse_json_request(std::exchange(partial_, {}), into);
+  absl::Status parsed = parse_json_request(std::exchange(partial_, {}), into);
   if (!parsed.ok()) return parsed;
   return true;
 }
@@ -94,9 +94,8 @@ std::string json_of(const message& any) {
 }
 
 std::string encode_response(const message& response, encoding as, bool is_in_stream) {
-  if (as == encoding::json)
-    return is_in_stream ? absl::StrCat(R"({"result":)", json_of(response), "}\n")
-                        : json_of(response);
+  if (as == encoding::json && !is_in_stream) return json_of(response);
+  if (as == encoding::json) return absl::StrCat(R"({"result":)", json_of(response), "}\n");
   std::string bytes(prefix_bytes, '\0');
   static_cast<void>(response.AppendToString(&bytes));
   bytes.replace(0, prefix_bytes, grpc_prefix(bytes.size() - prefix_bytes));

@@ -184,7 +184,7 @@ void front_end::tick(std::uint64_t now_ms) {
 void front_end::stop() {
   is_stopped_ = true;
   for (call* each : calls_.all)
-    if (each->is_stream()) each->finish(server_stopped());
+    if (each->may_wait_for_ever()) each->finish(server_stopped());
 }
 
 }  // namespace atomix::tools::etcd

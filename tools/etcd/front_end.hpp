@@ -32,7 +32,7 @@ class front_end final : public http::service {
       caller& from, const call_head& head, std::function<void()> on_output);
   /// Before the first call, and then about ten times a second.
   void tick(std::uint64_t now_ms);
-  /// Ends all streams, and refuses new calls. Single calls go on.
+  /// Ends all streams and waits for locks, and refuses new calls. Other calls go on.
   void stop();
   [[nodiscard]] const call_list& calls() const { return calls_; }
 

@@ -86,7 +86,7 @@ class observation final : public call_handler {
     await_change(
         backend_,
         call_,
-        key_range::prefix(name_.value_or("") + "/"),
+        resources::key_range::prefix(name_.value_or("") + "/"),
         revision,
         [this](std::int64_t changed) { read_at(changed); });
   }

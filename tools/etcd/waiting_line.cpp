@@ -8,6 +8,7 @@
 namespace atomix::tools::etcd {
 namespace {
 
+using resources::key_range;
 using resources::store::request_for;
 
 std::string key_for(const std::string& name, std::int64_t lease) {
@@ -75,31 +76,31 @@ void await_change(
 
 place_in_line::~place_in_line() {  // NOLINT(bugprone-exception-escape): an exception ends the
                                    // process
-  if (leaving_)
-    backend_.store(traffic::renewals, principal_)
-        .command<kv::TxnResult>(*leaving_, [](const auto&) {});
+  if (!leaving_) return;
+  backend_.store(traffic::renewals, principal_).command<kv::TxnResult>(*leaving_, [](const auto&) {
+  });
 }
 
 void place_in_line::enter(const api::CampaignRequest& request) {
   own_.set_name(request.name());
   own_.set_lease(request.lease());
-  if (own_.lease() != 0) return put_key(request.value());
+  value_ = request.value();
+  if (own_.lease() != 0) return put_key();
   kv::Grant grant;
   grant.set_ttl_ms(60'000);
-  backend_.write<kv::Leases>(
-      call_, grant, while_open(call_, [this, value = request.value()](const kv::Leases& granted) {
-        own_.set_lease(granted.leases(0).id());
-        put_key(value);
-      }));
+  backend_.write<kv::Leases>(call_, grant, while_open(call_, [this](const kv::Leases& granted) {
+                               own_.set_lease(granted.leases(0).id());
+                               put_key();
+                             }));
 }
 
 // It writes the key also if that exists, so that an earlier call that leaves does not remove it.
-void place_in_line::put_key(const std::string& value) {
+void place_in_line::put_key() {
   own_.set_key(key_for(own_.name(), own_.lease()));
   kv::Txn txn;
   kv::Put& put = *txn.add_success()->mutable_request_put();
   put.set_key(own_.key());
-  put.set_value(value);
+  put.set_value(value_);
   put.set_lease(own_.lease());
   put.set_prev_kv(true);
   *txn.add_success()->mutable_request_range() = first_in_line(own_.name());
@@ -107,18 +108,19 @@ void place_in_line::put_key(const std::string& value) {
                         store = backend_.store(traffic::renewals, principal_),
                         key = own_.key()](const absl::StatusOr<kv::TxnResult>& result) {
     const auto self = weak.lock();
-    if (self != nullptr && !self->call_.has_ended())
-      return result.ok() ? self->on_entered(*result)
-                         : self->call_.finish(translate(result.status()));
+    if (self != nullptr && !self->call_.has_ended()) return self->on_entered(result);
     // The caller has gone. The reply of a withdrawn write has no steps.
-    if (result.ok() && result->responses_size() == 2 && has_made_key(*result))
-      store.command<kv::TxnResult>(
-          removal_of(key, result->header().revision()), [](const auto&) {});
+    if (!result.ok() || result->responses_size() != 2 || !has_made_key(*result)) return;
+    store.command<kv::TxnResult>(removal_of(key, result->header().revision()), [](const auto&) {});
   };
   backend_.write<kv::TxnResult>(call_, txn, receive);
 }
 
-void place_in_line::on_entered(const kv::TxnResult& result) {
+void place_in_line::on_entered(const absl::StatusOr<kv::TxnResult>& reply) {
+  if (own_.rev() != 0 && is_error_for(resources::store::refusal::unknown_lease, reply.status()))
+    return call_.finish(absl::UnknownError("mutex: session is expired"));
+  if (!reply.ok()) return call_.finish(translate(reply.status()));
+  const kv::TxnResult& result = *reply;
   const std::int64_t revision = result.header().revision();
   const bool is_new = has_made_key(result);
   own_.set_rev(is_new ? revision : result.responses(0).response_put().prev_kv().create_revision());
@@ -150,8 +152,10 @@ void place_in_line::look_ahead() {
 
 void place_in_line::on_seen(const kv::TxnResult& result) {
   if (!result.succeeded()) {
+    // Its lease has ended, or another call with that lease has left the line.
     leaving_.reset();
-    return call_.finish(absl::UnknownError("mutex: session is expired"));
+    call_.await_cluster();
+    return put_key();
   }
   const auto& ahead = result.responses(0).response_range().kvs();
   const std::int64_t revision = result.header().revision();

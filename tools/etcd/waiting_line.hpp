@@ -17,7 +17,7 @@ namespace atomix::tools::etcd {
 void await_change(
     backend& cluster,
     call& c,
-    const key_range& keys,
+    const resources::key_range& keys,
     std::int64_t revision,
     const std::function<void(std::int64_t)>& then);
 
@@ -37,8 +37,8 @@ class place_in_line : public std::enable_shared_from_this<place_in_line> {
   void enter(const api::CampaignRequest& request);
 
  private:
-  void put_key(const std::string& value);
-  void on_entered(const kv::TxnResult& result);
+  void put_key();
+  void on_entered(const absl::StatusOr<kv::TxnResult>& reply);
   void look_ahead();
   void on_seen(const kv::TxnResult& result);
   void win(std::int64_t revision);
@@ -48,6 +48,7 @@ class place_in_line : public std::enable_shared_from_this<place_in_line> {
   const std::string principal_;
   const on_turn then_;
   api::LeaderKey own_;
+  std::string value_;
   std::optional<kv::Txn> leaving_;  // while it waits
 };
 

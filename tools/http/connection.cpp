@@ -77,8 +77,8 @@ void connection::choose_stream(std::string_view first) {
 void connection::choose_protocol(std::string_view first) {
   if (context_.tls) caller_.principal = std::string{no_certificate};
   const SSL* const tls = stream_->tls();
-  if (const std::string name = tls == nullptr ? "" : net::peer_name(*tls); !name.empty()) {
-    caller_.principal = name;
+  if (tls != nullptr && !net::peer_name(*tls).empty()) {
+    caller_.principal = net::peer_name(*tls);
     expires_s_ = net::first_expiry_s(net::verified_chain(*tls));
   }
   const bool is_http2 = first.starts_with(http2_mark) && !context_.rules.has_single_requests;

@@ -30,7 +30,8 @@ class connection : public std::enable_shared_from_this<connection> {
  public:
   connection(connection_context& context, asio::ip::tcp::socket socket);
 
-  void start() { await_input(); }
+  /// Reads what the client has sent already.
+  void start() { read(); }
   void flush();
   /// Once a second: closes it if the client is stuck, or its certificate has ended.
   void check(bool have_tls_files_changed);

@@ -33,6 +33,14 @@ const char* phrase_for(int status) {
   return found == std::end(phrases) ? "" : found->second;
 }
 
+// A request may name a whole URL, as one to a proxy does.
+std::string_view path_in(std::string_view target) {
+  const std::size_t scheme_end = target.find("://");
+  if (target.starts_with('/') || scheme_end == std::string_view::npos) return target;
+  const std::size_t start = target.find('/', scheme_end + 3);
+  return start == std::string_view::npos ? "/" : target.substr(start);
+}
+
 // Without the empty line that ends them.
 void append_headers(
     std::string& output, int status, std::span<const header> headers, bool is_last) {
@@ -113,7 +121,8 @@ class http1 final : public protocol, private request_parser::reader {
   void on_head() override {
     end_header();
     now_.head.add(":method", parser_.method());
-    now_.head.add(":path", std::exchange(now_.url, {}));
+    now_.head.add(":path", path_in(now_.url));
+    now_.url.clear();
     if (is_head_too_large()) return;
     now_.served = context_.served.open(context_.from, now_.head, context_.wake);
     const bool is_1_1 = parser_.is_version_1_1();

@@ -81,6 +81,7 @@ class http2 final : public protocol {
  private:
   struct stream {
     std::shared_ptr<exchange> served;
+    bool wants_body = true;  // false for HEAD
     bool has_headers_out = false;
     bool is_listed = false;  // in `with_output_`
   };
@@ -171,6 +172,7 @@ class http2 final : public protocol {
 
   void open(std::int32_t id) {
     stream& added = streams_[id];
+    added.wants_body = head_.method() != "HEAD";
     if (!is_head_too_large()) {
       added.served = context_.served.open(context_.from, head_, [this, id] { note_output(id); });
       return;
@@ -197,8 +199,8 @@ class http2 final : public protocol {
     for (const header& each : s.served->headers())
       fields.push_back(field(each.name, each.value));
     // Clients of gRPC repeat a call only if its error comes in the first and only headers.
-    if (s.served->has_ended() && s.served->output().empty()) {
-      const exchange::trailer_list trailers = s.served->trailers();
+    if (!s.wants_body || (s.served->has_ended() && s.served->output().empty())) {
+      const auto trailers = s.wants_body ? s.served->trailers() : exchange::trailer_list{};
       for (const auto& [name, value] : trailers)
         fields.push_back(field(name, value));
       nghttp2_submit_response(session_, id, fields.data(), fields.size(), nullptr);

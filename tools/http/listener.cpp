@@ -59,6 +59,7 @@ listener::listener(
     if (!why.ok())
       warn(absl::StrCat("closed the connection of ", c.remote_host(), ": ", why.message()));
     open_.erase(places_.extract(&c).mapped());
+    accept_again();
   };
   for (tcp::acceptor& each : sockets_)
     resting_.push_back(&each);
@@ -69,20 +70,39 @@ void listener::warn(const std::string& sentence) {
 }
 
 void listener::accept(tcp::acceptor& from) {
+  if (is_busy()) return resting_.push_back(&from);
   from.async_accept(
       [weak = weak_from_this(), &from](const std::error_code& error, tcp::socket socket) {
         const auto self = weak.lock();
         if (self == nullptr || !from.is_open()) return;
-        if (error) return self->resting_.push_back(&from);
+        if (error) return self->on_failure(from, error);
         self->add(std::move(socket));
         self->accept(from);
       });
 }
 
+void listener::on_failure(tcp::acceptor& from, const std::error_code& error) {
+  if (error != asio::error::connection_aborted)
+    warn("cannot accept connections: " + error.message() + ".");
+  resting_.push_back(&from);
+}
+
+void listener::accept_again() {
+  for (tcp::acceptor* each : std::exchange(resting_, {}))
+    accept(*each);
+}
+
+// While most clients wait for their answers, new ones wait in the kernel's queue.
+bool listener::is_busy() const {
+  if (!context_.rules.has_single_requests || open_.size() < connections_max(context_.rules))
+    return false;
+  return 2 * std::ranges::count(open_, true, &connection::awaits_service) > std::ssize(open_);
+}
+
 void listener::add(tcp::socket socket) {
   const std::size_t limit = connections_max(context_.rules);
   // Slow clients cannot keep a health check out: they lose their place to it.
-  if (open_.size() >= limit && context_.rules.has_single_requests) {
+  if (open_.size() >= limit && !open_.empty() && context_.rules.has_single_requests) {
     const auto slow = std::ranges::find(open_, false, &connection::awaits_service);
     std::shared_ptr{slow == open_.end() ? open_.front() : *slow}->close();
   }
@@ -120,8 +140,7 @@ void listener::limit_memory() {
 
 void listener::tick(std::uint64_t now_ms) {
   context_.now_ms = now_ms;
-  for (tcp::acceptor* each : std::exchange(resting_, {}))
-    accept(*each);
+  accept_again();
   limit_memory();
   if (now_ms < next_check_ms_) return;
   next_check_ms_ = now_ms + 1'000;

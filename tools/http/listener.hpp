@@ -37,6 +37,9 @@ class listener : public std::enable_shared_from_this<listener> {
 
  private:
   void accept(asio::ip::tcp::acceptor& from);
+  void on_failure(asio::ip::tcp::acceptor& from, const std::error_code& error);
+  void accept_again();
+  [[nodiscard]] bool is_busy() const;
   void add(asio::ip::tcp::socket socket);
   void flush_soon(connection& c);
   void flush_all();
@@ -44,7 +47,7 @@ class listener : public std::enable_shared_from_this<listener> {
   void warn(const std::string& sentence);
 
   std::list<asio::ip::tcp::acceptor> sockets_;
-  std::vector<asio::ip::tcp::acceptor*> resting_;  // until the next tick
+  std::vector<asio::ip::tcp::acceptor*> resting_;  // until a tick, or a connection closes
   const warning_sink log_;
   connection_context context_;
   std::list<std::shared_ptr<connection>> open_;  // the oldest first

@@ -23,7 +23,7 @@ class threaded_port::parts final : public service {
     if (!sockets.ok()) return sockets.status();
     number_ = sockets->front().local_endpoint().port();
     listener_ = std::make_shared<listener>(
-        *std::move(sockets), *this, rules_, std::move(tls), [](const auto&) {});
+        *std::move(sockets), *this, rules_, std::move(tls), handlers_.warn);
     tick();
     thread_ = std::thread{[this] { loop_.run(); }};
     return absl::OkStatus();
@@ -72,12 +72,13 @@ class threaded_port::parts final : public service {
       const std::function<void()>& on_output) {
     if (jobs_.size() >= rules_.connections_max) return false;
     const auto place = jobs_.insert(jobs_.end(), {asked, on_output, {}});
+    const auto run = [this, place, work = std::move(work)] {
+      response made = run_job(work);
+      asio::post(loop_, std::bind_front(&parts::end_job, this, place));
+      return made;
+    };
     try {
-      place->result = std::async(std::launch::async, [this, place, work = std::move(work)] {
-        response made = run_job(work);
-        asio::post(loop_, [this, place] { end_job(place); });
-        return made;
-      });
+      place->result = std::async(std::launch::async, run);
     } catch (const std::system_error&) {
       jobs_.erase(place);
       return false;

@@ -22,6 +22,8 @@ class threaded_port {
     std::function<answer(const request_head&, const std::string& principal)> serve;
     /// Makes the response for an error of the server itself.
     std::function<response(int status, const std::string& why)> refuse;
+    /// Gets a sentence for the operator, one a second at most.
+    std::function<void(const std::string&)> warn;
   };
 
   /// Starts to serve. `tls` is null for plain HTTP. Errors: as `net::transport::listen`.

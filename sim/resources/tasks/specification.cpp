@@ -190,9 +190,8 @@ class tasks_specification final
   specified_answer apply(session_id, const tasks_proto::Reconfigure& m) {
     config_.change(m);
     tasks_proto::Configuration reply;
-    if (version() >= 1)
-      static_cast<void>(
-          reply.ParseFromString(config_.now().SerializeAsString()));  // the same fields
+    // Both messages have the same fields.
+    if (version() >= 1) static_cast<void>(reply.ParseFromString(config_.now().SerializeAsString()));
     reply.set_tries_max(config_.now().tries_max());
     return with(reply);
   }

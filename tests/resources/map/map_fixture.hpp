@@ -110,9 +110,9 @@ class map_machine : public testing::Test {
   texts heard(std::uint64_t session) {
     texts result;
     for (const std::string& bytes : run.take_events(session)) {
-      if (const auto cleared = decode_as<machine::events, proto::Cleared>(bytes))
+      if (const auto cleared = decode_as<machine::events, proto::Cleared>(bytes)) {
         result.push_back(absl::StrCat("cleared ", cleared->entries()));
-      else if (const auto e = decode_as<machine::events, proto::Changed>(bytes))
+      } else if (const auto e = decode_as<machine::events, proto::Changed>(bytes)) {
         result.push_back(
             absl::StrCat(
                 !e->has_old_value() ? "+" : (e->has_new_value() ? "" : "-"),
@@ -122,6 +122,7 @@ class map_machine : public testing::Test {
                 e->has_old_value() && e->has_new_value() ? ">" : "",
                 e->new_value(),
                 e->expired() ? " expired" : ""));
+      }
     }
     return result;
   }
