@@ -15,8 +15,8 @@ class Failed(Exception):
     """The text says what failed, for the user."""
 
 
-def run(*command: str | Path, env: Mapping[str, str] | None = None, shows_output: bool = False) -> str:
-    """Returns the command's standard output, unless that is shown as it comes."""
+def run(*command: str | Path, env: Mapping[str, str] | None = None, shows_output: bool = False, name: str = "") -> str:
+    """Returns the command's standard output, unless that is shown as it comes. `name` stands for the command in errors."""
     words = [str(word) for word in command]
     try:
         done = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, capture_output=not shows_output, text=True, check=False)
@@ -24,5 +24,5 @@ def run(*command: str | Path, env: Mapping[str, str] | None = None, shows_output
         raise Failed(f"{words[0]} is missing") from error
     if done.returncode != 0:
         output = "" if shows_output else f":\n{done.stdout[-3000:]}{done.stderr[-3000:]}"
-        raise Failed(f"{shlex.join(words)} ended with {done.returncode}{output}")
+        raise Failed(f"{name or shlex.join(words)} ended with {done.returncode}{output}")
     return done.stdout or ""

@@ -24,7 +24,7 @@ while [ "$1" != -- ]; do mkdir -p "$root$2"; mount --bind "$1" "$root$2"; shift 
 shift
 cd "$root"
 pivot_root . mnt
-umount -l /mnt
+if command -v umount >/dev/null; then umount -l /mnt; fi  # a bare system has none
 cd /
 exec "$@"
 """
@@ -82,4 +82,4 @@ class System:
         # The shell stays the first process, and so collects those whose parents have ended.
         return run("unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, "sh", self.folder, *pairs, "--",
                    "env", "-i", "HOME=/root", "LANG=C.UTF-8", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", *proxies,
-                   "bash", "-ec", f"{script}\nexit", shows_output=shows_output)
+                   "bash", "-ec", f"{script}\nexit", shows_output=shows_output, name=f"{script!r} in {self.folder}")
