@@ -27,8 +27,8 @@ def files_of(checkout: Path) -> set[str]:
 
 
 def trace_hashes(program: Path | str, shell: Callable[[str], str] = lambda script: run("bash", "-ec", script)) -> list[str]:
-    """One for each of SEEDS."""
-    output = shell("\n".join(f"{shlex.quote(str(program))} sim --seed {seed} --time 8s" for seed in SEEDS))
+    """One for each of SEEDS. A run in which too few calls succeed has exit code 2, and a trace too."""
+    output = shell("\n".join(f"{shlex.quote(str(program))} sim --seed {seed} --time 8s || [ $? = 2 ]" for seed in SEEDS))
     hashes: list[str] = re.findall(r"trace hash +(\w+)", output)
     if len(hashes) != len(SEEDS):
         raise Failed(f"{program} printed {len(hashes)} trace hashes for {len(SEEDS)} seeds")
