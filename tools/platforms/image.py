@@ -49,7 +49,7 @@ def make_image(bundle: Bundle, scratch: Path, time: int) -> bytes:
         return f"blobs/{blob['digest']}".replace(":", "/")
 
     files = make_layer(bundle, scratch / "root", time)
-    platform = {"architecture": bundle.architecture, "os": "linux"}
+    platform: dict[str, object] = {"architecture": bundle.architecture, "os": "linux"}
     created = datetime.fromtimestamp(time, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     process = {"User": f"{USER}:{USER}", "Entrypoint": ["atomix"], "Env": ["PATH=/usr/bin"], "WorkingDir": f"/{DATA}",
                "ExposedPorts": {"7001/tcp": {}, "7080/tcp": {}}, "Labels": {"org.opencontainers.image.version": bundle.version}}
