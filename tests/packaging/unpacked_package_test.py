@@ -63,7 +63,7 @@ class Contents(unittest.TestCase):
         for program in ("atomix", "atomix-sim"):
             (path,) = FOLDER.glob(f"archive/*/bin/{program}")
             of_system = {line.split()[0] for line in run("ldd", path).splitlines() if "=>" in line and str(FOLDER) not in line}
-            self.assertEqual(of_system, {"libc.so.6", "libm.so.6"})
+            self.assertEqual(of_system - {"libpthread.so.0"}, {"libc.so.6", "libm.so.6"})  # some libraries name that part too
         for package in ("libssl*", "libasio-dev"):
             self.assertTrue(any(FOLDER.glob(f"archive/*/share/doc/atomix/{package}.copyright")), package)
         self.assertIn("seed 1: valid", run(path.with_name("atomix"), "sim", "--time", "1s"))
