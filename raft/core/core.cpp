@@ -217,6 +217,7 @@ void core::state::on(const peer_lost& in) {
 }
 
 void core::state::finish(const mark& before) {
+  note_commit_wait(before);
   if (hard != ordered) {
     out.save.state_changed = true;
     out.save.state = ordered = hard;

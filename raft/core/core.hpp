@@ -12,6 +12,9 @@
 
 namespace atomix::raft {
 
+/// Log time stops when the leader has waited this long for its next commit, and goes on with it.
+inline constexpr std::uint64_t commit_wait_ms_max = 500;
+
 /// Times are in ticks of `tick_ms`. Requires: heartbeat_ticks < election_ticks.
 struct options {
   node_id self;

@@ -86,7 +86,19 @@ bool core::state::time_is_wanted() const {
 log_time core::state::leader_now() const {
   const auto& l = *leading();
   if (!l.clock_start || !now_ms) return l.clock_base;
-  return later(l.clock_base, *now_ms - *l.clock_start);
+  const std::uint64_t passed = *now_ms - *l.clock_start;
+  return later(l.clock_base, l.awaits_commit ? std::min(passed, commit_wait_ms_max) : passed);
+}
+
+/// Nobody can renew a lease while entries do not commit, so log time stops in a long wait.
+void core::state::note_commit_wait(const mark& before) {
+  auto* const l = leading();
+  if (l == nullptr || !l->clock_start) return;
+  const bool awaits = commit < log.last().index;
+  if (awaits == l->awaits_commit && commit == before.commit.index) return;
+  l->clock_base = leader_now();
+  l->clock_start = now_ms;
+  l->awaits_commit = awaits;
 }
 
 /// Where log time stands without a leader, as far as this node knows.

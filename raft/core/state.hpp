@@ -64,8 +64,9 @@ struct leader {
   index_t match;                      // our own entries of this term that are durable
   index_t first_of_term;
   read_rounds reads;
-  log_time clock_base;                       // log time when we began to lead
+  log_time clock_base;                       // log time at our start, or at our last commit
   std::optional<std::uint64_t> clock_start;  // the host's clock then; none before its first tick
+  bool awaits_commit = false;                // since `clock_start`
   std::uint64_t ticks = 0;                   // since we lead
   std::uint64_t heartbeat_elapsed = 0;       // ticks since the last one
   std::optional<handing_over> transfer;
@@ -114,6 +115,7 @@ struct core::state {
   [[nodiscard]] std::uint64_t quiet_ticks() const;
   [[nodiscard]] bool time_is_wanted() const;
   [[nodiscard]] log_time leader_now() const;
+  void note_commit_wait(const mark& before);
   [[nodiscard]] log_time last_known_time() const;
 
   // core_election.cpp

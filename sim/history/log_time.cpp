@@ -15,6 +15,10 @@ std::uint64_t two_ticks_ms() {
   return 2 * raft::options{}.tick_ms;
 }
 
+std::uint64_t excess_of(std::uint64_t wait_ms) {
+  return wait_ms - std::min(wait_ms, raft::commit_wait_ms_max);
+}
+
 }  // namespace
 
 std::optional<history_violation> passing_time::follow(const raft::entry& e, sim_time at) {
@@ -73,25 +77,41 @@ void leaders_time::stepped(
       check_start(node, out.save.entries.front());
       node.first = out.save.entries.back().time;
       node.shown_ms = shown;
+      node.waits_since_ms.reset();
+      node.stalled_ms = node.stalls = 0;
     }
     for (const raft::entry& e : out.save.entries)
       check(node, e, shown);
   }
-  if (!led.is_none()) counted_[led] = later(now.now, two_ticks_ms());
+  if (!led.is_none()) {
+    counted_[led] = later(now.now, two_ticks_ms());
+    follow_commits(node, now, shown);
+  }
   node.last = now.last;
   node.last_time = now.now;
 }
 
+void leaders_time::follow_commits(
+    node_facts& leader, const raft::status& now, std::uint64_t shown_ms) {
+  if (std::exchange(leader.commit, now.commit) != now.commit && leader.waits_since_ms) {
+    const std::uint64_t wait_ms = shown_ms - *std::exchange(leader.waits_since_ms, {});
+    leader.stalled_ms += excess_of(wait_ms);
+    if (excess_of(wait_ms + two_ticks_ms()) > 0) ++leader.stalls;
+  }
+  if (now.commit < now.last.index && !leader.waits_since_ms) leader.waits_since_ms = shown_ms;
+}
+
 void leaders_time::check(const node_facts& leader, const raft::entry& e, std::uint64_t shown_ms) {
   const std::uint64_t borne = e.time.value() - leader.first.value();
-  const std::uint64_t passed = shown_ms - leader.shown_ms;
+  const std::uint64_t wait_ms = shown_ms - leader.waits_since_ms.value_or(shown_ms);
+  const std::uint64_t passed = shown_ms - leader.shown_ms - leader.stalled_ms - excess_of(wait_ms);
   const std::uint64_t apart = std::max(borne, passed) - std::min(borne, passed);
-  if (apart <= two_ticks_ms()) return;
+  if (apart <= two_ticks_ms() * (1 + leader.stalls)) return;
   findings_.add(
       "log time",
       absl::StrFormat(
           "index %d of term %d is %d ms after the first entry of its leader, on whose clock %d ms "
-          "have passed",
+          "have passed without long waits for a commit",
           e.id.index.value(),
           e.id.term.value(),
           borne,

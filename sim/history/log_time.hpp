@@ -39,8 +39,9 @@ class passing_time {
 };
 
 /// What lives for a time, or is waited for, ends when that time has passed for the leader, whatever
-/// held it up: not sooner, and later by ticks only. Each leader goes on from what it was told by
-/// the one before, and not from more than that one had counted.
+/// held it up: not sooner, and later by ticks only. Long waits for a commit do not count. Each
+/// leader goes on from what it was told by the one before, and not from more than that one had
+/// counted.
 class leaders_time {
  public:
   explicit leaders_time(findings& f) : findings_(f) {}
@@ -59,6 +60,11 @@ class leaders_time {
     // Of the first entry that it wrote in this term:
     log_time first;
     std::uint64_t shown_ms = 0;
+    // Of its waits for a commit in this term:
+    index_t commit;
+    std::optional<std::uint64_t> waits_since_ms;
+    std::uint64_t stalled_ms = 0;  // by which those that have ended were too long
+    std::uint64_t stalls = 0;
     // Of its log before the step, and what the leader of that term told it last:
     raft::entry_id last;
     log_time last_time;
@@ -66,6 +72,7 @@ class leaders_time {
     log_time told;
   };
 
+  static void follow_commits(node_facts& leader, const raft::status& now, std::uint64_t shown_ms);
   void check(const node_facts& leader, const raft::entry& e, std::uint64_t shown_ms);
   void check_start(const node_facts& leader, const raft::entry& first);
   void hear(node_facts& node, const raft::heartbeat& m);

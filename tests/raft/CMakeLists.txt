@@ -5,6 +5,7 @@ atomix_test(
           crc32c_test.cpp
           healing_test.cpp
           lab.cpp
+          log_time_test.cpp
           message_check_test.cpp
           paper_test.cpp
           quorum_property_test.cpp
