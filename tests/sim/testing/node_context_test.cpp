@@ -171,7 +171,7 @@ main_task exchange_numbers(context& c, datagram_fates& fates) {
     co_await c.sleep(5ms);
     socket->send(peer, std::to_string(number)).IgnoreError();
   }
-  co_await c.stop_requested();
+  (co_await c.stop_requested()).IgnoreError();
   fates.lost += 1'000 - static_cast<int>(heard.size());
   co_return absl::OkStatus();
 }
