@@ -91,6 +91,8 @@ applier_view view_of(const log_applier& state, const view_request& wanted) {
   if (wanted.with_queues) view.queues = state.sessions().queues();
   if (const auto& left = state.table().unmigrated(); !left.empty())
     view.unmigrated = {left.size(), state.name_of(*left.begin())};
+  if (const auto& full = state.table().full(); !full.empty())
+    view.full = {full.size(), shortened(state.name_of(*full.begin()))};
   return view;
 }
 

@@ -6,6 +6,7 @@
 #include "actors/rules/format_1.hpp"
 
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/machine/revisions.hpp"
 #include "resources/session.pb.h"
 
 #include "raft/base/check.hpp"
@@ -82,7 +83,7 @@ void log_applier::plan_run() {
       end_session({expired, false}, at.index);
     if (entry.kind == raft::entry_kind::term_start
         && at.index == reached_.members.restored_at.next())
-      table_.announce_restore(at.index);
+      plan_restore(at.index);
     if (entry.kind == raft::entry_kind::command) plan_entry(entry.data, at);
     if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
   }
@@ -92,7 +93,8 @@ void log_applier::plan_run() {
 // A temporary resource is removed at the end of a run. The log alone must decide whether the next
 // command finds it.
 bool log_applier::needs_next_run(const raft::entry& entry) const {
-  if (to_hash_ || (budget_.is_used_up() && !planted(bug::commands_not_paced))) return true;
+  if (to_hash_ || deletes_store_) return true;
+  if (budget_.is_used_up() && !planted(bug::commands_not_paced)) return true;
   if (!clock_.empty() && table_.may_remove_by(reached_.time)) return true;
   if (!table_.may_remove_any() || entry.kind != raft::entry_kind::command) return false;
   if (planted(bug::used_temporary_removed)) return false;
@@ -158,6 +160,7 @@ void log_applier::plan_command(command_view c, clock_mark at) {
       {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
       at.time);
   plan.work.tenant = tenant;
+  if (c.type == resources::type_with_revisions) complete_for_store(c, plan.work);
   if (plan.created != nullptr && !is_writer) directory.set_provisional(plan.resource, true);
   if (plan.resource != 0 && c.type == resources::access::system_name && c.resource == c.type)
     follow_rules(plan.work.operation.view(), at.index);
@@ -253,6 +256,7 @@ void log_applier::add_results(resource_results results) {
   table_.update(results.resource, results.results.next_deadline, results.state_hash);
   std::ranges::move(results.results.failures, std::back_inserter(failures_));
   budget_.measured(results.costs);
+  used_revision_ = std::max(used_revision_, results.results.retired_revision);
   apply_rules_to_events(results);
   if (const auto gone = deletions_.find(results.resource); gone != deletions_.end()) {
     const index_t at = table_.busy().at(results.resource).deleted_at;
@@ -274,6 +278,7 @@ finished_run log_applier::finish_run(const replica_role& role) {
   for (const resource_number number : done.deleted)
     if (!deletions_.contains(number)) tables_->directory.remove(number);
   deletions_.clear();
+  deletes_store_ = false;
   done.output.costs = budget_.end_run(reached_.time.value());
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
@@ -340,31 +345,6 @@ session_id log_applier::author_of(resource_number resource, index_t event) const
   const auto c = std::ranges::lower_bound(commands_, event, {}, &planned_command::index);
   const bool is_cause = c != commands_.end() && c->index == event && c->resource == resource;
   return is_cause ? c->session : session_id{};
-}
-
-std::shared_ptr<decoded_snapshot> log_applier::release() {
-  ATOMIX_CHECK(table_.busy().empty(), "the state is replaced between runs");
-  auto old = std::make_shared<decoded_snapshot>();
-  old->directory = std::exchange(tables_->directory, {});
-  for (const auto& [number, slot] : table_.slots())
-    old->machines.emplace(number, slot.host);
-  table_ = {};
-  return old;
-}
-
-void log_applier::load(decoded_snapshot& from, bool with_hashes) {
-  ATOMIX_CHECK(table_.slots().empty(), "the old state is released before a snapshot is loaded");
-  tables_->sessions = std::move(from.sessions);
-  tables_->directory = std::move(from.directory);
-  reached_ = from.start;
-  loaded_ = applied_ = from.start.id.index;
-  use_configuration(from.start.members, {});
-  if (!from.machines.empty()) changed_ = applied_;
-  for (const auto& [number, host] : from.machines) {
-    table_.add(number, host);
-    table_.update(number, host->next_deadline(), with_hashes ? host->state_hash() : 0);
-  }
-  load_rules();
 }
 
 applied_output log_applier::missed_by(const resume_session& r) const {

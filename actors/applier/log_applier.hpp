@@ -96,6 +96,8 @@ class log_applier {
   [[nodiscard]] index_t changed() const { return changed_; }
   /// The last entry that was planned, with its time and configuration.
   [[nodiscard]] const raft::log_start& reached() const { return reached_; }
+  /// See `commit_context::used_revision`. It is replicated state.
+  [[nodiscard]] std::uint64_t used_revision() const { return used_revision_; }
   [[nodiscard]] std::uint64_t bytes_applied() const { return bytes_applied_; }
   [[nodiscard]] const resources::session_table& sessions() const { return tables_->sessions; }
   [[nodiscard]] const resources::directory& directory() const { return tables_->directory; }
@@ -133,6 +135,11 @@ class log_applier {
   void publish_events(const replica_role& role);
   [[nodiscard]] session_id author_of(resource_number resource, index_t event) const;
 
+  // In log_applier_stores.cpp.
+  void plan_restore(index_t index);
+  /// Adds what only stores need to the task of a command.
+  void complete_for_store(const command_view& c, resources::task& work);
+
   // In log_applier_rules.cpp.
   /// Answers the command if `level` does not permit it.
   [[nodiscard]] bool deny_command(const command_view& c, access_level level, index_t index);
@@ -153,6 +160,8 @@ class log_applier {
   index_t changed_;
   index_t loaded_;  // the last snapshot
   std::uint64_t bytes_applied_ = 0;
+  std::uint64_t used_revision_ = 0;
+  std::shared_ptr<const std::string> last_principal_;  // shared by its commands
   bool snapshots_are_on_ = false;
   bool tells_of_deletions_ = false;
   run_budget budget_;
@@ -166,6 +175,7 @@ class log_applier {
   applied_output output_;
   std::vector<resources::machine_failure> failures_;
   std::optional<slice_start> to_hash_;  // its entry ends the run
+  bool deletes_store_ = false;          // so does this entry: later ones need the store's revision
 };
 
 }  // namespace atomix::actors

@@ -84,6 +84,11 @@ void resource_table::update(
   } else {
     unmigrated_.erase(number);
   }
+  if (one.host->is_full()) {
+    full_.insert(number);
+  } else {
+    full_.erase(number);
+  }
 }
 
 void resource_table::set_deadline(resource_number number, std::optional<log_time> deadline) {
@@ -123,6 +128,7 @@ std::vector<resource_number> resource_table::end_run() {
     set_time_of_day(number, std::nullopt);
     hash_ -= one.hash_share;
     unmigrated_.erase(number);
+    full_.erase(number);
     slots_.erase(number);
     deleted.push_back(number);
   }

@@ -67,6 +67,8 @@ class resource_table {
   }
   /// Those whose migration has thrown.
   [[nodiscard]] const std::set<resource_number>& unmigrated() const { return unmigrated_; }
+  /// Those that have reached a quota of their own.
+  [[nodiscard]] const std::set<resource_number>& full() const { return full_; }
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// The earliest one.
   [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
@@ -80,6 +82,7 @@ class resource_table {
   std::map<resource_number, work> busy_;
   bool may_remove_any_ = false;
   std::set<resource_number> unmigrated_;
+  std::set<resource_number> full_;
   std::map<resource_number, log_time> deadline_of_;
   std::set<std::pair<log_time, resource_number>> deadlines_;            // the same, by time
   std::set<std::pair<log_time, resource_number>> temporary_deadlines_;  // a part of these

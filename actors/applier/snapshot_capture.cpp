@@ -76,8 +76,9 @@ void snapshot_capture::begin(const log_applier& state, capture_step& step) {
         return true;
       },
       inline_bytes_max());
-  if (sliced) return add_state(shape_of_tables(), *std::move(sliced));
-  step.encode = [tables, label = shape_of_tables()] {
+  std::string label = label_of_tables(state.used_revision());
+  if (sliced) return add_state(std::move(label), *std::move(sliced));
+  step.encode = [tables, label = std::move(label)] {
     return part_encoded{label, resources::saved(*tables)};
   };
 }

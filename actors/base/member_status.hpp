@@ -101,6 +101,12 @@ struct failed_migrations {
   std::string first = {};   ///< its name
 };
 
+/// Stores that have reached their quota, or have room for hardly any more.
+struct full_stores {
+  std::uint64_t count = 0;  ///< of such stores
+  std::string first = {};   ///< its name
+};
+
 /// What only `replica::status` reports.
 struct local_figures {
   std::uint64_t connections = 0;           ///< of clients
@@ -166,6 +172,7 @@ struct member_status {
   bool log_lacks_room = false;    ///< its disk is full
   /// Filled with `holders`: at most `resource_holder::reported_max` of each type.
   std::vector<resource_summary> summaries = {};
+  full_stores full = {};  ///< as far as the member has applied
 };
 
 }  // namespace atomix

@@ -79,6 +79,7 @@ member_status read_status(const wire::StatusReply& r) {
     s.differences.push_back({d.member(), d.resource(), d.index()});
   s.machine_exceptions = r.machine_exceptions();
   s.unmigrated = {r.unmigrated(), r.first_unmigrated()};
+  s.full = {r.full_stores(), r.first_full_store()};
   s.quota_bytes = r.quota_bytes();
   s.refuses_data = r.refuses_data();
   s.log_lacks_room = r.log_lacks_room();

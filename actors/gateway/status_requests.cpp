@@ -79,6 +79,8 @@ void set_faulty_resources(
     row.set_resource(shown_name(s, scope, d.resource));
     row.set_index(d.index);
   }
+  out.set_full_stores(applier.full.count);
+  if (applier.full.count > 0) out.set_first_full_store(shown_name(s, scope, applier.full.first));
   if (applier.unmigrated.count == 0) return;
   out.set_unmigrated(applier.unmigrated.count);
   out.set_first_unmigrated(shown_name(s, scope, applier.unmigrated.first));

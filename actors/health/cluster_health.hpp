@@ -38,6 +38,7 @@ enum class health_issue : std::uint8_t {
   members_change,  ///< only in notes
   not_migrated,
   no_space,
+  store_full,
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);

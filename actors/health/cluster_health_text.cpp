@@ -149,6 +149,8 @@ std::string_view name_of_issue(health_issue issue) {
       return "catching_up";
     case health_issue::members_change:
       return "members_change";
+    case health_issue::store_full:
+      return "store_full";
     case health_issue::not_migrated:
       return "not_migrated";
   }

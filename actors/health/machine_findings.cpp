@@ -55,6 +55,19 @@ health_finding odd_state(
   return {health_issue::states_differ, name, "", absl::StrCat(escaped(name), " ", predicate)};
 }
 
+health_finding full_store(const full_stores& full) {
+  return {
+      health_issue::store_full,
+      "",
+      "",
+      absl::StrCat(
+          "The store '",
+          escaped(full.first),
+          full.count == 1 ? "' is" : absl::StrCat("' and ", full.count - 1, " more are"),
+          " full or nearly so, and will refuse puts. Remove keys, or raise the quota with: atomix "
+          "store configure NAME --quota SIZE")};
+}
+
 }  // namespace
 
 std::vector<health_finding> faults_of_machines(const std::vector<server>& servers) {
@@ -71,6 +84,10 @@ std::vector<health_finding> faults_of_machines(const std::vector<server>& server
   };
   if (const auto s = std::ranges::find_if(servers, has_unmigrated); s != servers.end())
     found.push_back({health_issue::not_migrated, "", "", migration_sentences(*s->status)});
+  const auto newest =
+      std::ranges::max_element(servers, {}, [](const server& s) { return s.status->applied; });
+  if (newest != servers.end() && newest->status->full.count > 0)
+    found.push_back(full_store(newest->status->full));
   for (const server& s : servers) {
     if (s.status->refuses_data.empty()) continue;
     const std::string why = escaped(s.status->refuses_data, sentence_bytes_max);

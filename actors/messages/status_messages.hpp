@@ -46,6 +46,7 @@ struct applier_view {
   index_t changed = {};             ///< no resource has changed since this entry
   std::uint64_t member_reads = 0;
   std::vector<resource_summary> summaries = {};
+  full_stores full = {};
 };
 
 }  // namespace atomix::actors

@@ -45,6 +45,16 @@ absl::Status malformed(const std::string& path) {
       absl::StrCat(path, ": the blocks of the snapshot are whole, but not what a replica writes"));
 }
 
+std::string shape_of_tables() {
+  return resources::shape_of<std::tuple<resources::session_table&, resources::directory&>>();
+}
+
+bool decode_label_of_tables(std::string_view label, std::uint64_t& used_revision) {
+  const std::string shape = shape_of_tables();
+  if (!label.starts_with(shape)) return false;
+  return label == shape || resources::load_from(label.substr(shape.size()), used_revision);
+}
+
 class state_loader {
  public:
   state_loader(
@@ -66,9 +76,10 @@ class state_loader {
   absl::Status load_tables() {
     into_.start = from_.start();
     into_.bytes = from_.bytes();
-    const auto shape = part();
-    if (!shape.ok()) return shape.status();
-    if (*shape != shape_of_tables()) return shape_mismatch(path_, "sessions");
+    const auto label = part();
+    if (!label.ok()) return label.status();
+    if (!decode_label_of_tables(*label, into_.used_revision))
+      return shape_mismatch(path_, "sessions");
     const auto replica = part();
     if (!replica.ok()) return replica.status();
     auto all = std::tie(into_.sessions, into_.directory);
@@ -145,8 +156,9 @@ std::optional<machine_label> decode_label(const std::string& bytes) {
   return resources::load_from(bytes, longer) ? std::optional{label} : std::nullopt;
 }
 
-std::string shape_of_tables() {
-  return resources::shape_of<std::tuple<resources::session_table&, resources::directory&>>();
+// The revision is 0 until all members have version 1 of the store, so earlier programs read this.
+std::string label_of_tables(std::uint64_t used_revision) {
+  return shape_of_tables() + (used_revision == 0 ? "" : resources::saved(used_revision));
 }
 
 absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(

@@ -38,8 +38,8 @@ struct machine_label {
 };
 [[nodiscard]] std::string encode_label(const machine_label& label);
 [[nodiscard]] std::optional<machine_label> decode_label(const std::string& bytes);
-/// Precedes sessions and directory.
-[[nodiscard]] std::string shape_of_tables();
+/// Precedes sessions and directory. For `used_revision`, see `commit_context`.
+[[nodiscard]] std::string label_of_tables(std::uint64_t used_revision);
 
 struct encoded_snapshot {
   raft::log_start start;
@@ -54,6 +54,7 @@ struct decoded_snapshot {
   resources::directory directory;
   machine_map machines;
   std::uint64_t bytes = 0;  ///< of the file
+  std::uint64_t used_revision = 0;
 };
 /// Errors: data_loss – damaged; failed_precondition – of another program.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(

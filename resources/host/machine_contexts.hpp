@@ -71,6 +71,14 @@ class run_context final : public commit_context {
     return command_ == nullptr || command_->tenant == nullptr ? std::string_view{}
                                                               : *command_->tenant;
   }
+  [[nodiscard]] std::string_view principal() const override {
+    return command_ == nullptr || command_->principal == nullptr ? std::string_view{}
+                                                                 : *command_->principal;
+  }
+  [[nodiscard]] std::uint64_t used_revision() const override {
+    return command_ == nullptr ? 0 : command_->used_revision;
+  }
+  void retire_revisions(std::uint64_t highest) override { results_->retired_revision = highest; }
 
  private:
   // A machine's mistake is the same on every replica, so it must not end the process.

@@ -11,12 +11,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace atomix::resources {
 
 template <class M, class Operation>
 concept names_keys = requires(const Operation& operation) {
   { M::keys_of(operation) } -> std::same_as<used_keys>;
+};
+
+/// The machine has a quota of its own. `atomix status` reports one that is full.
+template <class M>
+concept may_be_full = requires(const M& m) {
+  { m.has_reached_quota() } noexcept -> std::same_as<bool>;
 };
 
 template <replicated_machine M>
@@ -61,6 +68,13 @@ class machine_facts : public machine_host {
       operation_kind kind, std::string_view operation) const override {
     return kind == operation_kind::query ? keys_in(queries_of<M>{}, operation)
                                          : keys_in(typename M::commands{}, operation);
+  }
+
+ protected:
+  template <class... Messages>
+  static std::string name_of(op_list<Messages...> /*list*/, std::string_view operation) {
+    const std::vector<std::string> names{std::string{Messages{}.GetTypeName()}...};
+    return names.at(static_cast<unsigned char>(operation.front()));
   }
 
  private:

@@ -49,6 +49,8 @@ struct task {
   type_version version = 0;
   std::shared_ptr<const std::string> tenant = {};  ///< see `commit_context`; null: none
   std::uint64_t time_of_day_ms = 0;
+  std::shared_ptr<const std::string> principal = {};  ///< these two: see `commit_context`
+  std::uint64_t used_revision = 0;
 };
 
 /// A run of the log as one resource sees it.
@@ -95,6 +97,7 @@ struct batch_results {
   std::optional<log_time> next_deadline;  ///< earliest timer still set
   std::vector<machine_failure> failures = {};
   std::vector<touched_key> touched = {};
+  std::uint64_t retired_revision = 0;  ///< see `commit_context::retire_revisions`
 };
 
 struct query_result {
@@ -184,6 +187,8 @@ class machine_host {
   [[nodiscard]] virtual std::optional<holder_view> holder() const { return std::nullopt; }
   /// See `has_summary`.
   [[nodiscard]] virtual std::optional<summary_view> summary() const { return std::nullopt; }
+  /// See `may_be_full`.
+  [[nodiscard]] virtual bool is_full() const { return false; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
   /// Shows the next part of the same. A host that cannot cut its state shows all of it.

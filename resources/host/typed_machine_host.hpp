@@ -24,7 +24,6 @@
 #include <string_view>
 #include <tuple>
 #include <utility>
-#include <vector>
 
 namespace atomix::resources {
 
@@ -105,7 +104,10 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
       return has_holder<Running> ? std::nullopt : std::optional{summary_view{}};
     });
   }
-
+  [[nodiscard]] bool is_full() const override {
+    if constexpr (may_be_full<M>) return machine().has_reached_quota();
+    return false;
+  }
   [[nodiscard]] const M& machine() const { return machine_.newest(); }
 
   void begin_at(type_version version) override {
@@ -172,6 +174,8 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
   }
 
  private:
+  using machine_facts<M>::name_of;
+
   static std::unique_ptr<machine_host> make_fresh() {
     return std::make_unique<typed_machine_host>();
   }
@@ -184,11 +188,6 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
   template <class List>
   [[nodiscard]] bool exists(std::string_view operation) const {
     return version_ == version_of<M> || resources::version_with<M, List>(operation) <= version_;
-  }
-  template <class... Messages>
-  static std::string name_of(op_list<Messages...>, std::string_view operation) {
-    const std::vector<std::string> names{std::string{Messages{}.GetTypeName()}...};
-    return names.at(static_cast<unsigned char>(operation.front()));
   }
 
   // Calls a hook of the machine that holds the state.

@@ -253,6 +253,7 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
       {name, c.resource.type},
       {resources::task_kind::command, index_, from.id_, sequence, shared_bytes{c.operation}},
       now_);
+  plan.work.used_revision = used_revision_;
   if (plan.created != nullptr) hosts_.emplace(name, std::move(plan.created));
   if (plan.work.kind == resources::task_kind::deleted) {
     run_host(name, *hosts_.at(name), {plan.work});
@@ -316,6 +317,7 @@ std::vector<resources::task_reply> local_replica::run_host(
   resources::batch_results results = host.run({clock, std::move(tasks)});
   name_failures(results, name);
   waits_->touch(name, results.touched);
+  used_revision_ = std::max(used_revision_, results.retired_revision);
   for (resources::machine_failure& failure : results.failures)
     failures_.push_back(std::move(failure.text));
   for (resources::task_event& event : results.events)

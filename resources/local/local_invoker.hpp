@@ -136,6 +136,7 @@ class local_replica {
 
   resources::command_planner planner_;
   resources::directory directory_;
+  std::uint64_t used_revision_ = 0;  // see `commit_context`
   resources::session_table sessions_;
   std::map<std::string, std::shared_ptr<resources::machine_host>> hosts_;
   std::vector<std::shared_ptr<local_invoker>> invokers_;

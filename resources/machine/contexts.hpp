@@ -63,6 +63,13 @@ class commit_context {
   virtual void touched(std::string_view /*key*/, std::uint64_t /*position*/) {}
   /// The caller's principal, if only rules by key admit the command. Otherwise empty.
   [[nodiscard]] virtual std::string_view tenant() const { return {}; }
+
+  /// Only for `atomix::store`: the caller's principal. Empty without TLS.
+  [[nodiscard]] virtual std::string_view principal() const { return {}; }
+  /// Only for `atomix::store`: a new store begins above this revision, unless it is 0.
+  [[nodiscard]] virtual std::uint64_t used_revision() const { return 0; }
+  /// Only for `atomix::store`, in `on_deleted`: raises the `used_revision` of later entries.
+  virtual void retire_revisions(std::uint64_t /*highest*/) {}
 };
 
 /// What a query sees.

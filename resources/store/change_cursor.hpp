@@ -16,8 +16,11 @@ class change_cursor {
 
   /// The query to send.
   [[nodiscard]] const proto::Changes& next() const { return next_; }
-  /// Later queries wait if there are no changes.
-  void wait_from_now_on() { next_.set_waits(true); }
+  /// Later queries wait if there are no changes, and pass compactions that concern only other keys.
+  void wait_from_now_on() {
+    next_.set_waits(true);
+    next_.set_follows(true);
+  }
   /// Takes its answer. Returns the events of the revisions that are complete now.
   /// Requires: the answer does not say `compacted`.
   [[nodiscard]] std::vector<proto::Event> advance(proto::Changed& answer);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/store/machine.hpp"
 
+#include "resources/machine/revisions.hpp"
+
 #include "raft/base/planted.hpp"
 
 namespace atomix::resources::store {
@@ -20,11 +22,16 @@ std::int64_t index_of(const commit_context& c) {
 
 }  // namespace
 
-// In a restored cluster, the store may have existed after the backup was taken.
+// In a restored cluster, the store may have existed after the backup was taken. A watcher of an
+// earlier store may ask for the revision after its last one, so that is left out too.
 void machine::begin(const commit_context& c) {
   if (!began_.is_none()) return;
   began_ = c.index();
-  if (index_of(c) > restored_index_min) keys_.begin_at(index_of(c));
+  if (const auto used = static_cast<std::int64_t>(c.used_revision()); used != 0) {
+    keys_.begin_at(std::max(used + 2, keys_.revision()));
+  } else if (index_of(c) > restored_index_min) {
+    keys_.begin_at(index_of(c));
+  }
 }
 
 // An idle leader writes no entry for the present moment, so the timer is set for the next one.
@@ -53,7 +60,7 @@ void machine::apply(commit_context& c, const proto::Remove& op) {
 
 void machine::apply(commit_context& c, const proto::Txn& op) {
   proto::TxnResult result;
-  if (fails(c, plan_for(c.tenant()).check(op, result))) return;
+  if (fails(c, plan_for(c.tenant()).check(op, steps_max_of(op, c.version()), result))) return;
   begin(c);
   run(op, result, [&](const proto::Step& step, proto::StepResult& done) {
     if (step.has_request_put()) return run(c, step.request_put(), *done.mutable_response_put());
@@ -128,7 +135,8 @@ void machine::apply(commit_context& c, const proto::Grant& op) {
   while (id == 0 || leases_.all().contains(id))
     id = static_cast<std::int64_t>(static_cast<std::uint64_t>(id) + id_step);
   begin(c);
-  leases_.add(id, {op.ttl_ms(), {}, c.session(), std::string{c.tenant()}});
+  const std::string_view owner = c.version() == 0 ? c.tenant() : c.principal();
+  leases_.add(id, {op.ttl_ms(), {}, c.session(), std::string{owner}});
   extend(c, id);
   c.reply(describe({id}));
 }
@@ -202,14 +210,22 @@ void machine::apply(commit_context& c, const proto::Skip& op) {
   c.reply(usage());
 }
 
-// No revision of the old cluster is as high as this index.
+// No revision of the old cluster is as high as the new one.
 void machine::on_cluster_restored(commit_context& c) {
-  skip_to(c, index_of(c));
+  const std::uint64_t shorter =
+      revision_after_restore(static_cast<std::uint64_t>(keys_.revision()), c.index());
+  skip_to(c, c.version() == 0 ? index_of(c) : static_cast<std::int64_t>(shorter));
+}
+
+void machine::on_deleted(commit_context& c) const {
+  if (c.version() > 0 && keys_.revision() > 1)
+    c.retire_revisions(static_cast<std::uint64_t>(keys_.revision()));
 }
 
 void machine::skip_to(commit_context& c, std::int64_t revision) {
   keys_.skip_to(revision);
   keys_.compact(keys_.revision());
+  keys_.forget_removals();
   commit(c);
 }
 

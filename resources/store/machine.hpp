@@ -3,6 +3,7 @@
 /// Watches are no part of its state: they are cursors in clients, which ask for `Changes`.
 #pragma once
 
+#include "resources/machine/versions.hpp"
 #include "resources/store/machine_plan.hpp"
 #include "resources/store/operations.hpp"
 #include "resources/store/requests.hpp"
@@ -15,6 +16,9 @@ inline constexpr std::int64_t restored_index_min = 1'000'000'000'000'000;
 
 class machine : public operations {
  public:
+  /// 1: revisions outlast a deletion, and are shorter after a restore. A lease belongs to the
+  /// principal that granted it. `Txn::steps_max` and `Changes::follows` count.
+  static constexpr type_version version = 1;
   using undo = op_list<proto::Renew, proto::Revoke, proto::TimeToLive>;
   using freeing_commands = op_list<proto::Remove, proto::Compact, proto::Skip, proto::Configure>;
   using events = op_list<>;
@@ -40,6 +44,8 @@ class machine : public operations {
   void on_timer(commit_context& c, timer_key key);
   void on_session_closed(commit_context& c, session_id session);
   void on_cluster_restored(commit_context& c);
+  void on_deleted(commit_context& c) const;
+  void on_upgrade(commit_context& /*c*/) { keys_.forget_removals(); }
 
   static used_keys keys_of(const proto::Put& op) { return {.written = {op.key()}}; }
   static used_keys keys_of(const proto::Remove& op) { return {.written = {range_of(op)}}; }
@@ -63,10 +69,16 @@ class machine : public operations {
             {"leases", now.leases()},
             {"data_bytes", now.data_bytes()}}};
   }
+  [[nodiscard]] bool has_reached_quota() const noexcept {
+    return is_full(data_bytes(keys_, leases_), keys_.keys(), limits_.quota_bytes);
+  }
   auto state() { return std::tie(began_, limits_, keys_, leases_); }
   void on_loaded();
 
  private:
+  [[nodiscard]] static std::uint32_t steps_max_of(const proto::Txn& op, type_version in_force) {
+    return in_force == 0 ? 0 : op.steps_max();
+  }
   [[nodiscard]] plan plan_for(std::string_view tenant) const {
     return {keys_, leases_, limits_, tenant};
   }

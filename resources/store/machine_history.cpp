@@ -33,7 +33,8 @@ const record* history::versions::at(std::int64_t revision) const {
   return found.second.version == 0 ? nullptr : &found;
 }
 
-history::history(const history& other) : at_(other.at_), changes_(other.changes_) {
+history::history(const history& other)
+    : at_(other.at_), changes_(other.changes_), removals_(other.removals_) {
   on_loaded();
 }
 
@@ -67,6 +68,23 @@ bool history::is_unchanged_since(const key_range& range, std::int64_t revision) 
   for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
     if (!range.contains(each->first)) break;
     if (left-- == 0 || each->second.all.back()->first.first >= revision) return false;
+  }
+  return true;
+}
+
+// The last change of a key before the compacted revision is kept, unless it is a removal.
+bool history::has_compacted_nothing_of(const key_range& range, change_id from) const {
+  if (removals_.may_concern(range, from.first)) return false;
+  const auto id_of = [](change_log::iterator each) {
+    return each->first;
+  };
+  int left = 1'000'000;
+  for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
+    if (!range.contains(each->first)) break;
+    const auto& [all, first] = each->second;
+    const auto* const next =
+        std::ranges::lower_bound(all.begin() + first, all.end(), from, {}, id_of);
+    if (left-- == 0 || (next != all.end() && (*next)->first.first < at_.compacted)) return false;
   }
   return true;
 }
@@ -139,7 +157,10 @@ void history::free_outdated_by(change_log::iterator later) {
   auto& [all, first] = place->second;
   while (all.begin()[first] != later)
     changes_.erase(all.begin()[first++]);
-  if (later->second.version == 0) changes_.erase(all.begin()[first++]);
+  if (later->second.version == 0) {
+    removals_.add(later->first.first, later->second.key);
+    changes_.erase(all.begin()[first++]);
+  }
   if (2 * first < std::ssize(all)) return;
   all.erase(all.begin(), all.begin() + std::exchange(first, 0));
   if (all.capacity() > 4 * all.size()) all.shrink_to_fit();

@@ -5,6 +5,8 @@
 
 #include "resources/machine/key_range.hpp"
 #include "resources/state/large_map.hpp"
+#include "resources/state/state_fields.hpp"
+#include "resources/store/machine_removals.hpp"
 #include "resources/store/store.pb.h"
 
 #include <absl/container/btree_map.h>
@@ -71,6 +73,9 @@ class history {
   void scan(const key_range& range, std::int64_t revision, visitor visit) const;
   /// True only if no key of the range has changed at `revision` or later. It looks at a few keys.
   [[nodiscard]] bool is_unchanged_since(const key_range& range, std::int64_t revision) const;
+  /// True only if no key of the range has changed from `from` on, and before the compacted
+  /// revision. Requires: version 1.
+  [[nodiscard]] bool has_compacted_nothing_of(const key_range& range, change_id from) const;
 
   /// Returns the key's entry before, or null. Requires: it has not changed since `commit`.
   const record* put(const proto::Put& request);
@@ -88,11 +93,13 @@ class history {
     return revision > 1 && revision < at_.first;
   }
   [[nodiscard]] std::int64_t oldest() const { return std::max(at_.compacted, at_.first); }
+  /// No watcher may pass the revisions that are compacted now.
+  void forget_removals() { removals_.forget_before(at_.compacted); }
   /// Frees what so many compacted changes have outdated.
   void sweep(std::uint64_t count);
   [[nodiscard]] bool needs_sweep() const { return at_.swept.first < at_.compacted; }
 
-  auto state() { return std::tie(at_, changes_); }
+  auto state() { return fields(at_, changes_, since<1>(removals_)); }
   void on_loaded();
 
  private:
@@ -123,6 +130,7 @@ class history {
 
   counters at_;
   change_log changes_;
+  erased_removals removals_;
   absl::btree_map<std::string, versions> index_;
   std::uint64_t open_changes_ = 0;  // since `commit`
 };

@@ -22,7 +22,7 @@ struct lease {
   std::uint64_t ttl_ms = 0;  ///< 0: it ends with `session`
   log_time deadline;
   session_id session;
-  std::string tenant;  ///< that granted it
+  std::string tenant;  ///< the principal that granted it; in version 0 only if that was a tenant
 
   auto state() { return std::tie(ttl_ms, deadline, session, tenant); }
 };

@@ -44,8 +44,9 @@ absl::Status plan::check(const proto::Remove& request) {
   return verdict();
 }
 
-absl::Status plan::check(const proto::Txn& request, proto::TxnResult& path) {
-  error_ = validate(request);
+absl::Status plan::check(
+    const proto::Txn& request, std::uint32_t steps_max, proto::TxnResult& path) {
+  error_ = validate(request, steps_max);
   if (error_.ok()) add(request, path);
   return verdict();
 }

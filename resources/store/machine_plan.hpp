@@ -35,7 +35,8 @@ class plan {
   [[nodiscard]] absl::Status check(const proto::Put& request);
   [[nodiscard]] absl::Status check(const proto::Remove& request);
   /// Sets `succeeded`, and adds an empty response for each step that is taken, at every depth.
-  [[nodiscard]] absl::Status check(const proto::Txn& request, proto::TxnResult& path);
+  [[nodiscard]] absl::Status check(
+      const proto::Txn& request, std::uint32_t steps_max, proto::TxnResult& path);
 
  private:
   void add(const proto::Txn& txn, proto::TxnResult& path);

@@ -47,6 +47,9 @@ void machine::query(query_context& c, const proto::Changes& op) const {
     const bool is_touched = *touch != query_context::untouched;
     from = std::max(from, is_touched ? change_id{static_cast<std::int64_t>(*touch), 0} : future);
   }
+  if (op.follows() && c.version() > 0 && from.first < keys_.compacted()
+      && keys_.has_compacted_nothing_of(range_of(op), from))
+    from = {keys_.compacted(), 0};
   proto::Changed reply;
   reply.set_revision(keys_.revision());
   reply.set_store(began_.value());
@@ -84,7 +87,8 @@ change_id machine::collect(const proto::Changes& op, change_id from, proto::Chan
 void machine::query(query_context& c, const proto::Txn& op) const {
   if (may_write(op)) return c.fail(absl::InvalidArgumentError("A query must not write."));
   proto::TxnResult result;
-  if (const absl::Status valid = plan_for({}).check(op, result); !valid.ok()) return c.fail(valid);
+  const absl::Status valid = plan_for({}).check(op, steps_max_of(op, c.version()), result);
+  if (!valid.ok()) return c.fail(valid);
   run(op, result, [](const proto::Step&, proto::StepResult&) {});
   c.reply(result);
 }

@@ -19,6 +19,8 @@ class range_read : public std::enable_shared_from_this<range_read> {
     chosen_.emplace(range);
     count_ = 0;
     bytes_ = 0;
+    passed_.clear();
+    known_rest_.reset();
     scan_.Clear();
     scan_.set_key(range.key());
     if (!range.range_end().empty()) scan_.set_range_end(range.range_end());
@@ -51,7 +53,9 @@ class range_read : public std::enable_shared_from_this<range_read> {
       chosen_->add(std::move(entry));
     }
     if (slice.next().empty() || (!request_.counts_all && chosen_->wanted() == 0U))
-      return done_(range_answer{chosen_->finish(count_, present_), slice.store()});
+      return finish(slice);
+    if (request_.counts != nullptr && chosen_->wanted() == 0U && knows_rest_after(slice))
+      return finish(slice);
     const absl::Status goes_on = request_.may_go_on ? request_.may_go_on(bytes_) : absl::OkStatus();
     if (!goes_on.ok()) return done_(goes_on);
     if (scan_.revision() <= 0 && !planted(bug::range_mixes_revisions)) scan_.set_revision(present_);
@@ -60,6 +64,29 @@ class range_read : public std::enable_shared_from_this<range_read> {
     scan_.set_is_sequel(true);
     from_ = from_.patient();
     ask(consistency::sequential);
+  }
+
+  [[nodiscard]] known_counts::ranges ranges_of(const proto::Scanned& slice) const {
+    const proto::Range& range = request_.range;
+    return {slice.store(), range.revision() > 0 ? range.revision() : present_, range.range_end()};
+  }
+
+  // Otherwise it shortens the scan to the part whose count is not known.
+  bool knows_rest_after(const proto::Scanned& slice) {
+    if (scan_.is_sequel()) passed_.emplace(slice.next(), count_);
+    const auto* const rest = request_.counts->find(ranges_of(slice), slice.next());
+    if (rest == nullptr || known_rest_) return false;
+    known_rest_ = rest->second;
+    scan_.set_range_end(rest->first);
+    return rest->first == slice.next();
+  }
+
+  void finish(const proto::Scanned& last) {
+    count_ += known_rest_.value_or(0);
+    for (auto& [key, count] : passed_)
+      count = count_ - count;
+    if (!passed_.empty()) request_.counts->add(ranges_of(last), std::move(passed_));
+    done_(range_answer{chosen_->finish(count_, present_), last.store()});
   }
 
   remote from_;
@@ -71,6 +98,8 @@ class range_read : public std::enable_shared_from_this<range_read> {
   std::int64_t present_ = 0;
   std::int64_t count_ = 0;
   std::uint64_t bytes_ = 0;
+  known_counts::by_first_key passed_;       // where slices ended, and the count before
+  std::optional<std::int64_t> known_rest_;  // the count beyond the end of `scan_`
 };
 
 }  // namespace

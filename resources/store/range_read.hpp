@@ -2,6 +2,7 @@
 /// \file Reads a range of any size at one revision, slice by slice.
 #pragma once
 
+#include "resources/store/known_counts.hpp"
 #include "resources/store/remote.hpp"
 
 namespace atomix::resources::store {
@@ -12,6 +13,7 @@ struct range_request {
   bool counts_all = true;  ///< else it stops at the limit, and `count` means nothing
   /// Asked before each further slice, with the bytes read so far. An error ends the read.
   std::function<absl::Status(std::uint64_t bytes)> may_go_on = nullptr;
+  std::shared_ptr<known_counts> counts = nullptr;  ///< used on the session's thread
 };
 
 struct range_answer {

@@ -10,7 +10,6 @@
 namespace atomix::resources::store {
 namespace {
 
-constexpr int list_size_max = 128;
 constexpr int nested_steps_max = 1'024;
 
 std::pair<absl::StatusCode, const char*> words_for(refusal why) {
@@ -142,13 +141,23 @@ absl::Status validate(const proto::Remove& request) {
   return refuse_if(request.key().empty(), refusal::no_key);
 }
 
-absl::Status validate(const proto::Txn& request) {
+absl::Status validate(const proto::Txn& request, std::uint32_t steps_max) {
+  const auto list_size_max =
+      static_cast<int>(steps_max == 0 ? usual_steps_max : std::min(steps_max, highest_steps_max));
   int steps = 0;
   for_each_step(request, [&steps](const proto::Step&) { ++steps; });
-  if (steps > nested_steps_max) return error_for(refusal::too_many_steps);
+  if (steps > std::max(nested_steps_max, 2 * list_size_max))
+    return error_for(refusal::too_many_steps);
   if (absl::Status parts = validate_parts(request, list_size_max); !parts.ok()) return parts;
   std::vector<planned_write> writes;
   return refuse_if(steps > 1 && !collect_writes(request, writes), refusal::duplicate_key);
+}
+
+// A put may be refused well below the quota, so this leaves room for a usual one.
+bool is_full(std::uint64_t data_bytes, std::uint64_t keys, std::uint64_t quota_bytes) noexcept {
+  constexpr std::uint64_t put_bytes_max = 4U << 20U;
+  const std::uint64_t mean_bytes = keys == 0 ? 0 : data_bytes / keys;
+  return data_bytes + std::min(put_bytes_max, std::max(quota_bytes / 20, mean_bytes)) > quota_bytes;
 }
 
 bool may_write(const proto::Txn& txn) {

@@ -66,7 +66,15 @@ template <class Request>
 [[nodiscard]] absl::Status validate(const proto::Put& request);
 [[nodiscard]] absl::Status validate(const proto::Remove& request);
 /// Looks at both branches, at every depth.
-[[nodiscard]] absl::Status validate(const proto::Txn& request);
+/// For `steps_max`, see `proto::Txn`.
+[[nodiscard]] absl::Status validate(const proto::Txn& request, std::uint32_t steps_max = 0);
+/// Limits for the conditions of a transaction, and for the steps of a branch.
+inline constexpr std::uint32_t usual_steps_max = 128;
+inline constexpr std::uint32_t highest_steps_max = 4'096;
+
+/// Whether operators are told that a store with these figures is full.
+[[nodiscard]] bool is_full(
+    std::uint64_t data_bytes, std::uint64_t keys, std::uint64_t quota_bytes) noexcept;
 
 /// Calls `visit` with each step of both branches, at every depth.
 template <class Visit>

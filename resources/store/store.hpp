@@ -60,7 +60,7 @@ class store : public store_base {
 
   /// Replaces the value by what `change` makes of it, atomically, and returns that. The key keeps
   /// its lease. `change` is called again whenever another write comes between. It runs beside
-  /// the callbacks, on a thread of the client.
+  /// the callbacks, on a thread of the client. A client's updates of one key run in their order.
   [[nodiscard]] future<std::optional<V>> update(const std::string& key, updater change) const {
     const auto on_bytes = [change =
                                std::move(change)](const bytes& stored) -> absl::StatusOr<bytes> {

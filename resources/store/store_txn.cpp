@@ -4,6 +4,9 @@
 #include "resources/store/remote.hpp"
 #include "resources/store/requests.hpp"
 #include "resources/store/store_base.hpp"
+#include "resources/store/update_line.hpp"
+
+#include <absl/strings/str_cat.h>
 
 namespace atomix {
 namespace resources::store {
@@ -84,7 +87,9 @@ class key_update : public std::enable_shared_from_this<key_update> {
         change_(kept_off_loop(queue_, std::move(change))),
         result_(std::move(result)) {}
 
-  void start() {
+  void start(update_line::turn own) {
+    if (result_.get_future().is_ready()) return;  // cancelled
+    turn_ = std::move(own);
     const proto::Txn read = message_for(txn_request{{}, {{txn_step::kind::get, key_}}, {}});
     store_.query<proto::TxnResult>(
         read, consistency::sequential, std::bind_front(&key_update::on_reply, shared_from_this()));
@@ -128,6 +133,7 @@ class key_update : public std::enable_shared_from_this<key_update> {
   const function change_;
   const promise<bytes> result_;
   bytes written_;  // by the last attempt
+  update_line::turn turn_;
 };
 
 }  // namespace
@@ -145,9 +151,13 @@ future<txn_result<>> store_base::run(const detail::txn_request& request) const {
 future<store_base::bytes> store_base::update_bytes(
     const std::string& key, raw_update change) const {
   const promise<bytes> result{callbacks()};
-  std::make_shared<stores::key_update>(
-      stores::remote{session(), name()}, key, std::move(change), result, session()->notices())
-      ->start();
+  const auto update = std::make_shared<stores::key_update>(
+      stores::remote{session(), name()}, key, std::move(change), result, session()->notices());
+  const auto line = session()->observers().find_or_add(
+      absl::StrCat("updates ", name().size(), " ", name(), key),
+      [] { return std::make_shared<stores::update_line>(); });
+  std::static_pointer_cast<stores::update_line>(line)->join(
+      std::bind_front(&stores::key_update::start, update));
   return result.get_future();
 }
 

@@ -268,8 +268,9 @@ void reference_replay::change_rules(resource& r, const reference_command& c) {
   using commands = resources::access::machine::commands;
   run(r);
   if (c.code != absl::StatusCode::kOk) return;
+  if (resources::decode_as<commands, proto::Clear>(c.operation)) return rules_.clear(applied_);
   const auto op = resources::decode_as<commands, proto::Set>(c.operation);
-  if (!op) return rules_.clear(applied_);
+  if (!op) return;
   const proto::Rule& rule = op->rule();
   rules_.set(applied_, {rule.principal(), static_cast<access_level>(rule.level()), rule.prefix()});
   for (const auto& each : resources_) {
@@ -290,12 +291,15 @@ std::unique_ptr<resources::machine_host> reference_replay::make(const std::strin
 }
 
 resources::task reference_replay::task_of(session_id session, const log::Command& c) const {
-  return {
+  resources::task made{
       resources::task_kind::command,
       applied_,
       session,
       c.sequence(),
       shared_bytes{std::string(c.operation())}};
+  made.principal = std::make_shared<std::string>(sessions_.at(session).principal);
+  made.used_revision = used_revision_;
+  return made;
 }
 
 reference_replay::resource* reference_replay::find(const std::string& name) {
@@ -319,6 +323,7 @@ void reference_replay::run_machines() {
 void reference_replay::run(resource& r) {
   auto results = r.machine.run({applied_, now_}, std::exchange(r.tasks, {}));
   note(r.name, r.machine);
+  used_revision_ = std::max(used_revision_, results.retired_revision);
   const auto share = resources::share_of_hash(r.number, r.machine.state_hash());
   hash_of_resources_ += share - std::exchange(r.hash_share, share);
   for (auto& reply : results.replies) {

@@ -156,6 +156,7 @@ class reference_replay {
   std::vector<std::unique_ptr<resource>> resources_;  // in the order in which they were made
   reference_rules rules_;
   std::uint64_t resources_made_ = 0;
+  std::uint64_t used_revision_ = 0;  // by stores that were deleted
   std::uint64_t hash_of_resources_ = 0;
   index_t applied_;
   log_time now_;

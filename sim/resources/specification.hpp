@@ -62,6 +62,10 @@ class specification {
   }
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
+  /// Before each command: see `commit_context::used_revision`.
+  virtual void begin_above(std::uint64_t /*used_revision*/) {}
+  /// What its deletion must add to that.
+  [[nodiscard]] virtual std::uint64_t retired_revision() const { return 0; }
   /// The version of the type that is in force; at first the newest.
   void begin_at(resources::type_version version) { version_ = version; }
   /// At an entry that turns a later version on, in place of a command.

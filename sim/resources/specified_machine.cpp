@@ -86,6 +86,8 @@ resources::batch_results specified_machine::run(
   deadline_ = results.next_deadline;
   if (specification_ == nullptr) return results;
   compare(mark, command_of(asked), results, specified(mark, asked));
+  if (removes(asked) && results.retired_revision != specification_->retired_revision())
+    object("leaves another revision to later stores than its specification");
   if (removes(asked)) return results;
   compare_state(mark);
   const auto other = specification_->next_deadline();
@@ -106,6 +108,7 @@ specified_machine::done specified_machine::specified(
   if (!ended.empty() || !revoked.empty()) specification_->revoke(ended, std::move(revoked));
   if (const task* const c = command_of(tasks)) {
     const std::string_view operation = c->operation.view();
+    specification_->begin_above(c->used_revision);
     all.answer = version_ < first_version_with(resource_.type, operation)
                      ? specified_answer{absl::StatusCode::kInvalidArgument, {}}
                      : specification_->command(c->session, operation);

@@ -125,6 +125,39 @@ class Releases(unittest.TestCase):
         self.assertEqual(self.answer("topic subscribers snapshot.topic"), "0\n")
         self.check_timers_fire(["snapshot"])
 
+    def check_stores_of_d13935c8(self):
+        """Returns a new revision."""
+        self.assertEqual(self.answer("store export etcd"), (RELEASES / "d13935c8/etcd.jsonl").read_text(encoding="utf-8"))
+        self.assertEqual(len(self.rows("store lease list etcd", "id")), 1)
+        self.assertIn("bob\twrite\tetcd:bob/\n", self.answer("access list --no-header"))
+        self.answer("store put etcd later x")
+        self.answer("store remove etcd later")
+        return self.rows("store status etcd", "revision")[0][0]
+
+    def check_long_revisions_go_on(self):
+        revisions = [10**15, self.check_stores_of_d13935c8()]
+        self.assertIn(("version 1 of atomix.store", "on"), self.rows("upgrade finish", "feature", "state"))
+        revisions.append(self.check_stores_of_d13935c8())
+        self.answer("snapshot take")
+        self.cluster.restart("n1")
+        revisions.append(self.check_stores_of_d13935c8())
+        self.answer("store delete etcd")
+        revisions.append(int(self.answer("store put etcd k v")))
+        self.assertEqual(revisions, sorted(set(revisions)))
+
+    def test_a_restored_store_of_d13935c8(self):
+        self.open("d13935c8")
+        self.assertEqual(self.rows("store history etcd changed", "value"), [("in the snapshot",), ("in the log",)])
+        self.check_long_revisions_go_on()
+
+    def test_the_backup_of_d13935c8(self):
+        def restore(folder, address):
+            done = call("snapshot", "restore", RELEASES / "d13935c8/backup.snapshot", "--id", "n1", "--address", address, "--data", folder)
+            self.assertIn("The backup has access rules", done.stderr)
+
+        self.cluster = Reopened(self.addCleanup, restore)
+        self.check_long_revisions_go_on()
+
 
 if __name__ == "__main__":
     unittest.main()

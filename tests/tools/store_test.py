@@ -50,7 +50,7 @@ class Store(unittest.TestCase):
         self.assertEqual(self.ok("get", "s", "k"), "saved")
         self.assertIn("compacted", self.cluster.call("store", "watch", "s", "--from", lost["s"] + 1).stderr)
         for name, revision in lost.items():
-            self.assertGreater(int(self.ok("put", name, "k", "new")), revision)
+            self.assertTrue(revision < int(self.ok("put", name, "k", "new")) < 10**14)
             self.assertIn("compacted", self.cluster.call("store", "watch", name, "--from", revision + 1).stderr)
         self.ok("compact", "s", "--all")
         self.assertEqual(json.loads(self.ok("status", "s", "-o", "json"))["history_bytes"], 0)
@@ -82,6 +82,18 @@ class Store(unittest.TestCase):
         self.assertIn("--in-parts", self.cluster.call("store", "remove", "s", "k", "--prefix").stderr)
         self.assertEqual(len(set(self.ok("list", "s", "--keys-only", "--no-header").split())), 100_001)
         self.assertEqual(self.ok("remove", "s", "k", "--prefix", "--in-parts"), "100001")
+
+    def test_narrowing_a_rule_keeps_the_leases_of_its_principal(self):
+        self.cluster = SecureCluster(self.addCleanup, 1)
+        self.cluster.output("access", "allow", "root", "own", "")
+        self.cluster.output("access", "allow", "bob", "write", "s")
+        lease = self.ok("lease", "grant", "s", "--ttl", "1h", by="bob")
+        for name in ("bob", "eve"):
+            self.cluster.output("access", "allow", name, "write", f"s:{name}/")
+        self.cluster.output("access", "revoke", "bob", "s")
+        self.ok("lease", "renew", "s", lease, by="bob")
+        self.ok("put", "s", "bob/1", "", "--lease", lease, by="bob")
+        self.assertIn("permission denied", self.cluster.call("store", "lease", "renew", "s", lease, by="eve").stderr)
 
     def test_rules_by_key(self):
         self.cluster = SecureCluster(self.addCleanup, 1)

@@ -277,6 +277,10 @@ class disaster {
       add(0);
       context_.wait(200 * millisecond);
       health = context_.health_of(addresses);
+      // Clients give stores tiny quotas.
+      std::erase_if(health.problems, [](const actors::health_finding& each) {
+        return each.issue == actors::health_issue::store_full;
+      });
       if (health.is_good() && health.survives == 1 && added_->sum) break;
     }
     if (!health.is_good() || health.survives != 1 || !added_->sum) {

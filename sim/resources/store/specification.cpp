@@ -19,6 +19,11 @@ class store_specification final
   }
 
   void remove() override {}
+  void begin_above(std::uint64_t used_revision) override { used_revision_ = used_revision; }
+  [[nodiscard]] std::uint64_t retired_revision() const override {
+    return version() == 0 || keys_.revision() == 1 ? 0
+                                                   : static_cast<std::uint64_t>(keys_.revision());
+  }
   void end_sessions(const std::set<session_id>& sessions) override {
     for (const session_id session : sessions) {
       for (const auto& [id, each] : std::map{leases_})
@@ -38,8 +43,8 @@ class store_specification final
     return encoded(store_proto::GetUsage{}, store_proto::ListLeases{}, scan, oldest);
   }
 
-  // A slice may end anywhere after its start. A query that has waited may pass compacted revisions,
-  // if they had nothing for it.
+  // A slice may end anywhere after its start. A query that follows its range may pass compacted
+  // revisions, if they had nothing for it.
   [[nodiscard]] bool also_allows(std::string_view query, const std::string& result) const override {
     using queries = resources::store::machine::queries;
     if (const auto m = resources::decode_as<queries, store_proto::Scan>(query)) {
@@ -114,7 +119,9 @@ class store_specification final
   void begin() {
     if (began_ != 0) return;
     began_ = index().value();
-    if (began_ > restored_above) keys_.revisions[keys_.first = static_cast<std::int64_t>(began_)];
+    if (used_revision_ == 0 && began_ <= restored_above) return;
+    keys_.first = static_cast<std::int64_t>(used_revision_ == 0 ? began_ : used_revision_ + 2);
+    keys_.revisions[keys_.first];
   }
   void commit(const specified_revision& next) {
     if (!next.events.empty()) keys_.revisions.emplace(keys_.revision() + 1, next);
@@ -307,6 +314,7 @@ class store_specification final
   }
 
   std::uint64_t began_ = 0;
+  std::uint64_t used_revision_ = 0;
   store_proto::Configure limits_;
   specified_keys keys_;
   std::map<std::int64_t, lease> leases_;

@@ -40,7 +40,7 @@ struct specified_keys {
 
   std::map<std::int64_t, specified_revision> revisions{{1, {}}};  ///< compacted ones too
   std::int64_t compacted = 0;
-  std::int64_t first = 0;  ///< the revision after 1, if the store began in a restored cluster
+  std::int64_t first = 0;  ///< the revision after 1, if earlier stores may have used others
 
   [[nodiscard]] static std::uint64_t bytes_of(const store_proto::Entry& e) {
     return e.key().size() + e.value().size() + overhead_bytes;

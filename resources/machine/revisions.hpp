@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Revisions of stores are never used twice, although stores are deleted and clusters are
+/// restored.
+#pragma once
+
+#include "raft/base/ids.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace atomix::resources {
+
+inline constexpr std::string_view type_with_revisions = "atomix.store";
+
+/// Where a store continues that has `revision` when its cluster is restored at `index`.
+///
+/// That index is the time of day in microseconds. It has 16 digits, and JSON encoders round
+/// beyond 14. So the result counts from 2026, at 100,000 revisions a second.
+[[nodiscard]] constexpr std::uint64_t revision_after_restore(
+    std::uint64_t revision, index_t index) {
+  constexpr std::uint64_t start_of_2026_us = 1'767'225'600'000'000;
+  const std::uint64_t shorter =
+      index.value() > start_of_2026_us ? (index.value() - start_of_2026_us) / 10 : 0;
+  return revision < shorter ? shorter : index.value();
+}
+
+}  // namespace atomix::resources
