@@ -25,7 +25,7 @@ target_include_directories(atomix_http PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_http PRIVATE ATOMIX_COMMON)
 target_link_libraries(
   atomix_http PUBLIC absl::statusor absl::strings
-  PRIVATE atomix_options atomix_net_protos absl::inlined_vector atomix::asio OpenSSL::SSL PkgConfig::ATOMIX_HTTP2 atomix_http_parser)
+  PRIVATE atomix_options atomix_net_protos absl::inlined_vector absl::str_format atomix::asio OpenSSL::SSL PkgConfig::ATOMIX_HTTP2 atomix_http_parser)
 include(CheckCXXSymbolExists)
 set(CMAKE_REQUIRED_LIBRARIES PkgConfig::ATOMIX_HTTP2)
 check_cxx_symbol_exists(nghttp2_option_set_stream_reset_rate_limit nghttp2/nghttp2.h ATOMIX_HAS_RESET_LIMIT)
@@ -48,7 +48,7 @@ target_include_directories(atomix_etcd PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_etcd PRIVATE ATOMIX_COMMON)
 target_link_libraries(
   atomix_etcd PUBLIC atomix_etcd_protos atomix_http absl::statusor absl::str_format
-  PRIVATE atomix_options atomix_net_protos atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json)
+  PRIVATE atomix_options atomix_net_protos atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json OpenSSL::SSL)
 # Tests link the logic without the port.
 set_source_files_properties(etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_compile_as(atomix_etcd library)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/assembly/snapshot_backup.hpp"
 
+#include "actors/rules/features.hpp"
 #include "actors/rules/replica_setup.hpp"
 #include "actors/rules/replica_state.hpp"
 
@@ -42,7 +43,11 @@ raft::log_options log_options_of(const restored_member& as) {
   return options;
 }
 
-using rules_host = resources::typed_machine_host<resources::access::machine>;
+auto fresh_rules_for(const raft::snapshot_reader& snapshot) {
+  auto host = std::make_unique<resources::typed_machine_host<resources::access::machine>>();
+  host->begin_at(version_in_force(snapshot.start().members, resources::access::system_name));
+  return host;
+}
 
 // A machine's state follows its label. Parts are counted from the one with the shape of the tables.
 bool is_label_of_rules(
@@ -63,7 +68,8 @@ absl::StatusOr<resources::access::rules> read_rules(
     const auto part = (*from)->next();
     if (!part.ok()) return part.status();
     if (!part->has_value()) return resources::access::rules{};
-    if (rules_host host; are_next && host.load(**part)) return host.machine().current();
+    if (const auto host = are_next ? fresh_rules_for(**from) : nullptr; host && host->load(**part))
+      return host->machine().current();
     are_next = is_label_of_rules(position, **part, names);
   }
 }
@@ -78,7 +84,7 @@ absl::Status copy_parts(
     auto part = from.next();
     if (!part.ok()) return part.status();
     if (!part->has_value()) return to.finish();
-    if (are_next) *part = rules_host{}.save();
+    if (are_next) *part = fresh_rules_for(from)->save();
     if (auto s = to.add(**part); !s.ok()) return s;
     are_next =
         without_rules_of != nullptr && is_label_of_rules(position, **part, *without_rules_of);

@@ -118,7 +118,8 @@ void set_kind(gateway_self self, net::connection_id to, const wire::SetKind& r) 
 absl::Status administer(
     gateway_self self, const client_connection& client, const wire::Request& r) {
   auto& s = self->state;
-  const std::string& caller = r.transfer_leadership().caller();
+  const std::string& caller =
+      r.has_snapshot() ? r.snapshot().caller() : r.transfer_leadership().caller();
   if (!caller.empty() && !may_name_callers(s, client))
     return absl::PermissionDeniedError("only members may call on behalf of others");
   auto verdict = s.access.authorize_administration(

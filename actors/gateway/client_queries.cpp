@@ -29,7 +29,9 @@ absl::Status read_query(const net::query_request& r, query_order& out) {
   out.name = what.resource;
   out.type = what.type;
   out.operation = what.operation;
-  if (out.type == resources::access::type_with_callers) out.caller = what.caller;
+  const bool is_for_logins = out.type == resources::access::system_name
+                             && what.caller == resources::access::member_principal;
+  if (out.type == resources::access::type_with_callers || is_for_logins) out.caller = what.caller;
   out.own_after = index_t{what.own_after};
   if (r.consistency == wire::SEQUENTIAL) out.seen = index_t{r.seen_index};
   if (r.consistency == wire::SEQUENTIAL || r.consistency == wire::ATOMIC)

@@ -111,6 +111,9 @@ access_guard::verdict access_guard::authorize(
   } else if (auto clear = resources::decode_as<rule_commands, proto::Clear>(c.operation())) {
     clear->set_by(from.principal);
     c.set_operation(resources::encode_op<rule_commands>(*clear));
+  } else if (auto set = resources::decode_as<rule_commands, proto::SetPassword>(c.operation())) {
+    set->set_by(from.principal);
+    c.set_operation(resources::encode_op<rule_commands>(*set));
   } else {
     return verdict::forged;
   }

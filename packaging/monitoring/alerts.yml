@@ -121,6 +121,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: Add room. The cluster refuses more data when a majority has no room for a snapshot.
+      - alert: AtomixStoreFull
+        expr: atomix_full_stores > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A store of {{ $labels.job }} is full or nearly so"
+          description: atomix status names it. Remove keys, or raise its quota with atomix store configure.
       - alert: AtomixCertificateExpires
         expr: atomix_certificate_expiry_seconds < 14 * 86400
         for: 1h

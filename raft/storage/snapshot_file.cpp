@@ -224,8 +224,18 @@ absl::Status snapshot_reader::read_block() {
   position_ += block_header_bytes + size;
   block_ = *std::move(data);
   used_ = 0;
-  if (is_last_ && position_ != size_) return damaged_here("something follows its end");
-  return absl::OkStatus();
+  return is_last_ && position_ != size_ ? check_trailer() : absl::OkStatus();
+}
+
+// Our own checksums cover all that the hash does.
+absl::Status snapshot_reader::check_trailer() const {
+  constexpr std::uint64_t hash_bytes = 32;
+  const std::string padding = padding_for_etcdctl(position_);
+  if (size_ == position_ + padding.size() + hash_bytes) {
+    const auto found = source_->read(position_, padding.size());
+    if (!found.ok() || *found == padding) return found.status();
+  }
+  return damaged_here("something follows its end");
 }
 
 absl::StatusOr<std::string_view> snapshot_reader::piece() {

@@ -29,6 +29,14 @@ namespace atomix::raft {
 /// The snapshots among the names of files, the latest first.
 [[nodiscard]] std::vector<index_t> snapshots_among(const std::vector<std::string>& names);
 
+/// etcdctl saves only files that end with a SHA-256 at a multiple of 512 bytes. So a snapshot of
+/// `size` bytes may be followed by these bytes, and by such a hash.
+[[nodiscard]] inline std::string padding_for_etcdctl(std::uint64_t size) {
+  constexpr std::uint64_t unit = 512;
+  std::string zeros((unit - (size % unit)) % unit, '\0');
+  return zeros;
+}
+
 class snapshot_writer {
  public:
   /// Replaces what is there.
@@ -81,6 +89,7 @@ class snapshot_reader {
   [[nodiscard]] absl::Status read_start();
   [[nodiscard]] absl::StatusOr<std::string> rest_of_part();
   [[nodiscard]] absl::Status read_block();
+  [[nodiscard]] absl::Status check_trailer() const;
   [[nodiscard]] absl::Status damaged_here(const char* what) const;
 
   const std::unique_ptr<file> source_;

@@ -8,8 +8,23 @@
 namespace atomix::resources::access {
 namespace {
 
+constexpr std::size_t text_bytes_max = 1024;
+
+absl::Status check_change(const rules& all, const proto::SetPassword& op) {
+  constexpr std::uint32_t iterations_max = 10'000'000;
+  const proto::Password& next = op.password();
+  if (!all.is_administrator(op.by()))
+    return absl::PermissionDeniedError("Only administrators may change passwords.");
+  const bool is_usable =
+      next.public_key().empty() || (next.iterations() > 0 && next.iterations() <= iterations_max);
+  if (is_usable && !next.principal().empty() && next.principal().find('\0') == std::string::npos
+      && std::max({next.principal().size(), next.salt().size(), next.public_key().size()})
+             <= text_bytes_max)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError("A password needs a name of at most 1024 bytes, and a hash.");
+}
+
 absl::Status check_change(const rules& all, const proto::Set& op) {
-  constexpr std::size_t text_bytes_max = 1024;
   constexpr auto own = static_cast<std::uint32_t>(access_level::own);
   const proto::Rule& rule = op.rule();
   const std::string& name = rule.principal();
@@ -103,9 +118,23 @@ void machine::apply(commit_context& c, const proto::Clear& op) {
   answer(c, change(rules_, op));
 }
 
+void machine::apply(commit_context& c, const proto::SetPassword& op) {
+  constexpr std::size_t passwords_max = 1'000;
+  if (absl::Status valid = check_change(rules_, op); !valid.ok()) return c.fail(valid);
+  const proto::Password& next = op.password();
+  if (next.public_key().empty()) return answer(c, passwords_.erase(next.principal()) > 0);
+  if (passwords_.size() >= passwords_max && !passwords_.contains(next.principal()))
+    return c.fail(absl::ResourceExhaustedError("There are 1000 passwords, which is the limit."));
+  passwords_[next.principal()] = {next.salt(), next.iterations(), next.public_key()};
+  answer(c, true);
+}
+
 void machine::answer(commit_context& c, const absl::StatusOr<bool>& has_changed) {
   if (!has_changed.ok()) return c.fail(has_changed.status());
-  if (*has_changed) changed_ = c.index();
+  if (*has_changed) {
+    changed_ = c.index();
+    c.touched(system_name, changed_.value());
+  }
   c.reply(yes_or_no_reply<proto::Changed>(*has_changed));
 }
 
@@ -113,7 +142,27 @@ void machine::apply(commit_context& c, const proto::Deny& op) {
   c.fail(absl::PermissionDeniedError(op.reason()));
 }
 
-void machine::query(query_context& c, const proto::List&) const {
+void machine::list_logins(query_context& c, const proto::List& op) const {
+  proto::Rules reply;
+  proto::Logins& logins = *reply.mutable_logins();
+  logins.set_last_change(changed_.value());
+  if (op.has_known_change() && op.known_change() == changed_.value()) {
+    c.wait(key_range::all());
+    return c.reply(reply);
+  }
+  logins.set_has_rules(rules_.are_on());
+  for (const auto& [principal, each] : passwords_) {
+    proto::Password& listed = *logins.add_passwords();
+    listed.set_principal(principal);
+    listed.set_salt(each.salt);
+    listed.set_iterations(each.iterations);
+    listed.set_public_key(each.public_key);
+  }
+  c.reply(reply);
+}
+
+void machine::query(query_context& c, const proto::List& op) const {
+  if (op.logins()) return list_logins(c, op);
   proto::Rules reply;
   for (const auto& [principal, granted] : rules_.by_principal) {
     for (const auto& [prefix, level] : granted) {

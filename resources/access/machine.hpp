@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The machine behind `atomix::access_control`. It keeps the rules; gateways and appliers
-/// enforce them.
+/// enforce them. It also keeps the passwords of etcd's port.
 #pragma once
 
 #include "resources/access/access.pb.h"
@@ -16,29 +16,40 @@ namespace atomix::resources::access {
 class machine {
  public:
   static constexpr std::string_view type_name = system_name;
-  using commands = op_list<proto::Set, proto::Deny, proto::Clear>;
-  static constexpr type_version version = 1;
-  using added = op_list<added_in<1, proto::Clear>>;
+  using commands = op_list<proto::Set, proto::Deny, proto::Clear, proto::SetPassword>;
+  static constexpr type_version version = 2;
+  using added = op_list<added_in<1, proto::Clear>, added_in<2, proto::SetPassword>>;
   using freeing_commands = commands;  // rules can be changed at all times
   using queries = op_list<proto::List>;
   using events = op_list<>;
 
   void apply(commit_context& c, const proto::Set& op);
   void apply(commit_context& c, const proto::Clear& op);
+  void apply(commit_context& c, const proto::SetPassword& op);
   static void apply(commit_context& c, const proto::Deny& op);
   void query(query_context& c, const proto::List& op) const;
   void on_session_closed(commit_context&, session_id) {}
   void on_timer(commit_context&, timer_key) {}
-  auto state() { return std::tie(rules_, changed_); }
+  auto state() { return fields(rules_, changed_, since<2>(passwords_)); }
 
   [[nodiscard]] const rules& current() const { return rules_; }
   [[nodiscard]] index_t changed() const { return changed_; }
 
  private:
+  struct password {
+    std::string salt;
+    std::uint32_t iterations = 0;
+    std::string public_key;
+
+    auto state() { return std::tie(salt, iterations, public_key); }
+  };
+
+  void list_logins(query_context& c, const proto::List& op) const;
   void answer(commit_context& c, const absl::StatusOr<bool>& has_changed);
 
   rules rules_;
-  index_t changed_;  // by this entry last
+  index_t changed_;                            // by this entry last
+  std::map<std::string, password> passwords_;  // by principal
 };
 
 /// False if nothing has changed. Errors: as `access_control::allow`; nothing has changed.

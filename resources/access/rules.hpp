@@ -17,7 +17,8 @@ inline constexpr const char* system_name = "$access";
 
 /// Members may call resources of this type on behalf of other principals.
 inline constexpr std::string_view type_with_callers = "atomix.store";
-/// As such a caller, the member itself, which may write. No certificate has this name.
+/// As such a caller, the member itself, which may write, and read the rules. No certificate has
+/// this name.
 inline constexpr std::string_view member_principal{"\0member", 7};
 
 struct rules {
@@ -39,7 +40,8 @@ struct rules {
     return level(principal, "") == access_level::own;
   }
   [[nodiscard]] bool may_read(const std::string& principal, std::string_view resource) const {
-    if (resource == system_name) return is_administrator(principal);
+    if (resource == system_name)
+      return principal == member_principal || is_administrator(principal);
     return level(principal, resource) >= access_level::read;
   }
   /// The rules of one principal. They are on, even if it has none.

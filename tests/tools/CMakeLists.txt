@@ -8,9 +8,10 @@ endforeach()
 set_tests_properties(tools.lock_run tools.costs PROPERTIES RUN_SERIAL ON)
 
 # etcd's API, with Debian's Python: it has the client library.
-foreach(theme etcd etcd_answers etcd_locks etcd_patroni)
-  add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
-  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+foreach(theme etcd etcd_answers etcd_locks etcd_operations etcd_passwords etcd_patroni)
+  add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/etcd/${theme}_test.py")
+  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240
+                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
@@ -32,6 +33,7 @@ atomix_test(
   SOURCES admin/disk_forecast_test.cpp
           admin/resource_tables_test.cpp
           bench/histogram_test.cpp
+          etcd/logins_test.cpp
           jobs/job_front_test.cpp
           jobs/lock_loss_test.cpp
           cli/quantities_test.cpp
@@ -42,4 +44,4 @@ atomix_test(
           "${PROJECT_SOURCE_DIR}/tools/jobs/watchdog_link.cpp"
           "${PROJECT_SOURCE_DIR}/tools/os/process_tree.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/waiting_command.cpp"
-  DEPENDS atomix_command_line atomix_net absl::span rapidcheck_gtest)
+  DEPENDS atomix_command_line atomix_etcd atomix_resources atomix_backup_check atomix_net absl::span rapidcheck_gtest)

@@ -23,6 +23,7 @@
 #include "tools/admin/overview.hpp"
 #include "tools/admin/page.hpp"
 #include "tools/admin/readiness.hpp"
+#include "tools/http/exposition.hpp"
 #include "tools/http/threaded_port.hpp"
 
 namespace atomix::tools {
@@ -36,7 +37,8 @@ constexpr http::port_rules admin_rules{
     .head_bytes_max = 32U << 10U,
     .client_seconds_max = 5,
     .has_single_requests = true,
-    .is_https_for_all = true};
+    .is_https_for_all = true,
+    .requires_certificate = false};
 
 response reply(std::string body, std::string_view type, int status = 200) {
   constexpr std::string_view page_policy =
@@ -136,8 +138,7 @@ struct admin_server::parts {
     const auto health = own->role == "leader" ? scraped_health.latest() : std::nullopt;
     const std::lock_guard lock{mutex};
     return reply(
-        metrics_text(*own, health, options.directory, forecast),
-        "text/plain; version=0.0.4; charset=utf-8");
+        metrics_text(*own, health, options.directory, forecast), http::exposition::content_type);
   }
 
   response serve_overview(const std::string& principal) {

@@ -2,70 +2,27 @@
 #include "tools/admin/metrics.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
-#include <absl/strings/str_replace.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
 #include <ctime>
 #include <filesystem>
-#include <fstream>
 #include <set>
 #include <tuple>
+
+#include "tools/http/exposition.hpp"
 
 namespace atomix::tools {
 namespace {
 
-std::string label(const char* name, const std::string& value) {
-  const auto escaped = absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"\"", "\\\""}, {"\n", "\\n"}});
-  return absl::StrCat(name, "=\"", escaped, "\"");
-}
+using http::exposition;
+using http::label;
 
 template <class... Labels>
 std::string label_list(const Labels&... labels) {
   return absl::StrJoin(std::tie(labels...), ",");
 }
-
-class exposition {
- public:
-  /// Begins a metric. One that ends in _total is a counter.
-  exposition& metric(const std::string& name, const char* help, const char* type = "gauge") {
-    name_ = name;
-    absl::StrAppend(&text_, "# HELP ", name, " ", help, "\n");
-    absl::StrAppend(
-        &text_, "# TYPE ", name, " ", name.ends_with("_total") ? "counter" : type, "\n");
-    return *this;
-  }
-  template <class Number>
-  void is(Number value, const std::string& labels = {}, const char* suffix = "") {
-    const auto number = static_cast<double>(value);
-    const std::string digits = std::isinf(number) ? "+Inf" : absl::StrFormat("%.16g", number);
-    absl::StrAppend(
-        &text_, name_, suffix, labels.empty() ? "" : "{" + labels + "}", " ", digits, "\n");
-  }
-  void latencies(const char* name, const char* help, const latency_histogram& h) {
-    metric(name, help, "histogram");
-    const auto& bounds = latency_histogram::bounds_us;
-    std::uint64_t count = 0;
-    for (std::size_t i = 0; i < h.counts.size(); ++i) {
-      count += h.counts[i];
-      const std::string bound =
-          i < bounds.size() ? absl::StrCat(static_cast<double>(bounds[i]) / 1e6) : "+Inf";
-      is(count, label("le", bound), "_bucket");
-    }
-    is(static_cast<double>(h.sum_us) / 1e6, {}, "_sum");
-    is(count, {}, "_count");
-  }
-  [[nodiscard]] const std::string& text() const { return text_; }
-
- private:
-  std::string name_;
-  std::string text_;
-};
 
 // A member and its replacement may share a name, but not a series.
 std::string labels_of(const member_status::peer& member, const member_status& leader) {
@@ -173,24 +130,10 @@ void add_limits(exposition& out, const member_status& s) {
   out.metric("atomix_quota_bytes", "Limit of the size of the state; 0: none.").is(s.quota_bytes);
   out.metric("atomix_refuses_data", "Whether this member leads, and refuses more data.")
       .is(!s.refuses_data.empty());
+  out.metric("atomix_full_stores", "Stores that have reached their quota, or nearly so.")
+      .is(s.full.count);
   out.metric("atomix_log_lacks_room", "Whether the disk of this member is full.")
       .is(s.log_lacks_room);
-}
-
-void add_process(exposition& out) {
-  long pages = 0;
-  std::ifstream statm{"/proc/self/statm"};
-  statm >> pages >> pages;  // the second number
-  rlimit files{};
-  ::getrlimit(RLIMIT_NOFILE, &files);
-  std::error_code ignored;
-  out.metric("process_resident_memory_bytes", "Resident memory.")
-      .is(pages * ::sysconf(_SC_PAGESIZE));
-  out.metric("process_cpu_seconds_total", "CPU time.")
-      .is(static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
-  out.metric("process_open_fds", "Open files.")
-      .is(std::distance(std::filesystem::directory_iterator{"/proc/self/fd", ignored}, {}));
-  out.metric("process_max_fds", "Limit of open files.").is(files.rlim_cur);
 }
 
 }  // namespace
@@ -222,7 +165,7 @@ std::string metrics_text(
       .is(s.snapshot_in_progress);
   add_disk(out, directory, forecast);
   add_limits(out, s);
-  add_process(out);
+  out.add_process();
   return out.text();
 }
 

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix access allow|revoke|clear|list`
+// `atomix access allow|revoke|clear|list|password`
 #include "resources/access/access.hpp"
+
+#include <absl/strings/str_cat.h>
 
 #include <memory>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/strict_arguments.hpp"
+#include "tools/cluster/password_command.hpp"
 
 namespace atomix::tools::access_command {
 namespace {
@@ -17,8 +20,28 @@ struct arguments : call_arguments {
   access_rule rule;
 };
 
+// A rule that was meant for resources such as "app:jobs" opens the store "app" too.
+void tell_of_stores(const access_rule& rule) {
+  const std::string& prefix = rule.prefix;
+  for (std::size_t colon = prefix.find(':', 1); colon != std::string::npos;
+       colon = prefix.find(':', colon + 1)) {
+    const std::string start = prefix.substr(colon + 1);
+    say(absl::StrCat(
+        "Besides resources whose name begins with '",
+        prefix,
+        "', this rule admits to ",
+        start.empty() ? "all keys" : "the keys",
+        " of a store '",
+        prefix.substr(0, colon),
+        start.empty() ? "" : "' that begin with '" + start,
+        "'."));
+  }
+}
+
 int allow(const client& c, const arguments& a) {
-  return show(a, await(access_control{c.session()}.allow(a.rule), a.timeout).status());
+  const absl::Status done = await(access_control{c.session()}.allow(a.rule), a.timeout).status();
+  if (done.ok()) tell_of_stores(a.rule);
+  return show(a, done);
 }
 
 int revoke(const client& c, const arguments& a) {
@@ -45,7 +68,7 @@ int list(const client& c, const arguments& a) {
 }
 
 void add_name(CLI::App& verb, access_rule& rule) {
-  verb.add_option("NAME", rule.principal, "Name in the certificate")
+  verb.add_option("NAME", rule.principal, "Name in the certificate, or of a password")
       ->required()
       ->check(must_be::not_empty())
       ->check(must_be::bytes(rule_text_bytes_max));
@@ -95,6 +118,7 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App& listing = add_question(noun, "list", "Print all rules", *a);
   add_no_header(listing, a->output);
   on_call<arguments>(listing, a, exit_code, list);
+  add_password_command(noun, exit_code);
 }
 
 }  // namespace atomix::tools::access_command

@@ -11,6 +11,12 @@
 #include "tools/etcd/call.hpp"
 #include "tools/etcd/errors.hpp"
 #include "tools/etcd/etcd.pb.h"
+#include "tools/etcd/settings.hpp"
+
+namespace atomix::wire {
+class Request;   // NOLINT(readability-identifier-naming)
+class Response;  // NOLINT(readability-identifier-naming)
+}  // namespace atomix::wire
 
 namespace atomix::tools::etcd {
 
@@ -20,6 +26,10 @@ using resources::store::remote;
 /// Each has a session of its own. In one session, a read would wait for the writes of other
 /// callers.
 enum class traffic : std::uint8_t { writes, renewals, reads, watches };
+
+/// A connection to this member, which answers in order. Dropping it cancels the questions.
+using member_link = std::function<void(
+    const wire::Request&, std::function<void(const absl::StatusOr<wire::Response>&)> done)>;
 
 /// All its functions, and the completions of its sessions, run on the thread of the services.
 struct cluster_access {
@@ -34,6 +44,13 @@ struct cluster_access {
       const std::string& principal,
       std::function<void(const absl::Status&)> done)>
       transfer_leadership;
+  /// Null: there are neither metrics nor backups.
+  std::function<member_link()> dial_member = nullptr;
+  /// Runs `work` on another thread, and then `done`. Null: rules and passwords are not looked at.
+  std::function<void(std::function<void()> work, std::function<void()> done)> in_background =
+      nullptr;
+  /// Since 1970.
+  std::function<std::int64_t()> time_of_day_s = nullptr;
 };
 
 struct member_identity {
@@ -51,11 +68,12 @@ inline constexpr const char* store_name = "etcd";
 
 class backend {
  public:
-  backend(cluster_access cluster, member_identity self)
-      : cluster_(std::move(cluster)), self_(std::move(self)) {}
+  backend(cluster_access cluster, member_identity self, const service_limits& limits)
+      : cluster_(std::move(cluster)), self_(std::move(self)), limits_(limits) {}
 
   [[nodiscard]] const cluster_access& cluster() const { return cluster_; }
   [[nodiscard]] const member_identity& self() const { return self_; }
+  [[nodiscard]] const service_limits& limits() const { return limits_; }
   /// Without a principal, with the rights of this member.
   [[nodiscard]] const remote& store(
       traffic kind, const std::optional<std::string>& principal = {}) {
@@ -94,6 +112,7 @@ class backend {
 
   const cluster_access cluster_;
   const member_identity self_;
+  const service_limits limits_;
   const std::uint64_t cluster_id_ = id_of(self_.cluster);
   const std::uint64_t member_id_ = id_of(self_.name);
   std::map<std::pair<traffic, std::optional<std::string>>, entry> stores_;

@@ -41,6 +41,15 @@ std::string percent_encoded(absl::string_view text) {
   return encoded;
 }
 
+std::string token_in(const http::request_head& headers) {
+  constexpr std::size_t token_bytes_max = 2'000;
+  std::string_view token =
+      headers.find("token").value_or(headers.find("authorization").value_or(""));
+  if (constexpr std::string_view scheme = "Bearer "; token.starts_with(scheme))
+    token.remove_prefix(scheme.size());
+  return std::string{token.substr(0, token_bytes_max)};
+}
+
 }  // namespace
 
 call_head call_head::from(const http::request_head& headers) {
@@ -54,7 +63,9 @@ call_head call_head::from(const http::request_head& headers) {
           headers.find("hasleader") == "true" || headers.find("grpc-metadata-hasleader") == "true",
       .is_from_browser = headers.find("origin").has_value(),
       .is_serializable = headers.parameter("serializable") == "true",
-      .timeout_ms = parse_timeout_ms(headers.find("grpc-timeout").value_or(""))};
+      .timeout_ms = parse_timeout_ms(headers.find("grpc-timeout").value_or("")),
+      .ignores_space = headers.parameter("exclude") == "NOSPACE",
+      .token = token_in(headers)};
 }
 
 // The clock moves in steps, so the client's deadline gets a second more.
@@ -67,11 +78,15 @@ call::call(call_list& list, caller& from, const call_head& head, std::function<v
       requires_leader_(head.requires_leader),
       client_deadline_ms_(head.timeout_ms ? list.now_ms + *head.timeout_ms + 1'000 : never),
       deadline_ms_(list.now_ms + request_ms_max),
-      reader_(head.body) {
+      reader_(head.body, list.message_bytes_max) {
   from_.active_ms = list_.now_ms;
 }
 
 call::~call() {
+  if (counts_ != nullptr) {
+    const auto code = static_cast<std::size_t>(end_ ? end_->code() : absl::StatusCode::kCancelled);
+    ++counts_->ended.at(code);
+  }
   handler_.reset();
   hold(-held_bytes_);
   while (!output_.empty())
@@ -89,9 +104,25 @@ void call::serve_by(std::shared_ptr<call_handler> handler, bool is_stream) {
   handler_ = std::move(handler);
   is_stream_ = is_stream;
   if (is_stream) await_cluster(false);
+  hold(-std::ssize(early_input_));
+  add_input(std::exchange(early_input_, {}));
+  if (has_input_ended_) end_input();
+}
+
+void call::count_in(call_counts& counts) {
+  counts_ = &counts;
+  ++counts.started;
+}
+
+void call::keep_input(std::string_view bytes) {
+  if (end_) return;
+  if (early_input_.size() > reader_.bytes_max()) return finish(too_many_requests());
+  early_input_ += bytes;
+  hold(std::ssize(bytes));
 }
 
 void call::add_input(std::string_view bytes) {
+  if (handler_ == nullptr) return keep_input(bytes);
   while (!bytes.empty() && !end_ && (is_stream_ || !has_request_)) {
     const std::size_t before = reader_.held_bytes();
     const std::size_t offered = bytes.size();
@@ -112,7 +143,8 @@ void call::dispatch() {
 }
 
 void call::end_input() {
-  if (end_) return;
+  has_input_ended_ = true;
+  if (end_ || handler_ == nullptr) return;
   const bool lacks_request = !is_stream_ && !has_request_;
   if (reader_.held_bytes() > 0 || (lacks_request && encoding_ == encoding::grpc))
     return finish(absl::InvalidArgumentError("the request is incomplete"));

@@ -2,6 +2,7 @@
 /// \file One call of a client, between its connection and the services. All runs on one thread.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <list>
 #include <memory>
@@ -22,6 +23,23 @@ struct call_list {
   std::list<call*> all;
   std::size_t held_bytes = 0;
   std::uint64_t now_ms = 0;
+  std::size_t message_bytes_max = 2U << 20U;  ///< of a request
+};
+
+/// How the calls of one method have ended, by the code of their status.
+struct call_counts {
+  std::uint64_t started = 0;
+  std::array<std::uint64_t, 17> ended = {};
+};
+
+/// In whose name a call runs.
+struct identity {
+  enum class proof : std::uint8_t { not_needed, none, certificate, token };
+
+  proof by = proof::not_needed;
+  std::string principal = {};  ///< as the cluster knows it: empty if that has no TLS
+  std::string user = {};       ///< these two for a token
+  std::string salt = {};
 };
 
 /// What the headers of a request say.
@@ -33,6 +51,8 @@ struct call_head {
   bool is_from_browser = false;
   bool is_serializable = false;  ///< the parameter of /health
   std::optional<std::uint64_t> timeout_ms = {};
+  bool ignores_space = false;  ///< the parameter `exclude=NOSPACE` of /health
+  std::string token = {};
 
   [[nodiscard]] static call_head from(const http::request_head& headers);
 };
@@ -82,6 +102,7 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
 
   // For the services. After the end, these do nothing.
 
+  /// Until this is called, the call keeps its input. The handler then gets it.
   void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
   void send(const message& response);
   /// Requires: it is encoded as `body` says.
@@ -105,12 +126,18 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   [[nodiscard]] bool may_wait_for_ever() const;
   void check_deadlines(bool has_leader);
   [[nodiscard]] encoding body() const { return encoding_; }
-  [[nodiscard]] const std::string& principal() const { return from_.principal; }
+  [[nodiscard]] const caller& connection() const { return from_; }
+  [[nodiscard]] const identity& who() const { return who_; }
+  [[nodiscard]] const std::string& principal() const { return who_.principal; }
+  void run_as(identity who) { who_ = std::move(who); }
+  /// `counts` outlives the call.
+  void count_in(call_counts& counts);
 
  private:
   void add_output(encoded_response response);
   void drop_oldest_output();
   void dispatch();
+  void keep_input(std::string_view bytes);
 
   call_list& list_;
   caller& from_;
@@ -123,6 +150,10 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   std::uint64_t late_ms_ = 0;
   std::function<void()> if_late_;
   message_reader reader_;
+  identity who_;
+  call_counts* counts_ = nullptr;
+  std::string early_input_;  // these two while it has no handler
+  bool has_input_ended_ = false;
   bool is_stream_ = false;
   bool has_request_ = false;
   int http_status_ = 0;

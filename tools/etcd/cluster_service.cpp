@@ -4,13 +4,11 @@
 #include "resources/store/range_read.hpp"
 #include "resources/store/requests.hpp"
 
+#include <absl/strings/str_cat.h>
+
 namespace atomix::tools::etcd {
 namespace {
 
-constexpr const char* urls_name = "etcd.members";
-// kubeadm 1.34 needs this version, and Kubernetes uses progress requests from 3.5.13 on. Patroni
-// reads each part as a number.
-constexpr const char* server_version = "3.5.24";
 constexpr const char* cluster_version = "3.5.0";
 
 bool is_learner(const cluster_member& member) {
@@ -57,9 +55,6 @@ api::MemberList list_of(
 
 }  // namespace
 
-cluster_service::cluster_service(backend& cluster)
-    : backend_(cluster), reads_(cluster.cluster().session(traffic::reads, {})) {}
-
 // A second server with the name of a member is not admitted, but its sessions work.
 bool cluster_service::is_the_member() const {
   const member_identity& self = backend_.self();
@@ -98,45 +93,48 @@ void cluster_service::remove_former_members() {
       remove_others);
 }
 
-// The member reads its own state, so this works without a leader.
-void cluster_service::list_members(call& c, const api::Empty& /*request*/) {
-  const auto answer = [this, &c](const resources::store::range_answer& published) {
-    std::map<std::string, std::string> urls{{backend_.self().name, backend_.self().url}};
-    for (const kv::Entry& each : published.result.kvs())
-      urls.emplace(each.key(), each.value());
-    api::MemberList list = list_of(backend_.cluster().members(), urls);
-    list.members().empty() ? c.finish(no_leader()) : backend_.respond(c, list, 0);
+std::function<void()> cluster_service::soon(call& c, void (cluster_service::*send)(call&)) {
+  std::function<void()> answer = [this, send, weak = c.weak_from_this()] {
+    if (const auto open = weak.lock(); open && !open->has_ended()) (this->*send)(*open);
   };
-  const auto all = resources::store::request_for<kv::Range>(key_range::all());
-  resources::store::read_range(
-      {reads_, urls_name}, {all, consistency::sequential}, while_open(c, answer));
+  c.if_late(backend_.self().election_timeout_ms, answer);
+  return answer;
+}
+
+void cluster_service::list_members(call& c, const api::Empty& /*request*/) {
+  known_.read_urls(soon(c, &cluster_service::send_members));
+}
+
+void cluster_service::send_members(call& c) {
+  std::map<std::string, std::string> urls = known_.urls();
+  urls[backend_.self().name] = backend_.self().url;
+  api::MemberList list = list_of(backend_.cluster().members(), urls);
+  list.members().empty() ? c.finish(no_leader()) : backend_.respond(c, list, 0);
 }
 
 void cluster_service::status(call& c, const api::Empty& /*request*/) {
-  const auto answer = [this, &c](const outcome& read) {
-    const kv::Usage usage = resources::parse_reply<kv::Usage>(read).value_or(kv::Usage{});
-    const cluster_leader leader = backend_.cluster().leader();
-    api::StatusResponse response;
-    response.set_version(server_version);
-    response.set_dbsize(
-        std::max<std::int64_t>(
-            1, static_cast<std::int64_t>(usage.data_bytes() + usage.history_bytes())));
-    response.set_dbsizeinuse(response.dbsize());
-    response.set_leader(id_of(leader.name));
-    response.set_raftterm(leader.term);
-    response.set_raftindex(read.index.value());
-    response.set_raftappliedindex(read.index.value());
-    if (leader.name.empty()) response.add_errors(std::string{no_leader().message()});
-    for (const cluster_member& each : backend_.cluster().members())
-      if (each.name == backend_.self().name) response.set_islearner(is_learner(each));
-    backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
-  };
-  using resources::store::operations;
-  reads_->query(
-      {store_name, std::string{operations::type_name}},
-      resources::encode_op<operations::queries>(kv::GetUsage{}),
-      consistency::sequential,
-      while_open(c, answer));
+  known_.read_usage(soon(c, &cluster_service::send_status));
+}
+
+void cluster_service::send_status(call& c) {
+  const kv::Usage& usage = known_.usage();
+  const cluster_leader leader = backend_.cluster().leader();
+  api::StatusResponse response;
+  response.set_version(server_version);
+  response.set_dbsize(
+      std::max<std::int64_t>(
+          1, static_cast<std::int64_t>(usage.data_bytes() + usage.history_bytes())));
+  response.set_dbsizeinuse(response.dbsize());
+  response.set_leader(id_of(leader.name));
+  response.set_raftterm(leader.term);
+  response.set_raftindex(known_.index().value());
+  response.set_raftappliedindex(known_.index().value());
+  if (leader.name.empty()) response.add_errors(std::string{no_leader().message()});
+  if (known_.is_full())
+    response.add_errors(absl::StrCat("memberID:", id_of(backend_.self().name), " alarm:NOSPACE "));
+  for (const cluster_member& each : backend_.cluster().members())
+    if (each.name == backend_.self().name) response.set_islearner(is_learner(each));
+  backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
 }
 
 // Before the publication, the leader may be a program that would use the rights of this member.
@@ -158,10 +156,24 @@ void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request
 }
 
 void cluster_service::alarm(call& c, const api::AlarmRequest& request) {
-  if (request.action() != api::AlarmRequest::ACTIVATE) return confirm(c);
-  c.finish(
-      absl::UnimplementedError(
-          "Atomix has no alarms. To refuse writes, use `atomix store configure --quota`."));
+  if (request.action() == api::AlarmRequest::ACTIVATE) {
+    return c.finish(
+        absl::UnimplementedError(
+            "Alarms are not raised by hand. To refuse writes, use `atomix store configure "
+            "--quota`."));
+  }
+  if (request.action() != api::AlarmRequest::GET) return confirm(c);
+  known_.read_usage(soon(c, &cluster_service::send_alarms));
+}
+
+void cluster_service::send_alarms(call& c) {
+  api::AlarmResponse response;
+  if (known_.is_full()) {
+    api::AlarmResponse::Alarm& raised = *response.add_alarms();
+    raised.set_memberid(id_of(backend_.self().name));
+    raised.set_alarm(api::AlarmResponse::Alarm::NOSPACE);
+  }
+  backend_.respond(c, response, backend_.reported());
 }
 
 void cluster_service::confirm(call& c) {
@@ -176,21 +188,26 @@ void cluster_service::version(call& c, const api::Empty& /*request*/) {
   c.send(response);
 }
 
-void cluster_service::health(call& c, const api::Empty& /*request*/) {
+void cluster_service::health(call& c, const api::Empty& request) {
+  if (known_.is_full()) return send_health(c, "ALARM NOSPACE");
+  health_without_space(c, request);
+}
+
+void cluster_service::health_without_space(call& c, const api::Empty& /*request*/) {
+  send_health(c, is_serving() ? "" : "RAFT NO LEADER");
+}
+
+void cluster_service::send_health(call& c, const std::string& trouble) {
   api::Health response;
-  response.set_health(is_serving() ? "true" : "false");
-  if (!is_serving()) {
-    response.set_reason("RAFT NO LEADER");
-    c.set_http_status(http_status_of(absl::StatusCode::kUnavailable));
-  }
+  response.set_health(trouble.empty() ? "true" : "false");
+  response.set_reason(trouble);
+  if (!trouble.empty()) c.set_http_status(http_status_of(absl::StatusCode::kUnavailable));
   c.send(response);
 }
 
 // NOLINTNEXTLINE(readability-convert-member-functions-to-static): routes call members.
 void cluster_service::health_without_leader(call& c, const api::Empty& /*request*/) {
-  api::Health response;
-  response.set_health("true");
-  c.send(response);
+  send_health(c, "");
 }
 
 // NOLINTNEXTLINE(readability-convert-member-functions-to-static): routes call members.

@@ -6,13 +6,17 @@
 
 #include <set>
 
-#include "tools/etcd/backend.hpp"
+#include "tools/etcd/last_known.hpp"
 
 namespace atomix::tools::etcd {
 
+/// kubeadm 1.34 needs this version, and Kubernetes uses progress requests from 3.5.13 on. Patroni
+/// reads each part as a number.
+inline constexpr const char* server_version = "3.5.24";
+
 class cluster_service {
  public:
-  explicit cluster_service(backend& cluster);
+  cluster_service(backend& cluster, last_known& known) : backend_(cluster), known_(known) {}
 
   /// Publishes the URL of this member, and again if another server has overwritten it.
   void tick(std::uint64_t now_ms);
@@ -25,6 +29,7 @@ class cluster_service {
   void alarm(call& c, const api::AlarmRequest& request);
   void version(call& c, const api::Empty& request);
   void health(call& c, const api::Empty& request);
+  void health_without_space(call& c, const api::Empty& request);
   void health_without_leader(call& c, const api::Empty& request);
   void liveness(call& c, const api::Empty& request);
   void readiness(call& c, const api::Empty& request);
@@ -32,6 +37,12 @@ class cluster_service {
   void watch_serving(call& c, const api::Empty& request);
 
  private:
+  /// Answers the call when the result is called, or after an election timeout.
+  [[nodiscard]] std::function<void()> soon(call& c, void (cluster_service::*send)(call&));
+  void send_members(call& c);
+  void send_status(call& c);
+  void send_alarms(call& c);
+  static void send_health(call& c, const std::string& trouble);
   void confirm(call& c);
   void remove_former_members();
   void report_serving(call& c, int reported);
@@ -40,7 +51,7 @@ class cluster_service {
   [[nodiscard]] bool is_serving() const { return has_leader_ && is_published_; }
 
   backend& backend_;
-  const std::shared_ptr<invoker> reads_;
+  last_known& known_;
   future<store_revision> publication_ = ready_future<store_revision>(absl::UnavailableError(""));
   // The members at the last time when no URL of another one was published.
   const std::shared_ptr<std::set<std::string>> tidied_for_ =

@@ -17,8 +17,6 @@ namespace atomix::tools::etcd {
 namespace {
 
 constexpr std::size_t prefix_bytes = 5;  // "compressed", and the size with its highest byte first
-constexpr std::size_t message_bytes_max = 2U << 20U;
-constexpr std::size_t json_bytes_max = 3U << 20U;  // Base64 adds a third
 
 absl::Status too_large(std::size_t size, std::size_t limit) {
   return absl::ResourceExhaustedError(
@@ -44,7 +42,7 @@ absl::StatusOr<bool> message_reader::read_grpc(std::string_view& input, message&
   std::size_t size = 0;
   for (std::size_t i = 1; i < prefix_bytes; ++i)
     size = size << 8U | static_cast<unsigned char>(partial_[i]);
-  if (size > message_bytes_max) return too_large(size, message_bytes_max);
+  if (size > bytes_max_) return too_large(size, bytes_max_);
   if (!fill(input, prefix_bytes + size)) return false;
   const std::string whole = std::exchange(partial_, {});
   if (into.ParseFromArray(&whole[prefix_bytes], static_cast<int>(size))) return true;
@@ -69,8 +67,7 @@ absl::StatusOr<bool> message_reader::read_json(std::string_view& input, message&
   std::size_t size = 0;
   while (size < input.size() && (size == 0 || depth_ > 0))
     follow_json(input[size++]);
-  if (partial_.size() + size > json_bytes_max)
-    return too_large(partial_.size() + size, json_bytes_max);
+  if (partial_.size() + size > bytes_max_) return too_large(partial_.size() + size, bytes_max_);
   fill(input, partial_.size() + size);
   if (depth_ > 0) return false;
   absl::Status parsed = parse_json_request(std::exchange(partial_, {}), into);
@@ -112,7 +109,9 @@ std::string json_error(const absl::Status& error, bool is_in_stream) {
       error.raw_code(),
       R"(,"http_code":)",
       http_status_of(error.code()),
-      ",",
+      R"(,"http_status":")",
+      http_phrase_of(error.code()),
+      "\",",
       common,
       "}}\n");
 }

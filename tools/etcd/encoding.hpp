@@ -18,11 +18,15 @@ enum class encoding : std::uint8_t { grpc, json };
 /// Cuts a body into messages, however it arrives.
 class message_reader {
  public:
-  explicit message_reader(encoding of) : encoding_(of) {}
+  explicit message_reader(encoding of, std::size_t message_bytes_max = 2U << 20U)
+      : encoding_(of),
+        // Base64 adds a third.
+        bytes_max_(of == encoding::grpc ? message_bytes_max : message_bytes_max / 2 * 3) {}
 
   /// Takes bytes from the front of `input`, up to the end of one message. True: `into` has it.
   /// Errors: resource_exhausted – it is too large; unimplemented – compressed; invalid_argument.
   [[nodiscard]] absl::StatusOr<bool> read(std::string_view& input, message& into);
+  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   /// Of a message that is not complete.
   [[nodiscard]] std::size_t held_bytes() const { return partial_.size(); }
 
@@ -34,6 +38,7 @@ class message_reader {
   void follow_json(char next);
 
   encoding encoding_;
+  std::size_t bytes_max_;
   std::string partial_;
   std::size_t depth_ = 0;  // of JSON objects
   bool is_in_string_ = false;

@@ -8,6 +8,42 @@
 #include <absl/strings/str_cat.h>
 
 namespace atomix::tools::etcd {
+namespace {
+
+std::pair<int, const char*> http_answer_for(absl::StatusCode code) {
+  using enum absl::StatusCode;
+  switch (code) {
+    case kOk:
+      return {200, "OK"};
+    case kInvalidArgument:
+    case kFailedPrecondition:
+    case kOutOfRange:
+      return {400, "Bad Request"};
+    case kUnauthenticated:
+      return {401, "Unauthorized"};
+    case kPermissionDenied:
+      return {403, "Forbidden"};
+    case kNotFound:
+      return {404, "Not Found"};
+    case kCancelled:
+      return {408, "Request Timeout"};
+    case kAlreadyExists:
+    case kAborted:
+      return {409, "Conflict"};
+    case kResourceExhausted:
+      return {429, "Too Many Requests"};
+    case kUnimplemented:
+      return {501, "Not Implemented"};
+    case kUnavailable:
+      return {503, "Service Unavailable"};
+    case kDeadlineExceeded:
+      return {504, "Gateway Timeout"};
+    default:
+      return {500, "Internal Server Error"};
+  }
+}
+
+}  // namespace
 
 absl::Status translate(const absl::Status& error) {
   using enum resources::store::refusal;
@@ -37,10 +73,11 @@ absl::Status translate(const absl::Status& error) {
 }
 
 int http_status_of(absl::StatusCode code) {
-  constexpr int by_code[] = {
-      200, 408, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401};
-  const auto number = static_cast<std::size_t>(code);
-  return number < std::size(by_code) ? by_code[number] : 500;
+  return http_answer_for(code).first;
+}
+
+const char* http_phrase_of(absl::StatusCode code) {
+  return http_answer_for(code).second;
 }
 
 }  // namespace atomix::tools::etcd

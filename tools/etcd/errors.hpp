@@ -21,9 +21,17 @@ namespace atomix::tools::etcd {
 [[nodiscard]] inline absl::Status request_too_large() {
   return absl::InvalidArgumentError("etcdserver: request is too large");
 }
+[[nodiscard]] inline absl::Status invalid_token() {
+  return absl::UnauthenticatedError("etcdserver: invalid auth token");
+}
+[[nodiscard]] inline absl::Status no_user_name() {
+  return absl::InvalidArgumentError("etcdserver: user name is empty");
+}
 
 /// For an error of the store or of a session. One that etcd does not have keeps its text.
 [[nodiscard]] absl::Status translate(const absl::Status& error);
 [[nodiscard]] int http_status_of(absl::StatusCode code);
+/// Such as "Service Unavailable".
+[[nodiscard]] const char* http_phrase_of(absl::StatusCode code);
 
 }  // namespace atomix::tools::etcd

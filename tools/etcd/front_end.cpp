@@ -5,6 +5,7 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
+#include "tools/etcd/backup_stream.hpp"
 #include "tools/etcd/watch_stream.hpp"
 
 namespace atomix::tools::etcd {
@@ -12,11 +13,12 @@ namespace {
 
 constexpr std::size_t calls_max = 100'000;
 constexpr const char* own_health_path = "/health?serializable=true";
+constexpr const char* spaceless_health_path = "/health?exclude=NOSPACE";
 
 template <class Service, class Request>
 class single_request final : public call_handler {
  public:
-  using method = void (Service::*)(call&, const Request&);
+  using method = void (Service::*)(call&, Request&);
 
   single_request(Service& service, method serve, call& c)
       : service_(service), serve_(serve), call_(c) {}
@@ -27,14 +29,12 @@ class single_request final : public call_handler {
   Service& service_;
   method serve_;
   call& call_;
-  Request request_;
+  std::remove_const_t<Request> request_;
 };
 
 template <class Service, class Request>
 auto single(
-    Service& service,
-    void (Service::*serve)(call&, const Request&),
-    bool has_many_responses = false) {
+    Service& service, void (Service::*serve)(call&, Request&), bool has_many_responses = false) {
   return [&service, serve, has_many_responses](call& c) {
     c.serve_by(
         std::make_shared<single_request<Service, Request>>(service, serve, c), has_many_responses);
@@ -43,12 +43,10 @@ auto single(
 
 absl::Status not_served(const call_head& head) {
   constexpr std::pair<const char*, const char*> remedies[] = {
-      {"auth/", "Users are certificates; for their rights, use `atomix access`."},
+      {"auth/", "For passwords and rights, use `atomix access`."},
       {"cluster/", "Use `atomix member` and `atomix server --join`."},
-      {"/snapshot", "Use `atomix snapshot save`."},
       {"/hash", "Members compare their states themselves; see `atomix status`."},
-      {"/downgrade", "See `atomix upgrade`."},
-      {"/metrics", "Metrics are on the port of `atomix server --admin`."}};
+      {"/downgrade", "See `atomix upgrade`."}};
   const std::string sentence = absl::StrCat("Atomix does not serve ", head.path, ". ");
   for (const auto& [part, remedy] : remedies) {
     if (absl::StrContains(absl::AsciiStrToLower(head.path), part))
@@ -59,10 +57,18 @@ absl::Status not_served(const call_head& head) {
       sentence + "Use the KV, Watch, Lease, Lock and Election calls of version 3.5."};
 }
 
+std::string route_name_of(const call_head& head) {
+  if (head.path != "/health") return head.path;
+  if (head.is_serializable) return own_health_path;
+  return head.ignores_space ? spaceless_health_path : head.path;
+}
+
 }  // namespace
 
-front_end::front_end(cluster_access cluster, member_identity self)
-    : backend_(std::move(cluster), std::move(self)) {
+front_end::front_end(cluster_access cluster, member_identity self, const service_limits& limits)
+    : backend_(std::move(cluster), std::move(self), limits) {
+  constexpr std::size_t margin_bytes = 512U << 10U;  // so that most large writes get etcd's error
+  calls_.message_bytes_max = limits.request_bytes + margin_bytes;
   add_route("KV/Range", {"kv/range"}, single(keys_, &kv_service::range));
   add_route("KV/Put", {"kv/put"}, single(keys_, &kv_service::put));
   add_route("KV/DeleteRange", {"kv/deleterange"}, single(keys_, &kv_service::remove));
@@ -89,6 +95,14 @@ front_end::front_end(cluster_access cluster, member_identity self)
     c.serve_by(leases_.open_renewals(c), true);
   });
 
+  const auto authenticate = single(passwords_, &auth_service::authenticate);
+  add_route("Auth/Authenticate", {"auth/authenticate"}, authenticate, false);
+  add_route("Auth/AuthStatus", {"auth/status"}, single(passwords_, &auth_service::status));
+  add_lock_routes();
+  add_member_routes();
+}
+
+void front_end::add_member_routes() {
   using members = cluster_service;
   add_route(
       "Cluster/MemberList", {"cluster/member/list"}, single(members_, &members::list_members));
@@ -100,17 +114,22 @@ front_end::front_end(cluster_access cluster, member_identity self)
       "Maintenance/MoveLeader",
       {"maintenance/transfer-leadership"},
       single(members_, &members::move_leader));
-  add_route("Auth/Authenticate", {"auth/authenticate"}, [](call& c) {
-    c.finish(absl::FailedPreconditionError("etcdserver: authentication is not enabled"));
+  add_probe("/grpc.health.v1.Health/Check", single(members_, &members::check_serving));
+  add_probe("/grpc.health.v1.Health/Watch", single(members_, &members::watch_serving, true));
+  add_probe("/version", single(members_, &members::version));
+  add_probe("/health", single(members_, &members::health));
+  add_probe(spaceless_health_path, single(members_, &members::health_without_space));
+  add_probe(own_health_path, single(members_, &members::health_without_leader));
+  add_probe("/livez", single(members_, &members::liveness));
+  add_probe("/readyz", single(members_, &members::readiness));
+  if (backend_.cluster().dial_member == nullptr) return;
+  add_route("Maintenance/Snapshot", {"maintenance/snapshot"}, [this](call& c) {
+    c.serve_by(open_backup(backend_, c), true);
   });
-  add_lock_routes();
-  routes_["/grpc.health.v1.Health/Check"] = single(members_, &members::check_serving);
-  routes_["/grpc.health.v1.Health/Watch"] = single(members_, &members::watch_serving, true);
-  probes_["/version"] = single(members_, &members::version);
-  probes_["/health"] = single(members_, &members::health);
-  probes_[own_health_path] = single(members_, &members::health_without_leader);
-  probes_["/livez"] = single(members_, &members::liveness);
-  probes_["/readyz"] = single(members_, &members::readiness);
+  add_probe("/metrics", [this](call& c) {
+    c.serve_by(open_metrics(backend_, known_, counts_, c), false);
+  });
+  routes_["/metrics"].needs_name = true;
 }
 
 void front_end::add_lock_routes() {
@@ -135,12 +154,20 @@ void front_end::add_lock_routes() {
 }
 
 void front_end::add_route(
-    const char* grpc, std::initializer_list<const char*> json, const route& serve) {
-  routes_[absl::StrCat(*grpc == '/' ? "" : "/etcdserverpb.", grpc)] = serve;
+    const char* grpc,
+    std::initializer_list<const char*> json,
+    const server& serve,
+    bool needs_name) {
+  const std::string grpc_path = absl::StrCat(*grpc == '/' ? "" : "/etcdserverpb.", grpc);
+  const route& added = routes_[grpc_path] = {serve, &counts_[grpc_path], needs_name};
   for (const char* path : json) {
     for (const char* version : {"/v3/", "/v3beta/", "/v3alpha/"})
-      routes_[absl::StrCat(version, path)] = serve;
+      routes_[absl::StrCat(version, path)] = added;
   }
+}
+
+void front_end::add_probe(const char* path, const server& serve) {
+  routes_[path] = {serve};
 }
 
 std::shared_ptr<call> front_end::open_call(
@@ -157,26 +184,54 @@ absl::Status front_end::dispatch(call& c, const call_head& head) {
   // Any web page could make a browser send this, also to a port on loopback.
   if (head.is_from_browser)
     return absl::PermissionDeniedError("requests with an Origin header are refused");
-  const bool is_own_health = head.path == "/health" && head.is_serializable;
-  if (const auto probe = probes_.find(is_own_health ? own_health_path : head.path);
-      probe != probes_.end()) {
-    probe->second(c);
+  const auto found = routes_.find(route_name_of(head));
+  if (found == routes_.end()) return not_served(head);
+  const route& to = found->second;
+  // As on the admin port, metrics are open unless there is TLS.
+  if (to.counts == nullptr && (!to.needs_name || c.connection().principal.empty())) {
+    to.serve(c);
     return absl::OkStatus();
   }
-  const auto found = routes_.find(head.path);
-  if (found == routes_.end()) return not_served(head);
-  if (head.method != "POST") {
+  if (to.counts != nullptr && head.method != "POST") {
     c.set_http_status(405);
     return absl::UnimplementedError("this call needs the method POST");
   }
-  found->second(c);
+  if (to.counts != nullptr) c.count_in(*to.counts);
+  if (logins_.is_known()
+      || (to.needs_name && !login_table::needs_table(c.connection(), head.token))) {
+    admit(c, to, head.token);
+  } else {
+    c.await_cluster();
+    early_.push_back({c.weak_from_this(), &to, head.token});
+  }
   return absl::OkStatus();
+}
+
+void front_end::admit(call& c, const route& to, const std::string& token) {
+  if (!to.needs_name) return to.serve(c);
+  absl::StatusOr<identity> who = logins_.identify(c.connection(), token);
+  const absl::Status admitted = who.ok() ? logins_.check(*who) : who.status();
+  if (!admitted.ok()) return c.finish(admitted);
+  c.run_as(*std::move(who));
+  to.serve(c);
+}
+
+void front_end::on_logins_changed() {
+  for (call* each : calls_.all)
+    if (const absl::Status why = logins_.check(each->who()); !why.ok()) each->finish(why);
+  for (const early_call& each : std::exchange(early_, {})) {
+    if (const auto c = each.opened.lock(); c && !c->has_ended()) admit(*c, *each.to, each.token);
+  }
 }
 
 void front_end::tick(std::uint64_t now_ms) {
   calls_.now_ms = now_ms;
+  logins_.tick(now_ms);
+  passwords_.tick(now_ms);
+  known_.tick(now_ms);
   members_.tick(now_ms);
   feed_.tick(now_ms);
+  std::erase_if(early_, [](const early_call& each) { return each.opened.expired(); });
   for (call* each : calls_.all)
     each->check_deadlines(members_.has_leader());
 }

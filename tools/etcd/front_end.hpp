@@ -3,10 +3,12 @@
 /// so it runs in the simulator too.
 #pragma once
 
+#include "tools/etcd/auth_service.hpp"
 #include "tools/etcd/cluster_service.hpp"
 #include "tools/etcd/kv_service.hpp"
 #include "tools/etcd/lease_service.hpp"
 #include "tools/etcd/lock_service.hpp"
+#include "tools/etcd/metrics_page.hpp"
 #include "tools/etcd/watch_feed.hpp"
 
 namespace atomix::tools::etcd {
@@ -14,7 +16,7 @@ namespace atomix::tools::etcd {
 /// It outlives its calls.
 class front_end final : public http::service {
  public:
-  front_end(cluster_access cluster, member_identity self);
+  front_end(cluster_access cluster, member_identity self, const service_limits& limits = {});
   front_end(const front_end&) = delete;
   front_end& operator=(const front_end&) = delete;
   ~front_end() override = default;
@@ -37,22 +39,45 @@ class front_end final : public http::service {
   [[nodiscard]] const call_list& calls() const { return calls_; }
 
  private:
-  using route = std::function<void(call&)>;
+  using server = std::function<void(call&)>;
+  struct route {
+    server serve;
+    call_counts* counts = nullptr;  // null: a probe, which takes any method
+    bool needs_name = false;        // once there are rules or passwords
+  };
+  // A call that waits until this member knows the rules and passwords.
+  struct early_call {
+    std::weak_ptr<call> opened;
+    const route* to;
+    std::string token;
+  };
 
   /// `grpc` is a path or follows "/etcdserverpb.", and each of `json` follows "/v3/".
-  void add_route(const char* grpc, std::initializer_list<const char*> json, const route& serve);
+  void add_route(
+      const char* grpc,
+      std::initializer_list<const char*> json,
+      const server& serve,
+      bool needs_name = true);
+  void add_probe(const char* path, const server& serve);
   void add_lock_routes();
+  void add_member_routes();
   [[nodiscard]] absl::Status dispatch(call& c, const call_head& head);
+  void admit(call& c, const route& to, const std::string& token);
+  void on_logins_changed();
 
   call_list calls_;
   backend backend_;
   kv_service keys_{backend_};
   lease_service leases_{backend_};
   lock_service locks_{backend_};
-  cluster_service members_{backend_};
+  last_known known_{backend_};
+  cluster_service members_{backend_, known_};
+  login_table logins_{backend_, [this] { on_logins_changed(); }};
+  auth_service passwords_{backend_, logins_};
   watch_feed feed_{backend_};
   std::map<std::string, route> routes_;  // by path
-  std::map<std::string, route> probes_;  // the same for those that take any method
+  counts_by_method counts_;
+  std::vector<early_call> early_;
   bool is_stopped_ = false;
 };
 

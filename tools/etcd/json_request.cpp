@@ -14,6 +14,11 @@ using nlohmann::json;
 
 constexpr int nesting_max = 100;
 
+absl::Status malformed(const std::string& reason) {
+  return absl::InvalidArgumentError(
+      "the request is malformed (keys and values are in Base64): " + reason);
+}
+
 // Protobuf's option to ignore unknown fields would ignore unknown names of values too.
 absl::Status parse_strictly(const std::string& text, google::protobuf::Message& into) {
   constexpr std::size_t reason_bytes_max = 200;
@@ -22,9 +27,7 @@ absl::Status parse_strictly(const std::string& text, google::protobuf::Message& 
   into.Clear();
   const auto parsed = google::protobuf::util::JsonStringToMessage(text, &into, options);
   if (parsed.ok()) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      "the request is malformed (keys and values are in Base64): "
-      + std::string{parsed.message().substr(0, reason_bytes_max)});
+  return malformed(std::string{parsed.message().substr(0, reason_bytes_max)});
 }
 
 const FieldDescriptor* field_named(const std::string& name, const Descriptor& type) {
@@ -33,35 +36,56 @@ const FieldDescriptor* field_named(const std::string& name, const Descriptor& ty
   return nullptr;
 }
 
-// NOLINTNEXTLINE(misc-no-recursion): the depth is bounded by `nesting_max`.
-void remove_unknown_fields(json& value, const Descriptor& type) {
-  if (!value.is_structured()) return;
-  for (auto each = value.begin(); each != value.end();) {
-    const FieldDescriptor* const field = value.is_array() ? nullptr : field_named(each.key(), type);
-    const Descriptor* const inner = field == nullptr ? &type : field->message_type();
-    if (value.is_object() && field == nullptr) {
-      each = value.erase(each);
-      continue;
+// Protobuf's parser would take a text for a truth value, and one element for a list.
+class field_check {
+ public:
+  // NOLINTNEXTLINE(misc-no-recursion): the depth is bounded by `nesting_max`.
+  void visit(json& value, const Descriptor& type) {
+    if (!value.is_structured()) return;
+    for (auto each = value.begin(); each != value.end();) {
+      const FieldDescriptor* const field =
+          value.is_array() ? nullptr : field_named(each.key(), type);
+      if (value.is_object() && field == nullptr) {
+        each = value.erase(each);
+        has_removed_ = true;
+        continue;
+      }
+      if (field != nullptr && !fits(*each, *field)) wrong_field_ = field->name();
+      const Descriptor* const inner = field == nullptr ? &type : field->message_type();
+      if (inner != nullptr) visit(*each, *inner);
+      ++each;
     }
-    if (inner != nullptr) remove_unknown_fields(*each, *inner);
-    ++each;
   }
-}
+  [[nodiscard]] bool has_removed_unknown_fields() const { return has_removed_; }
+  /// Empty if there is none.
+  [[nodiscard]] const std::string& wrong_field() const { return wrong_field_; }
+
+ private:
+  static bool fits(const json& value, const FieldDescriptor& field) {
+    if (value.is_null()) return true;
+    return value.is_array() == field.is_repeated()
+           && value.is_boolean() == (field.type() == FieldDescriptor::TYPE_BOOL);
+  }
+
+  bool has_removed_ = false;
+  std::string wrong_field_;
+};
 
 }  // namespace
 
 absl::Status parse_json_request(const std::string& text, google::protobuf::Message& into) {
-  absl::Status strict = parse_strictly(text, into);
-  if (strict.ok()) return strict;
   bool is_too_deep = false;
   const auto note_depth = [&is_too_deep](int depth, json::parse_event_t, const json&) {
     is_too_deep = is_too_deep || depth > nesting_max;
     return !is_too_deep;
   };
   json request = json::parse(text, note_depth, false);
-  if (is_too_deep || request.is_discarded()) return strict;
-  remove_unknown_fields(request, *into.GetDescriptor());
-  return parse_strictly(request.dump(), into);
+  if (is_too_deep) return malformed("it is nested too deeply");
+  if (request.is_discarded()) return malformed("it is not valid JSON");
+  field_check check;
+  check.visit(request, *into.GetDescriptor());
+  if (!check.wrong_field().empty()) return malformed(check.wrong_field() + " has the wrong type");
+  return parse_strictly(check.has_removed_unknown_fields() ? request.dump() : text, into);
 }
 
 }  // namespace atomix::tools::etcd

@@ -7,7 +7,6 @@
 namespace atomix::tools::etcd {
 namespace {
 
-constexpr std::size_t write_bytes_max = 3U << 19U;
 constexpr std::uint64_t range_bytes_max = 256U << 20U;
 constexpr std::size_t long_reads_max = 4;
 constexpr std::size_t long_reads_waiting_max = 10'000;
@@ -52,6 +51,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
   range_call(const kv_service& of, call& c, const kv::Range& request, consistency level)
       : backend_(of.backend_),
         long_reads_(of.long_reads_),
+        counts_(of.counts_),
         call_(c.weak_from_this()),
         request_(request),
         level_(level) {}
@@ -62,7 +62,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     };
     read_range(
         backend_.store(traffic::reads, c.principal()),
-        {request_, level_, true, may_go_on},
+        {request_, level_, true, may_go_on, counts_},
         [self = shared_from_this()](absl::StatusOr<resources::store::range_answer> answer) {
           self->end(answer);
         });
@@ -119,6 +119,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
 
   backend& backend_;
   const std::shared_ptr<long_reads> long_reads_;
+  const std::shared_ptr<resources::store::known_counts> counts_;
   const std::weak_ptr<call> call_;
   const kv::Range& request_;
   const std::int64_t reported_ = backend_.reported();  // before this call
@@ -139,7 +140,8 @@ void kv_service::range(call& c, const kv::Range& request) {
 
 template <class Result, class Request>
 void kv_service::write(call& c, const Request& request) {
-  if (request.ByteSizeLong() > write_bytes_max) return c.finish(request_too_large());
+  if (request.ByteSizeLong() > backend_.limits().request_bytes)
+    return c.finish(request_too_large());
   backend_.write<Result>(c, request, while_open(c, [this, &c](Result& result) {
                            backend_.respond(c, result, result.header().revision());
                          }));
@@ -153,7 +155,9 @@ void kv_service::remove(call& c, const kv::Remove& request) {
   write<kv::RemoveResult>(c, request);
 }
 
-void kv_service::txn(call& c, const kv::Txn& request) {
+void kv_service::txn(call& c, kv::Txn& request) {
+  const std::uint32_t steps_max = backend_.limits().txn_ops;
+  request.set_steps_max(steps_max == resources::store::usual_steps_max ? 0 : steps_max);
   if (!has_known_conditions(request))
     return c.finish(absl::InvalidArgumentError("a comparison has an unknown result or target"));
   if (resources::store::may_write(request)) return write<kv::TxnResult>(c, request);

@@ -2,6 +2,8 @@
 /// \file Ranges, puts, deletions, transactions and compactions.
 #pragma once
 
+#include "resources/store/known_counts.hpp"
+
 #include <deque>
 
 #include "tools/etcd/backend.hpp"
@@ -16,7 +18,7 @@ class kv_service {
   void range(call& c, const kv::Range& request);
   void put(call& c, const kv::Put& request);
   void remove(call& c, const kv::Remove& request);
-  void txn(call& c, const kv::Txn& request);
+  void txn(call& c, kv::Txn& request);
   void compact(call& c, const kv::Compact& request);
   void defragment(call& c, const api::Empty& request);
 
@@ -35,6 +37,8 @@ class kv_service {
 
   backend& backend_;
   const std::shared_ptr<long_reads> long_reads_ = std::make_shared<long_reads>();
+  const std::shared_ptr<resources::store::known_counts> counts_ =
+      std::make_shared<resources::store::known_counts>();
 };
 
 }  // namespace atomix::tools::etcd

@@ -7,14 +7,17 @@
 #include "actors/session/session.hpp"
 
 #include "resources/access/rules.hpp"
+#include "resources/store/requests.hpp"
 
 #include "raft/base/permanent_error.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
+#include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
 #include <cstdlib>
+#include <ctime>
 #include <future>
 
 #include "tools/etcd/front_end.hpp"
@@ -71,6 +74,25 @@ std::shared_ptr<void> ask_leader(
   return nullptr;
 }
 
+absl::Status check(const service_limits& limits) {
+  constexpr std::uint64_t request_bytes_min = 1U << 10U;
+  constexpr std::uint64_t request_bytes_max = 4U << 20U;
+  if (limits.request_bytes < request_bytes_min || limits.request_bytes > request_bytes_max)
+    return wrong_option("--etcd-max-request-bytes", "give a size from 1KiB to 4MiB.");
+  if (limits.txn_ops == 0 || limits.txn_ops > resources::store::highest_steps_max)
+    return wrong_option("--etcd-max-txn-ops", "give a number from 1 to 4096.");
+  if (limits.progress_interval < 100ms || limits.progress_interval > 24h)
+    return wrong_option("--etcd-progress-interval", "give a time from 100ms to 24h.");
+  return absl::OkStatus();
+}
+
+member_link dial(net::transport* network, const net::address& member) {
+  return [link = std::make_shared<actors::member_connection>(*network, member)](
+             const wire::Request& question, const actors::member_answer& done) {
+    link->ask(question, done);
+  };
+}
+
 cluster_access access_by(const session_list& sessions, net::transport& network, bool has_tls) {
   const cluster_view view = sessions.at(traffic::writes)->cluster();
   cluster_access access;
@@ -93,6 +115,9 @@ cluster_access access_by(const session_list& sessions, net::transport& network, 
     request.mutable_transfer_leadership()->set_caller(principal);
     return ask_leader(network, view, request, done);
   };
+  access.time_of_day_s = [] {
+    return std::time(nullptr);
+  };
   return access;
 }
 
@@ -101,8 +126,9 @@ cluster_access access_by(const session_list& sessions, net::transport& network, 
 // All but `runtime_` is used on the runtime's thread.
 class port::parts {
  public:
-  explicit parts(const replica_options& member)
+  parts(const replica_options& member, port_settings settings)
       : member_(member),
+        settings_(std::move(settings)),
         runtime_(
             member.tls.loaded, nullptr, actors::log_sink{[](actors::severity, const auto&) {}}) {}
 
@@ -126,15 +152,24 @@ class port::parts {
       open_sessions(system, world, servers);
       const auto timeout_ms = static_cast<std::uint64_t>(member_.election_timeout.count());
       const auto told = net::parse_address(member_.address);
+      cluster_access access = access_by(sessions_, *world.network, member_.tls.is_on());
+      access.dial_member = std::bind_front(
+          dial, world.network, net::parse_address(servers.front()).value_or(net::address{}));
+      access.in_background = std::bind_front(&parts::in_background, this);
       services_.emplace(
-          access_by(sessions_, *world.network, member_.tls.is_on()),
+          std::move(access),
           member_identity{
-              member_.cluster, member_.name, url_, timeout_ms, told.ok() ? told->to_string() : ""});
+              member_.cluster, member_.name, url_, timeout_ms, told.ok() ? told->to_string() : ""},
+          settings_.limits);
       const auto warn = [this](const std::string& sentence) {
         member_.log("warning", "etcd port: " + sentence);
       };
       listener_ = std::make_shared<http::listener>(
-          std::move(sockets_), *services_, http::port_rules{}, member_.tls.loaded, warn);
+          std::move(sockets_),
+          *services_,
+          http::port_rules{.requires_certificate = settings_.requires_certificates},
+          member_.tls.loaded,
+          warn);
       tick();
     });
   }
@@ -147,6 +182,7 @@ class port::parts {
       stop_by_ = std::chrono::steady_clock::now() + 1s;
     });
     stopped_.get_future().wait();
+    if (hashing_.valid()) hashing_.wait();
     runtime_.call([](auto&, auto&) {});  // its thread has left `stopped_`
   }
 
@@ -167,6 +203,19 @@ class port::parts {
          {traffic::writes, traffic::renewals, traffic::watches, traffic::reads}) {
       if (kind == traffic::reads) options.read_from = options.servers.front();
       sessions_[kind] = actors::start_session(system, world, options);
+    }
+  }
+
+  // The services have one piece of work at a time.
+  void in_background(const std::function<void()>& work, const std::function<void()>& done) {
+    const auto run = [this, work, done] {
+      work();
+      asio::post(runtime_.loop(), done);
+    };
+    try {
+      hashing_ = std::async(std::launch::async, run);
+    } catch (const std::system_error&) {
+      run();  // the process may have no more threads
     }
   }
 
@@ -204,6 +253,7 @@ class port::parts {
   }
 
   const replica_options member_;
+  const port_settings settings_;
   actors::runtime runtime_;
   std::string url_;
   std::list<asio::ip::tcp::acceptor> sockets_;
@@ -213,10 +263,13 @@ class port::parts {
   std::shared_ptr<http::listener> listener_;
   std::optional<std::chrono::steady_clock::time_point> stop_by_;
   std::promise<void> stopped_;
+  std::future<void> hashing_;
 };
 
 absl::StatusOr<std::unique_ptr<port>> port::open(
-    const replica_options& member, const std::string& listen, const std::string& advertise) {
+    const replica_options& member, const port_settings& settings) {
+  const auto& [listen, advertise, requires_certificates, limits] = settings;
+  if (absl::Status usable = check(limits); !usable.ok()) return usable;
   if (listen.empty()) return wrong_option("--etcd-advertise", "it needs --etcd-listen.");
   const auto local = parse_endpoint("--etcd-listen", listen, member.tls);
   if (!local.ok()) return local.status();
@@ -228,7 +281,7 @@ absl::StatusOr<std::unique_ptr<port>> port::open(
     return wrong_option(
         "--etcd-advertise", "give the URL where clients reach this member, not all interfaces.");
   }
-  auto made = std::make_unique<parts>(member);
+  auto made = std::make_unique<parts>(member, settings);
   if (absl::Status bound = made->bind(local->address, *advertised); !bound.ok()) return bound;
   return std::unique_ptr<port>{new port{std::move(made)}};
 }

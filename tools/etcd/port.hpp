@@ -9,14 +9,15 @@
 #include <string>
 #include <vector>
 
+#include "tools/etcd/settings.hpp"
+
 namespace atomix::tools::etcd {
 
 class port {
  public:
-  /// Binds `listen`, which is "[HOST:]PORT" or a URL. `advertise` may be empty.
-  /// Requires: the TLS files of `member` are loaded, and it has a log.
+  /// Binds the port. Requires: the TLS files of `member` are loaded, and it has a log.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<port>> open(
-      const replica_options& member, const std::string& listen, const std::string& advertise);
+      const replica_options& member, const port_settings& settings);
   port(const port&) = delete;
   port& operator=(const port&) = delete;
   /// Lets the calls in progress end, for a second at most.

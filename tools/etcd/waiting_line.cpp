@@ -58,6 +58,7 @@ void await_change(
   auto query = request_for<kv::Changes>(keys);
   query.set_from(revision + 1);
   query.set_waits(true);
+  query.set_follows(true);
   const auto use = [&cluster, &c, keys, revision, then, weak = c.weak_from_this()](
                        const absl::StatusOr<kv::Changed>& seen) {
     if (weak.expired() || c.has_ended()) return;

@@ -16,10 +16,17 @@ void watch_feed::remove(feed_reader& reader) {
 }
 
 void watch_feed::tick(std::uint64_t now_ms) {
-  if (now_ms < next_period_ms_) return;
-  next_period_ms_ = now_ms + 5'000;
+  constexpr std::uint64_t check_interval_ms = 4'500;
+  if (now_ms >= next_period_ms_) {
+    next_period_ms_ =
+        now_ms + static_cast<std::uint64_t>(backend_.limits().progress_interval.count());
+    for (const auto& [number, reader] : readers_)
+      reader->on_period();
+  }
+  if (now_ms < next_check_ms_) return;
+  next_check_ms_ = now_ms + check_interval_ms;
   for (const auto& [number, reader] : readers_)
-    reader->on_period();
+    reader->check_rights();
 }
 
 watch_feed::ticket watch_feed::join(

@@ -28,8 +28,10 @@ class feed_reader {
   virtual void on_gap(std::int64_t watcher, std::int64_t through) = 0;
   /// After `await_progress`, once.
   virtual void on_progress() = 0;
-  /// Every five seconds.
+  /// At the interval of progress notices.
   virtual void on_period() = 0;
+  /// Often enough for a revoked rule to end its watchers within five seconds.
+  virtual void check_rights() = 0;
 };
 
 /// It asks the cluster only while it has watchers.
@@ -80,6 +82,7 @@ class watch_feed {
   std::map<const feed_reader*, std::uint64_t> numbers_;  // only for lookups
   std::set<std::uint64_t> awaiting_;
   std::uint64_t next_period_ms_ = 0;
+  std::uint64_t next_check_ms_ = 0;
 };
 
 }  // namespace atomix::tools::etcd

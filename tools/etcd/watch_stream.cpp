@@ -5,6 +5,8 @@
 
 #include <list>
 
+#include "tools/etcd/watch_queries.hpp"
+
 namespace atomix::tools::etcd {
 namespace {
 
@@ -28,12 +30,14 @@ struct watcher {
   watch_feed::ticket joined = 0;
   std::shared_ptr<resources::store::change_cursor> cursor = nullptr;  // unless it has joined
   bool is_idle = false;                                               // since the last period
+  bool has_caught_up = false;                                         // at some time
 
   [[nodiscard]] kv::Changes changes_from(std::int64_t revision) const {
     auto query = resources::store::request_for<kv::Changes>(resources::store::range_of(request));
     query.set_from(revision);
     query.set_store(store);
     query.set_prev_kv(request.prev_kv());
+    query.set_follows(has_caught_up);
     return query;
   }
   [[nodiscard]] bool wants(const kv::Event& event) const {
@@ -68,24 +72,14 @@ class watch_stream final : public call_handler, private feed_reader {
   void on_room() override { proceed(); }
 
  private:
-  using answer = absl::StatusOr<kv::Changed>;
+  using answer = watch_queries::answer;
 
-  // Repeats the query through outages.
-  void ask(
-      const remote& from,
-      const kv::Changes& query,
-      consistency level,
-      const std::function<void(answer&)>& use) {
-    from.query<kv::Changed>(
-        query, level, [=, this, &from, weak = call_.weak_from_this()](answer reply) {
-          if (weak.expired() || call_.end()) return;
-          if (resources::store::is_outage(reply.status())) return ask(from, query, level, use);
-          use(reply);
-          proceed();
-        });
-  }
-  [[nodiscard]] const remote& own_store() const {
-    return backend_.store(traffic::watches, call_.principal());
+  template <class Use>
+  [[nodiscard]] watch_queries::receiver then_proceed(Use use) {
+    return [this, use = std::move(use)](answer& reply) {
+      use(reply);
+      proceed();
+    };
   }
 
   void proceed() {
@@ -106,10 +100,11 @@ class watch_stream final : public call_handler, private feed_reader {
     if (next.has_cancel_request()) cancel(next.cancel_request().watch_id(), {});
     if (!next.has_progress_request()) return;
     is_serving_ = true;
-    ask(backend_.store(traffic::watches), {}, consistency::atomic, [this](const answer& now) {
+    const auto set_goal = [this](const answer& now) {
       is_serving_ = false;
       if (now.ok()) progress_goal_ = now->revision();
-    });
+    };
+    queries_.ask_anybody({}, {}, consistency::atomic, then_proceed(set_goal));
   }
 
   // The query checks the caller's rights, and finds the present revision.
@@ -122,10 +117,12 @@ class watch_stream final : public call_handler, private feed_reader {
     if (chosen == all_watchers || (chosen != 0 && watchers_.contains(chosen)))
       return refuse("mvcc: duplicate watch ID provided on the WatchStream");
     is_serving_ = true;
-    ask(own_store(), added.changes_from(0), consistency::atomic, [this, added](const answer& now) {
+    const auto use = [this, added](const answer& now) {
       is_serving_ = false;
       now.ok() ? start(added, *now) : refuse(std::string{translate(now.status()).message()});
-    });
+    };
+    queries_.ask_anybody(
+        call_.principal(), added.changes_from(0), consistency::atomic, then_proceed(use));
   }
 
   void start(const watcher& added, const kv::Changed& now) {
@@ -168,8 +165,10 @@ class watch_stream final : public call_handler, private feed_reader {
   void place(std::int64_t id, const kv::Changed& seen) {
     watcher& w = watchers_.at(id);
     w.store = seen.store();
-    if (w.next > seen.revision())
+    if (w.next > seen.revision()) {
+      w.has_caught_up = true;
       w.joined = feed_.join(*this, id, resources::store::range_of(w.request), seen);
+    }
     if (w.joined == 0) return fall_behind(id, w.next);
     w.cursor.reset();
     behind_.erase(id);
@@ -191,13 +190,12 @@ class watch_stream final : public call_handler, private feed_reader {
     const std::int64_t id = last_turn_ = *(later == behind_.end() ? behind_.begin() : later);
     const auto& cursor = watchers_.at(id).cursor;
     is_catching_up_ = true;
-    ask(own_store(),
-        cursor->next(),
-        consistency::sequential,
-        [this, id, own = std::weak_ptr{cursor}](answer& slice) {
-          is_catching_up_ = false;
-          if (!own.expired()) on_slice(id, slice);
-        });
+    const auto use = [this, id, own = std::weak_ptr{cursor}](answer& slice) {
+      is_catching_up_ = false;
+      if (!own.expired()) on_slice(id, slice);
+    };
+    queries_.ask_anybody(
+        call_.principal(), cursor->next(), consistency::sequential, then_proceed(use));
   }
 
   void on_slice(std::int64_t id, answer& slice) {
@@ -215,6 +213,8 @@ class watch_stream final : public call_handler, private feed_reader {
   }
 
   void on_events(std::int64_t id, const event_refs& events, std::int64_t revision) override {
+    // It began before the store did, perhaps at a revision of a store that was deleted.
+    if (const watcher& w = watchers_.at(id); w.store == 0 && w.next > 2) return on_gap(id, 0);
     call_.has_room() ? send_events(id, events, revision)
                      : fall_behind(id, events.front()->revision());
   }
@@ -271,25 +271,29 @@ class watch_stream final : public call_handler, private feed_reader {
   }
 
   void on_period() override {
-    std::vector<std::pair<std::int64_t, kv::Changes>> checks;
     for (auto& [id, w] : watchers_) {
       api::WatchResponse notice;
       if (std::exchange(w.is_idle, true) && w.request.progress_notify() && may_hear_progress(w)
           && call_.has_room())
         send(id, notice, feed_.through());
-      // The feed has the rights of the member.
-      if (!call_.principal().empty() && open_checks_ == 0)
-        checks.emplace_back(id, w.changes_from(0));
     }
-    open_checks_ += checks.size();
+  }
+
+  // The feed has the rights of the member.
+  void check_rights() override {
+    if (call_.principal().empty() || open_checks_ > 0) return;
+    std::vector<std::pair<std::int64_t, kv::Changes>> checks;
+    checks.reserve(watchers_.size());
+    for (const auto& [id, w] : watchers_)
+      checks.emplace_back(id, w.changes_from(0));
+    open_checks_ = checks.size();
     for (const auto& check : checks) {
-      ask(own_store(),
-          check.second,
-          consistency::sequential,
-          [this, id = check.first](const answer& now) {
-            --open_checks_;
-            if (!now.ok()) cancel(id, now.status());
-          });
+      const auto use = [this, id = check.first](const answer& now) {
+        --open_checks_;
+        if (!now.ok()) cancel(id, now.status());
+      };
+      queries_.ask_leader(
+          call_.principal(), check.second, consistency::sequential, then_proceed(use));
     }
   }
 
@@ -301,6 +305,7 @@ class watch_stream final : public call_handler, private feed_reader {
   backend& backend_;
   watch_feed& feed_;
   call& call_;
+  watch_queries queries_{backend_, call_};
   api::WatchRequest request_;
   std::list<api::WatchRequest> requests_;
   std::map<std::int64_t, watcher> watchers_;

@@ -60,16 +60,17 @@ void connection::choose_stream(std::string_view first) {
   const bool is_for_all = context_.rules.is_https_for_all;
   if (own && is_for_all) own->refresh();
   const net::http_tls wanted{
-      .offers_http2 = !context_.rules.has_single_requests, .requires_certificate = !is_for_all};
+      .offers_http2 = !context_.rules.has_single_requests,
+      .requires_certificate = context_.rules.requires_certificate};
   stream_ = is_tls && own ? net::tls_from_http_client(*own, wanted)
                           : std::make_unique<net::byte_stream>();
   if (is_tls && !own)
     refusal_ = absl::UnauthenticatedError("this server does not use TLS: connect with http://.");
-  if (!is_tls && own && is_for_all) {
-    refusal_ = absl::UnauthenticatedError("this port requires TLS: connect with https://.");
-  } else if (!is_tls && own && own->mode() == tls_mode::require) {
+  if (!is_tls && own && (is_for_all || own->mode() == tls_mode::require)) {
     refusal_ = absl::UnauthenticatedError(
-        "this server requires TLS: connect with https:// and a client certificate.");
+        wanted.requires_certificate
+            ? "this server requires TLS: connect with https:// and a client certificate."
+            : "this port requires TLS: connect with https://.");
   }
   if (!refusal_.ok()) unsent_ = http1_text(context_.served.refusal(400, refusal_));
 }
@@ -77,6 +78,8 @@ void connection::choose_stream(std::string_view first) {
 void connection::choose_protocol(std::string_view first) {
   if (context_.tls) caller_.principal = std::string{no_certificate};
   const SSL* const tls = stream_->tls();
+  caller_.is_private = tls != nullptr || remote_host_ == "::1" || remote_host_.starts_with("127.")
+                       || remote_host_.starts_with("::ffff:127.");
   if (tls != nullptr && !net::peer_name(*tls).empty()) {
     caller_.principal = net::peer_name(*tls);
     expires_s_ = net::first_expiry_s(net::verified_chain(*tls));

@@ -57,6 +57,7 @@ struct caller {
   std::string principal;        ///< empty on a port without TLS
   std::size_t held_bytes = 0;   ///< of requests and unread responses
   std::uint64_t active_ms = 0;  ///< when it last made a request, or took output
+  bool is_private = false;      ///< it uses TLS, or is on this machine
 };
 
 /// The connection owns an exchange, and destroys it when it is over or the client has gone.

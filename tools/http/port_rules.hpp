@@ -15,9 +15,11 @@ struct port_rules {
   /// A connection has one request, in HTTP/1. A client that is slow with any part of it loses its
   /// connection, at the latest to a new client when all are in use.
   bool has_single_requests = false;
-  /// With TLS: plain connections are refused whatever the mode, and a certificate is optional. The
-  /// files are checked for changes before each handshake.
+  /// With TLS: plain connections are refused whatever the mode. The files are checked for changes
+  /// before each handshake.
   bool is_https_for_all = false;
+  /// Of clients that use TLS.
+  bool requires_certificate = true;
 };
 
 }  // namespace atomix::tools::http

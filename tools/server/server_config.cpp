@@ -108,15 +108,37 @@ void add_etcd(CLI::App& command, server_settings& a) {
   command
       .add_option(
           "--etcd-listen",
-          a.etcd_listen,
+          a.etcd.listen,
           "Serve etcd's v3 API, by gRPC and JSON; a port alone means loopback")
       ->type_name("HOST:PORT");
   command
       .add_option(
           "--etcd-advertise",
-          a.etcd_advertise,
+          a.etcd.advertise,
           "Where etcd's clients reach this member, if not at --etcd-listen")
       ->type_name("URL");
+  add_choice<bool>(
+      command,
+      "--etcd-client-certs",
+      a.etcd.requires_certificates,
+      {{"required", true}, {"optional", false}},
+      "With TLS: required, or optional, so that etcd's clients can use passwords")
+      ->type_name("MODE");
+  etcd::service_limits& limits = a.etcd.limits;
+  add_size(
+      command, "--etcd-max-request-bytes", limits.request_bytes, "Size of a write, up to 4MiB");
+  read_number_strictly(
+      *command
+           .add_option(
+               "--etcd-max-txn-ops",
+               limits.txn_ops,
+               "Conditions of a transaction, and operations of a branch, up to 4096")
+           ->capture_default_str());
+  add_duration(
+      command,
+      "--etcd-progress-interval",
+      limits.progress_interval,
+      "Time between the progress notices of a watcher that asks for them");
 }
 
 }  // namespace

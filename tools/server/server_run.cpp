@@ -117,8 +117,8 @@ int run_server(const server_settings& settings) {
     log("info", "health checks, metrics and the web page are at " + *url);
   }
   absl::StatusOr<std::unique_ptr<etcd::port>> etcd_port = nullptr;
-  if (!settings.etcd_listen.empty() || !settings.etcd_advertise.empty())
-    etcd_port = etcd::port::open(options, settings.etcd_listen, settings.etcd_advertise);
+  if (!settings.etcd.listen.empty() || !settings.etcd.advertise.empty())
+    etcd_port = etcd::port::open(options, settings.etcd);
   if (!etcd_port.ok()) return log.fatal(etcd_port.status());
   log.tell_manager("STATUS=Reading the log");
   member = replica::start(options);

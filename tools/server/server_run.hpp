@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <string>
 
+#include "tools/etcd/settings.hpp"
+
 namespace atomix::tools {
 
 enum class log_format : std::uint8_t { text, json };
@@ -15,8 +17,7 @@ struct server_settings {
   replica_options options;
   std::string admin;  ///< where to serve HTTP; empty: nowhere
   log_format logs = log_format::text;
-  std::string etcd_listen;  ///< where to serve etcd's API; empty: nowhere
-  std::string etcd_advertise;
+  etcd::port_settings etcd;
 };
 
 /// Runs until SIGTERM or SIGINT (then stops in order; a second one ends the process at once) or

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The order in which a session delivers replies, events and answers to queries.
+#include "actors/session/withdrawable.hpp"
+
 #include "resources/session.pb.h"
+
+#include <atomic>
 
 #include "tests/actors/session/scripted_server.hpp"
 
@@ -61,6 +65,27 @@ TEST_F(scripted, an_answer_that_waited_for_an_earlier_one_ends_with_the_session)
   EXPECT_TRUE(states.await(session_state::expired));
   ASSERT_TRUE(told.await([](const auto& all) { return all.size() == 2; }));
   EXPECT_EQ(told.all(), (strings{"unanswered ABORTED", "held back ABORTED"}));
+}
+
+TEST_F(scripted, a_withdrawn_command_is_sent_again_as_its_substitute) {
+  connect();
+  const auto is_withdrawn = std::make_shared<std::atomic<bool>>(false);
+  session->command(
+      {"r", "t"},
+      "write",
+      withdrawable{
+          tell(told, "write"), [is_withdrawn] { return is_withdrawn->load(); }, "nothing"});
+  const auto sent = [this](std::size_t number) {
+    log::Entry entry;
+    EXPECT_TRUE(entry.ParseFromString(request(body::kCommand, number).command().entry()));
+    return absl::StrCat(entry.command().sequence(), " ", entry.command().operation());
+  };
+  EXPECT_EQ(sent(1), "1 write");
+  *is_withdrawn = true;
+  respond({pong(2, 0)});
+  ASSERT_TRUE(states.await(session_state::suspended));
+  respond({pong(2, 1)});
+  EXPECT_EQ(sent(2), "1 nothing");
 }
 
 // The cluster bounds what may wait for a client: also what waits for its callbacks.

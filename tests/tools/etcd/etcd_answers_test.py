@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sends the same random requests to etcd and to Atomix, and compares answers, errors and events.
 
-The requests avoid the differences that docs/use/etcd.md lists. ATOMIX_SEEDS is the number of seeds.
+The requests avoid the differences that docs/use/etcd.md lists. ATOMIX_SEEDS is the number of seeds, and ATOMIX_ETCD another etcd.
 """
 
 import os
 import random
+import signal
 import unittest
 
-from etcd_cluster import EVERYTHING, EtcdCluster, b64, start_etcd
+from cluster import wait_until
+from etcd_cluster import EVERYTHING, EtcdCluster, b64, start_etcd, start_etcd_members
 
 KEYS = ["a", "a/1", "a/2", "b", "b/1", "c", "é"]
 FIELDS = {"VERSION": "version", "CREATE": "create_revision", "MOD": "mod_revision", "VALUE": "value", "LEASE": "lease"}
@@ -141,6 +143,53 @@ class SameAnswers(unittest.TestCase):
         self.both("kv/put", {"key": b64("large"), "value": b64("x" * 1_700_000)})
         self.both("lease/grant", {"ID": 9, "TTL": -1})
         self.both("auth/authenticate", {"name": "root"})
+
+    def test_malformed_json(self):
+        """Only what etcd 3.4 and 3.5 agree on. The texts of errors come from the parsers."""
+        key = '"key": "YQ=="'
+        for body in ("", "{", "[1]", "nonsense", '{"key": ', '{"key": 1}', '{"key": "!!"}', '{"key": ["YQ=="]}', '{"Key": "YQ=="}', "{'key': 'YQ=='}",
+                     f"{{{key},}}", f"{{{key}}} more", f' \n{{{key}}}\n', '{key: "YQ=="}',
+                     *(f"{{{key}, {field}}}" for field in ('"limit": "1"', '"limit": null', '"limit": 1.5', '"limit": "one"', '"limit": true', '"limit": {}',
+                                                           f'"limit": {2**63}', '"keys_only": "true"', '"keys_only": 1', '"keysOnly": true',
+                                                           '"sort_order": "DESCEND"', '"sort_order": 2', '"other": {"a": [1]}'))):
+            theirs, ours = ((status, answer.get("code")) for status, answer in (each.post("kv/range", body) for each in self.servers))
+            self.assertEqual(theirs, ours, body)
+        theirs, ours = (each.post("kv/txn", f'{{"success": {{"request_put": {{{key}}}}}}}')[0] for each in self.servers)
+        self.assertEqual((theirs, ours), (400, 400))
+
+
+class LostQuorum(unittest.TestCase):
+    @staticmethod
+    def answers_of(gateway):
+        needs_leader, serializable = {"Grpc-Metadata-hasleader": "true"}, {**EVERYTHING, "serializable": True}
+        wait_until(lambda: "leader" not in gateway.post("maintenance/status")[1], "the member has no leader")
+        wait_until(lambda: gateway.post("kv/range", serializable, needs_leader)[0] == 503, "it says so")
+        past = gateway.watch({"create_request": {**EVERYTHING, "start_revision": 2}})
+        return comparable([
+            *gateway.post("kv/range", serializable), *gateway.post("kv/txn", {"success": [{"request_range": serializable}]}),
+            *gateway.post("kv/put", {"key": b64("k")}, needs_leader), gateway.post("maintenance/status")[1]["errors"],
+            len(gateway.post("cluster/member/list")[1]["members"]), gateway.is_healthy(),
+            next(gateway.watch({"create_request": EVERYTHING})), next(past), events_until(past, 3)])
+
+    def compare(self, mode):
+        ours = EtcdCluster(self.addCleanup, 3, mode)
+        processes, theirs = start_etcd_members(self, 3, mode and ours.authority)
+        gateways = [theirs, ours.gateway()]
+        for each in gateways:
+            each.put("a")
+            each.put("b")
+            each.post("kv/range", EVERYTHING)
+        for process, name in zip(processes[1:], ("n2", "n3")):
+            process.signal(signal.SIGKILL)
+            ours.kill(name)
+        self.maxDiff = None
+        self.assertEqual(*map(self.answers_of, gateways))
+
+    def test_without_tls(self):
+        self.compare(None)
+
+    def test_with_tls(self):
+        self.compare("require")
 
 
 if __name__ == "__main__":

@@ -68,7 +68,7 @@ class Clients(unittest.TestCase):
         next(watch)
         cluster.kill("n2")
         cluster.kill("n3")
-        self.assertEqual(next(watch)["error"]["message"], "etcdserver: no leader")
+        self.assertEqual(next(watch)["error"], {"grpc_code": 14, "code": 14, "http_code": 503, "http_status": "Service Unavailable", "message": "etcdserver: no leader"})
         self.assertFalse(gateway.is_healthy())
         self.assertEqual(gateway.post("kv/range", {**EVERYTHING, "serializable": True})[1]["count"], "1")
         self.assertEqual(gateway.post("kv/put", {"key": "AA=="}, needs_leader)[1]["error"], "etcdserver: no leader")
@@ -81,10 +81,8 @@ class Clients(unittest.TestCase):
         cluster = EtcdCluster(self.addCleanup)
         cluster.kill("n2")
         cluster.kill("n3")
-        cluster.kill("n1")
-        cluster.start("n1")
         gateway = cluster.gateway()
-        wait_until(lambda: gateway.get("/livez")[0] == 200, "n1 listens")
+        wait_until(lambda: not gateway.is_healthy(), "n1 has no leader")
         left = gateway.connect()
         left.request("POST", "/v3/kv/put", json.dumps({"key": b64("given up")}))
         left.close()
@@ -122,6 +120,28 @@ class OneMember(unittest.TestCase):
         self.gateway.post("kv/deleterange", EVERYTHING)
         self.assertEqual([next(watch).get("fragment") for _ in range(15)], [True] * 14 + [None])
 
+    def test_a_deletion_that_is_larger_than_the_history_cancels_no_other_watcher(self):
+        self.cluster.output("store", "configure", "etcd", "--history", "1MiB")
+        for i in range(20):
+            self.gateway.put(f"old/{i}", "x" * 1_000_000)
+        idle = self.gateway.watch({"create_request": {"key": b64("config")}})
+        next(idle)
+        self.gateway.post("kv/deleterange", {"key": b64("old/"), "range_end": b64("old0")})
+        self.gateway.put("heartbeat")
+        revision = self.gateway.put("config")
+        self.assertEqual(next(idle)["events"][0]["kv"]["mod_revision"], str(revision))
+
+    def test_a_watcher_from_a_deleted_store_is_told(self):
+        saved = [self.gateway.put("k") for _ in range(5)][-1]
+        self.cluster.output("store", "delete", "etcd")
+        self.cluster.output("snapshot", "take")
+        self.cluster.restart("n1")
+        wait_until(self.gateway.is_healthy, "n1 serves")
+        resumed = self.gateway.watch({"create_request": {**EVERYTHING, "start_revision": saved + 1}})
+        next(resumed)
+        self.assertGreater(self.gateway.put("k"), saved)
+        self.assertIn("compact_revision", next(resumed))
+
     def test_many_long_ranges_at_once_are_all_answered(self):
         call("store", "import", "etcd", "--connect", self.cluster.servers, input="\n".join(f'{{"key": "{i}", "value": ""}}' for i in range(20_000)))
         connections = [self.gateway.connect() for _ in range(12)]
@@ -131,7 +151,7 @@ class OneMember(unittest.TestCase):
 
     def test_wrong_requests_get_clear_answers(self):
         for status, words, request in ((429, "larger than max", ("kv/put", {"key": "A" * 4_000_000})), (400, "Base64", ("kv/put", {"key": "not this"})),
-                                       (501, "atomix snapshot save", ("maintenance/snapshot",)), (404, "does not serve", ("other",)),
+                                       (501, "atomix member", ("cluster/member/add",)), (404, "does not serve", ("other",)),
                                        (403, "Origin", ("kv/range", EVERYTHING, {"Origin": "http://example.invalid"}))):
             got, answer = self.gateway.post(*request)
             self.assertEqual((got, words in answer["error"]), (status, True), answer)

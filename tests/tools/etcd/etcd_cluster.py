@@ -4,6 +4,7 @@
 import base64
 import http.client
 import json
+import os
 import subprocess
 import tempfile
 
@@ -29,8 +30,8 @@ class Gateway:
         return made
 
     def post(self, path, request=None, headers=None):
-        """The HTTP status, and the answer."""
-        self.connection.request("POST", "/v3/" + path, json.dumps(request or {}), headers or {})
+        """The HTTP status, and the answer. A text is sent as it is."""
+        self.connection.request("POST", "/v3/" + path, request if isinstance(request, str) else json.dumps(request or {}), headers or {})
         response = self.connection.getresponse()
         return response.status, json.load(response)
 
@@ -66,9 +67,9 @@ class Gateway:
 
 
 class EtcdCluster(SecureCluster):
-    def __init__(self, cleanup, members=3, mode=None):
+    def __init__(self, cleanup, members=3, mode=None, flags=()):
         self.etcd = {}
-        super().__init__(cleanup, members, mode)
+        super().__init__(cleanup, members, mode, flags=flags)
         self.hosts = ",".join(f"127.0.0.1:{port}" for port in self.etcd.values())
         self.urls = ",".join(("https://" if mode else "http://") + host for host in self.hosts.split(","))
         for name in self.names:
@@ -85,7 +86,8 @@ class EtcdCluster(SecureCluster):
         return Gateway(self.cleanup, self.etcd[name], self.authority.context(by) if self.mode else None)
 
     def etcdctl_command(self, *arguments, by="root"):
-        tls = [f"--{flag}={file}" for flag, file in zip(("cert", "key", "cacert"), self.authority.files(by))] if self.mode else []
+        files = zip(("cert", "key", "cacert"), self.authority.files(by)) if by else [("cacert", self.authority.folder / "ca.crt")]
+        tls = [f"--{flag}={file}" for flag, file in files] if self.mode else []
         return ["etcdctl", "--endpoints", self.urls, "--command-timeout=20s", "--dial-timeout=20s", *tls, *map(str, arguments)]
 
     def etcdctl(self, *arguments, by="root", input=None):
@@ -93,13 +95,22 @@ class EtcdCluster(SecureCluster):
                               stderr=subprocess.STDOUT, timeout=PATIENCE, check=False).stdout.strip()
 
 
-def start_etcd(test):
-    """A real etcd with one member."""
-    port, peer_port = free_ports(2)
-    url, peer = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer_port}"
-    folder = test.enterContext(tempfile.TemporaryDirectory())
-    test.enterContext(Process("etcd", "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url,
-                              "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", f"default={peer}"))
-    gateway = Gateway(test.addCleanup, port)
+def start_etcd_members(test, count, authority=None):
+    """A real etcd: the program that ATOMIX_ETCD names, or Debian's. Returns the processes, and the gateway of the first."""
+    ports = free_ports(2 * count)
+    peers = {f"m{i}": f"http://127.0.0.1:{port}" for i, port in enumerate(ports[count:])}
+    tls = ["--client-cert-auth", *(f"--{flag}-file={file}" for flag, file in zip(("cert", "key", "trusted-ca"), authority.files("etcd")))] if authority else []
+    processes = []
+    for (name, peer), port in zip(peers.items(), ports):
+        url = f"{'https' if authority else 'http'}://127.0.0.1:{port}"
+        folder = test.enterContext(tempfile.TemporaryDirectory())
+        processes.append(test.enterContext(Process(
+            os.environ.get("ATOMIX_ETCD", "etcd"), "--name", name, "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url,
+            "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", ",".join(map("=".join, peers.items())), *tls)))
+    gateway = Gateway(test.addCleanup, ports[0], authority and authority.context("root"))
     wait_until(gateway.is_healthy, "etcd serves")
-    return gateway
+    return processes, gateway
+
+
+def start_etcd(test):
+    return start_etcd_members(test, 1)[1]

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""etcd's port for operators: backups, metrics, a full store, settings, and status with rules in an outage."""
+
+import json
+import re
+import subprocess
+import unittest
+from pathlib import Path
+
+from cluster import PROGRAM, Process, call, free_ports, wait_until
+from etcd_cluster import EVERYTHING, EtcdCluster, Gateway, b64
+
+
+def samples_of(gateway):
+    return {name: float(value) for name, value in re.findall(r"(?m)^([^#\s]\S*) (\S+)$", gateway.get("/metrics")[1])}
+
+
+def puts(count):
+    return {"success": [{"request_put": {"key": b64(str(i))}} for i in range(count)]}
+
+
+class Operations(unittest.TestCase):
+    def test_a_backup_of_etcdctl_is_restored_with_short_revisions(self):
+        cluster = EtcdCluster(self.addCleanup)
+        folder = Path(cluster.directory)
+        last = [cluster.gateway().put(f"k{i}", "x" * 900_000) for i in range(5)][-1]
+        follower = next(name for name in cluster.names if name != cluster.leader())
+        cluster.urls = f"http://127.0.0.1:{cluster.etcd[follower]}"
+        self.assertIn("Snapshot saved", cluster.etcdctl("snapshot", "save", folder / "backup"))
+        address, port = free_ports(2)
+        member = ("--id", "r", "--address", f"127.0.0.1:{address}", "--data", folder / "restored")
+        (folder / "cut").write_bytes((folder / "backup").read_bytes()[:-1])
+        self.assertIn("damaged", call("snapshot", "restore", folder / "cut", *member).stderr)
+        self.assertEqual(call("snapshot", "restore", folder / "backup", *member).returncode, 0)
+        self.enterContext(Process(PROGRAM, "server", *member, "--etcd-listen", port))
+        restored = Gateway(self.addCleanup, port)
+        wait_until(restored.is_healthy, "the restored member serves")
+        self.assertEqual(restored.keys(), [f"k{i}" for i in range(5)])
+        first = restored.put("k")
+        call("store", "delete", "etcd", "--connect", f"127.0.0.1:{address}")
+        self.assertTrue(last < first < restored.put("k") < 10**14)
+
+    def test_a_full_store_shows_everywhere_until_it_has_room(self):
+        cluster = EtcdCluster(self.addCleanup, 1)
+        gateway = cluster.gateway()
+        cluster.output("store", "configure", "etcd", "--quota", "1MiB")
+        for i in range(10):
+            gateway.put(str(i), "x" * 100_000)
+        self.assertEqual(gateway.post("kv/put", {"key": b64("more"), "value": b64("x" * 100_000)})[0], 429)
+        status = cluster.call("status")
+        self.assertEqual((status.returncode, "store_full" in status.stdout, "The store 'etcd' is full" in status.stderr), (1, True, True), status)
+        self.assertIn("alarm:NOSPACE", cluster.etcdctl("alarm", "list"))
+        self.assertIn("alarm:NOSPACE", cluster.etcdctl("endpoint", "status"))
+        self.assertEqual(json.loads(gateway.get("/health")[1]), {"health": "false", "reason": "ALARM NOSPACE"})
+        self.assertEqual([gateway.get(path)[0] for path in ("/health?exclude=NOSPACE", "/readyz", "/livez")], [200] * 3)
+        samples = samples_of(gateway)
+        self.assertGreater(samples["etcd_mvcc_db_total_size_in_bytes"] / samples["etcd_server_quota_backend_bytes"], 0.95)
+        gateway.post("kv/deleterange", EVERYTHING)
+        wait_until(gateway.is_healthy, "the store has room")
+        self.assertEqual((cluster.call("status").returncode, cluster.etcdctl("alarm", "list")), (0, ""))
+
+    def test_metrics_follow_the_cluster(self):
+        cluster = EtcdCluster(self.addCleanup)
+        gateway = cluster.gateway()
+        gateway.put("k")
+        gateway.post("kv/put")
+        subprocess.run(["promtool", "check", "metrics"], input=re.sub(r"(?m)^.*(_committed|_applied|_keys)_total.*\n", "", gateway.get("/metrics")[1]),
+                       text=True, check=True)
+        samples = samples_of(gateway)
+        put = 'grpc_server_handled_total{{grpc_code="{}",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}}'
+        self.assertEqual([samples[put.format(code)] for code in ("OK", "InvalidArgument", "Unavailable")], [1, 1, 0])
+        self.assertGreater(samples["etcd_disk_wal_fsync_duration_seconds_count"], 0)
+        self.assertEqual(sum(samples_of(cluster.gateway(name))["etcd_server_is_leader"] for name in cluster.names), 1)
+        cluster.kill("n2")
+        cluster.kill("n3")
+        wait_until(lambda: samples_of(gateway)["etcd_server_has_leader"] == 0, "the metric shows the outage")
+
+    def test_settings(self):
+        flags = ("--etcd-max-request-bytes=3MiB", "--etcd-max-txn-ops=2000", "--etcd-progress-interval=100ms")
+        cluster = EtcdCluster(self.addCleanup, 1, flags=flags)
+        gateway = cluster.gateway()
+        self.assertEqual([gateway.post("kv/txn", puts(count))[0] for count in (2_000, 2_001)], [200, 400])
+        self.assertEqual([gateway.post("kv/put", {"key": "AA==", "value": b64("x" * size)})[0] for size in (3_100_000, 3_200_000)], [200, 400])
+        watch = gateway.watch({"create_request": {**EVERYTHING, "progress_notify": True}})
+        self.assertEqual([list(next(watch)) for _ in range(12)][1:], [["header"]] * 11)  # at the default, this would time out
+        self.assertEqual(EtcdCluster(self.addCleanup, 1).gateway().post("kv/txn", {**puts(129), "steps_max": 200})[0], 400)
+        for flag in ("--etcd-max-request-bytes=5MiB", "--etcd-max-txn-ops=0", "--etcd-progress-interval=1ms"):
+            done = call("server", "--id=n1", "--cluster", cluster.members, "--data", cluster.directory + "/other", "--etcd-listen=1", flag)
+            self.assertEqual((done.returncode, flag.split("=")[0] in done.stderr), (2, True), done.stderr)
+
+    def test_status_and_members_need_no_leader_with_rules_either(self):
+        cluster = EtcdCluster(self.addCleanup, 3, "require")
+        cluster.output("access", "allow", "root", "own", "")
+        gateway = cluster.gateway()
+        revision = gateway.put("k")
+        wait_until(lambda: all("clientURLs" in each for each in gateway.post("cluster/member/list")[1]["members"]), "all have published")
+        cluster.kill("n2")
+        cluster.kill("n3")
+        wait_until(lambda: gateway.post("kv/range", {**EVERYTHING, "serializable": True})[0] == 503, "the member no longer trusts its rules")
+        status = gateway.post("maintenance/status")[1]
+        self.assertEqual((status["header"]["revision"], status["errors"]), (str(revision), ["etcdserver: no leader"]))
+        self.assertEqual([len(each["clientURLs"]) for each in gateway.post("cluster/member/list")[1]["members"]], [1, 1, 1])
+
+
+if __name__ == "__main__":
+    unittest.main()

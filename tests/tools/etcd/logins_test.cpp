@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// Passwords and tokens of etcd's port, with a clock and a background thread that the test controls.
+#include "resources/access/machine.hpp"
+#include "resources/local/local_invoker.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tools/etcd/front_end.hpp"
+
+namespace atomix::tools::etcd::logins_test {
+namespace {
+
+struct port_logins : testing::Test {
+  void SetUp() override {
+    set_password("right");
+    pass(1);
+  }
+
+  cluster_access access() {
+    cluster_access made;
+    made.session = [this](traffic, const auto&) {
+      return session;
+    };
+    made.leader = [] {
+      return cluster_leader{"n1", 1};
+    };
+    made.members = [] {
+      return std::vector<cluster_member>{};
+    };
+    made.in_background = [this](const auto& work, const auto& done) {
+      ++hashes;
+      work();
+      hashed = done;
+    };
+    made.time_of_day_s = [this] {
+      return now_s;
+    };
+    return made;
+  }
+  void set_password(const std::string& password) const {
+    resources::access::proto::SetPassword op;
+    *op.mutable_password() = hash_password("ann", password, 1);
+    session->command(
+        {resources::access::system_name, resources::access::system_name},
+        resources::encode_op<resources::access::machine::commands>(op),
+        [](const absl::StatusOr<outcome>& done) { EXPECT_TRUE(done.ok()) << done.status(); });
+  }
+  void pass(std::int64_t seconds) {
+    for (const std::int64_t end = now_s + seconds; now_s < end;) {
+      if (hashed) std::exchange(hashed, nullptr)();
+      services.tick(static_cast<std::uint64_t>(++now_s) * 1'000);
+    }
+  }
+  std::shared_ptr<call> open(
+      front_end& port, const char* method, const message& request, const std::string& token = {}) {
+    auto opened = port.open_call(
+        from,
+        {.method = "POST",
+         .path = std::string{"/etcdserverpb."} + method,
+         .body = encoding::grpc,
+         .token = token},
+        [] {});
+    opened->add_input(encode_response(request, encoding::grpc, false));
+    return opened;
+  }
+  std::shared_ptr<call> try_password(const std::string& password) {
+    api::AuthenticateRequest request;
+    request.set_name("ann");
+    request.set_password(password);
+    return open(services, "Auth/Authenticate", request);
+  }
+  std::string log_in() {
+    const auto attempt = try_password("right");
+    pass(1);
+    std::string_view bytes = attempt->output();
+    api::AuthenticateResponse response;
+    EXPECT_TRUE(message_reader{encoding::grpc}.read(bytes, response).value());
+    return response.token();
+  }
+  absl::Status use(const std::string& token) {
+    return end_of(open(services, "Lease/LeaseLeases", api::Empty{}, token));
+  }
+  static absl::Status end_of(const std::shared_ptr<call>& c) {
+    return c->end().value_or(absl::UnknownError("it is open"));
+  }
+
+  local_replica replica{resources::access::with_rules(resources::builtin_machines())};
+  std::shared_ptr<invoker> session = replica.connect();
+  std::int64_t now_s = 1'000;
+  int hashes = 0;
+  std::function<void()> hashed;
+  caller from{.principal = "", .is_private = true};
+  front_end services{access(), {"cluster", "n1", "url"}};
+};
+
+TEST_F(port_logins, a_token_expires_after_an_hour_unless_it_is_in_use) {
+  const std::string token = log_in();
+  pass(3'500);
+  for (int i = 0; i < 10; ++i) {
+    EXPECT_EQ(use(token), absl::OkStatus());
+    pass(250);
+  }
+  pass(100);
+  EXPECT_EQ(use(token), invalid_token());
+}
+
+TEST_F(port_logins, a_token_cannot_be_changed_or_made_of_what_is_stored) {
+  const std::string token = log_in();
+  const token_claim later{"ann", now_s + 1'000'000};
+  const std::string forged = make_token(later, std::string(32, 'k'));
+  const std::string extended = forged.substr(0, forged.rfind('.')) + token.substr(token.rfind('.'));
+  for (const std::string& wrong :
+       {forged, extended, token.substr(1), token + "A", std::string{".."}})
+    EXPECT_EQ(use(wrong), invalid_token()) << wrong;
+  EXPECT_EQ(use(""), no_user_name());
+}
+
+TEST_F(port_logins, passwords_and_tokens_need_a_private_connection) {
+  const std::string token = log_in();
+  from.is_private = false;
+  EXPECT_EQ(use(token), not_private());
+  EXPECT_EQ(end_of(try_password("right")), not_private());
+}
+
+TEST_F(port_logins, a_crowd_costs_one_hash_and_a_guesser_learns_nothing_faster) {
+  std::vector<std::shared_ptr<call>> crowd(100);
+  std::ranges::generate(crowd, [this] { return try_password("right"); });
+  pass(1);
+  EXPECT_EQ(end_of(crowd.back()), absl::OkStatus());
+  EXPECT_EQ(end_of(try_password("right")), absl::OkStatus());
+  EXPECT_EQ(hashes, 1);
+  for (int i = 0; i < 100; ++i)
+    try_password(std::to_string(i));
+  EXPECT_EQ(end_of(try_password("right")), too_many_requests());
+  pass(20);
+  EXPECT_EQ(hashes, 5);
+  EXPECT_EQ(end_of(try_password("right")), absl::OkStatus());
+}
+
+TEST_F(port_logins, a_changed_password_ends_its_tokens_and_streams) {
+  const std::string token = log_in();
+  const auto stream = open(services, "Watch/Watch", api::WatchRequest{}, token);
+  pass(1);
+  EXPECT_FALSE(stream->has_ended());
+  set_password("other");
+  EXPECT_EQ(end_of(stream), invalid_token());
+  EXPECT_EQ(use(token), invalid_token());
+  const auto attempt = try_password("right");
+  pass(1);
+  EXPECT_TRUE(absl::IsInvalidArgument(end_of(attempt)));
+}
+
+TEST_F(port_logins, calls_wait_until_a_new_member_knows_the_passwords) {
+  front_end started{access(), {"cluster", "n2", "url"}};
+  const auto nameless = open(started, "Lease/LeaseLeases", api::Empty{});
+  const auto named = open(started, "Lease/LeaseLeases", api::Empty{}, log_in());
+  EXPECT_FALSE(nameless->has_ended() || named->has_ended());
+  started.tick(1);
+  EXPECT_EQ(end_of(nameless), no_user_name());
+  EXPECT_EQ(end_of(named), absl::OkStatus());
+}
+
+}  // namespace
+}  // namespace atomix::tools::etcd::logins_test

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/cluster/password_command.hpp"
+
+#include "resources/access/machine.hpp"
+#include "resources/handle/reply.hpp"
+
+#include "raft/base/utf8.hpp"
+
+#include <termios.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <iostream>
+#include <memory>
+
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/strict_arguments.hpp"
+#include "tools/etcd/credentials.hpp"
+
+namespace atomix::tools {
+namespace password_command {
+namespace {
+
+namespace rules_proto = resources::access::proto;
+
+constexpr std::size_t text_bytes_max = 1'024;
+
+class password_list : private handle {
+ public:
+  explicit password_list(const client& c)
+      : handle(c.session(), resources::access::system_name, resources::access::system_name) {}
+
+  [[nodiscard]] future<bool> set(const etcd::stored_password& stored) const {
+    rules_proto::SetPassword op;
+    *op.mutable_password() = stored;
+    return command<resources::access::machine>(op, resources::yes_or_no<rules_proto::Changed>);
+  }
+  [[nodiscard]] future<rules_proto::Logins> read() const {
+    rules_proto::List op;
+    op.set_logins(true);
+    return query<resources::access::machine>(
+        op, consistency::atomic, resources::reading<rules_proto::Rules>([](const auto& reply) {
+          return reply.logins();
+        }));
+  }
+};
+
+// Without the end of its line, and without the mark that some editors write.
+std::string read_line() {
+  std::string line;
+  for (char next = 0; line.size() <= 2 * text_bytes_max && std::cin.get(next) && next != '\n';)
+    line += next;
+  if (line.ends_with('\r')) line.pop_back();
+  return line.starts_with("\xef\xbb\xbf") ? line.substr(3) : line;
+}
+
+// Ctrl-C ends the line instead of the process, which would leave the terminal without its echo.
+std::string ask_unseen(const char* prompt) {
+  termios usual{};
+  ::tcgetattr(STDIN_FILENO, &usual);
+  termios silent = usual;
+  silent.c_lflag &= ~static_cast<tcflag_t>(ECHO | ISIG);
+  silent.c_cc[VEOL] = usual.c_cc[VINTR];
+  ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
+  std::cerr << prompt << std::flush;
+  std::array<char, 4 * text_bytes_max> line{};
+  const ssize_t size = ::read(STDIN_FILENO, line.data(), line.size());
+  ::tcsetattr(STDIN_FILENO, TCSANOW, &usual);
+  std::cerr << "\n";
+  std::string typed{line.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+  if (typed.ends_with(static_cast<char>(usual.c_cc[VINTR]))) std::raise(SIGINT);
+  if (typed.ends_with('\n')) typed.pop_back();
+  return typed;
+}
+
+absl::StatusOr<std::string> read_password() {
+  const bool is_typed = ::isatty(STDIN_FILENO) != 0;
+  std::string password = is_typed ? ask_unseen("Password: ") : read_line();
+  if (password.empty() || password.size() > text_bytes_max)
+    return absl::InvalidArgumentError("Give a password of 1 to 1024 bytes on standard input.");
+  if (!is_utf8(password) || password.find('\0') != std::string::npos)
+    return absl::InvalidArgumentError("The password is not in UTF-8, so no client could send it.");
+  if (is_typed && ask_unseen("Again: ") != password)
+    return absl::InvalidArgumentError("The two passwords differ.");
+  return password;
+}
+
+int set(const call_arguments& a) {
+  const absl::StatusOr<std::string> password = read_password();
+  if (!password.ok()) return fail(a, password.status());
+  const etcd::stored_password stored =
+      etcd::hash_password(a.name, *password, etcd::usual_iterations);
+  return with_client(a, [&](const client& c) {
+    const password_list all{c};
+    const auto before = await(all.read(), a.timeout);
+    const absl::Status done =
+        before.ok() ? await(all.set(stored), a.timeout).status() : before.status();
+    if (done.ok() && !before->has_rules()) {
+      say("etcd's port now needs a password or a certificate. There are no access rules, so "
+          "whoever logs in may do everything, and the members' own port asks for no password.");
+    }
+    return show(a, done);
+  });
+}
+
+int remove(const client& c, const call_arguments& a) {
+  etcd::stored_password none;
+  none.set_principal(a.name);
+  return finish(a, password_list{c}.set(none));
+}
+
+int list(const client& c, const call_arguments& a) {
+  const auto logins = await(password_list{c}.read(), a.timeout);
+  if (!logins.ok()) return show(a, logins.status());
+  std::vector<record> lines;
+  for (const etcd::stored_password& each : logins->passwords())
+    lines.push_back({{"name", each.principal()}});
+  print_table(a.output, {"name"}, lines);
+  return exit_ok;
+}
+
+void add_name(CLI::App& verb, call_arguments& a) {
+  verb.add_option("NAME", a.name, "The principal, as in the rules")
+      ->required()
+      ->check(must_be::not_empty())
+      ->check(must_be::bytes(text_bytes_max));
+}
+
+}  // namespace
+}  // namespace password_command
+
+void add_password_command(CLI::App& access, int& exit_code) {
+  CLI::App& noun = add_noun(access, "password", "Passwords for the clients of etcd's port");
+  auto a = std::make_shared<call_arguments>();
+  CLI::App& setting = add_question(
+      noun, "set", "Set or change a password: asks for it, or reads a line of standard input", *a);
+  password_command::add_name(setting, *a);
+  setting.callback([a, &exit_code] { exit_code = password_command::set(*a); });
+
+  a = std::make_shared<call_arguments>();
+  a->failed = exit_no_answer;
+  CLI::App& removing =
+      add_question(noun, "remove", "Remove a password; exit code 1 if there is none", *a);
+  password_command::add_name(removing, *a);
+  on_call<call_arguments>(removing, a, exit_code, password_command::remove);
+
+  a = std::make_shared<call_arguments>();
+  CLI::App& listing = add_question(noun, "list", "Print the names that have a password", *a);
+  add_no_header(listing, a->output);
+  on_call<call_arguments>(listing, a, exit_code, password_command::list);
+}
+
+}  // namespace atomix::tools

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/etcd/backup_stream.hpp"
+
+#include "net/wire.pb.h"
+
+#include "raft/storage/snapshot_file.hpp"
+#include "raft/storage/snapshot_stream.hpp"
+
+#include "tools/etcd/credentials.hpp"
+
+namespace atomix::tools::etcd {
+namespace {
+
+// It asks for the next part when the client has room for it.
+class backup_stream final : public call_handler {
+ public:
+  backup_stream(backend& cluster, call& c) : backend_(cluster), call_(c) {}
+
+  [[nodiscard]] message& request() override { return request_; }
+  void on_request() override { begin(); }
+  void on_last_request() override { begin(); }
+  void on_room() override {
+    if (std::exchange(is_paused_, false)) ask();
+  }
+
+ private:
+  // The backup must have all writes that were confirmed before the call.
+  void begin() {
+    using resources::store::operations;
+    if (std::exchange(has_begun_, true)) return;
+    call_.await_cluster();
+    backend_.cluster()
+        .session(traffic::reads, {})
+        ->query(
+            {store_name, std::string{operations::type_name}},
+            resources::encode_op<operations::queries>(kv::GetUsage{}),
+            consistency::atomic,
+            while_open(call_, [this](const outcome& now) { begin_at(now.index); }));
+  }
+
+  void begin_at(index_t index) {
+    constexpr std::uint32_t part_bytes = 1U << 20U;
+    call_.await_cluster(false);
+    wire::SnapshotRequest& wanted = *question_.mutable_snapshot();
+    wanted.set_at_least(index.value());
+    wanted.set_client(id_of(random_bytes(sizeof(std::uint64_t))) | 1U);
+    wanted.set_bytes_max(part_bytes);
+    wanted.set_caller(call_.principal());
+    member_ = backend_.cluster().dial_member();
+    ask();
+  }
+
+  void ask() {
+    member_(question_, while_open(call_, [this](const wire::Response& r) { take(r.snapshot()); }));
+  }
+
+  [[nodiscard]] absl::Status check(const wire::SnapshotPart& part) {
+    if (part.is_damaged()) return absl::DataLossError(part.error());
+    if (!part.error().empty()) return absl::FailedPreconditionError(part.error());
+    const std::uint64_t index = question_.snapshot().index();
+    if ((index != 0 && part.index() != index) || part.offset() != passed_.bytes()
+        || part.data().empty())
+      return absl::AbortedError("the member has a newer snapshot by now: save the backup again");
+    absl::Status intact = passed_.add(part.data());
+    if (intact.ok() && passed_.bytes() >= part.size()) intact = passed_.finish();
+    return intact;
+  }
+
+  void take(const wire::SnapshotPart& part) {
+    if (const absl::Status usable = check(part); !usable.ok()) return call_.finish(usable);
+    const bool is_last = passed_.bytes() >= part.size();
+    api::SnapshotResponse response;
+    response.set_blob(part.data() + (is_last ? raft::padding_for_etcdctl(part.size()) : ""));
+    response.set_remaining_bytes(is_last ? 0 : part.size() - passed_.bytes());
+    hash_.add(response.blob());
+    backend_.respond(call_, response, backend_.reported());
+    if (is_last) {
+      response.set_blob(hash_.finish());
+      call_.send(response);
+      return call_.finish(absl::OkStatus());
+    }
+    question_.mutable_snapshot()->set_index(part.index());
+    question_.mutable_snapshot()->set_offset(passed_.bytes());
+    is_paused_ = !call_.has_room();
+    if (!is_paused_) ask();
+  }
+
+  backend& backend_;
+  call& call_;
+  api::Empty request_;
+  member_link member_;
+  wire::Request question_;
+  raft::snapshot_stream_check passed_;
+  sha256 hash_;
+  bool has_begun_ = false;
+  bool is_paused_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<call_handler> open_backup(backend& cluster, call& c) {
+  return std::make_shared<backup_stream>(cluster, c);
+}
+
+}  // namespace atomix::tools::etcd

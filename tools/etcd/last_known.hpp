@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The size of the store and the URLs of the members, as this member last read them. With
+/// access rules, a member without a leader reads nothing, but must still report its status.
+#pragma once
+
+#include <map>
+
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+/// The store in which members publish their URLs.
+inline constexpr const char* urls_name = "etcd.members";
+
+class last_known {
+ public:
+  explicit last_known(backend& cluster);
+
+  /// Reads both again every second.
+  void tick(std::uint64_t now_ms);
+  /// Reads one of them again, and then calls `done`, also if that has failed. It calls nothing once
+  /// this object is destroyed.
+  void read_usage(const std::function<void()>& done);
+  void read_urls(const std::function<void()>& done);
+
+  [[nodiscard]] const kv::Usage& usage() const { return facts_->usage; }
+  /// Of the entry after which the store had that usage.
+  [[nodiscard]] index_t index() const { return facts_->index; }
+  [[nodiscard]] bool is_full() const;
+  /// By the name of the member.
+  [[nodiscard]] const std::map<std::string, std::string>& urls() const { return facts_->urls; }
+
+ private:
+  struct facts {
+    kv::Usage usage;
+    index_t index;
+    std::map<std::string, std::string> urls;
+  };
+
+  const std::shared_ptr<invoker> reads_;
+  const std::shared_ptr<facts> facts_ = std::make_shared<facts>();
+  std::uint64_t next_read_ms_ = 0;
+  bool is_reading_ = false;
+};
+
+}  // namespace atomix::tools::etcd
