@@ -71,7 +71,7 @@ void real_clients::start() {
   on_thread([this] {
     world_.run_until(now());
     allow_blocking(!is_users_);
-    workload_->start(*system_, about_.programs.size());
+    workload_->start(*system_, about_.programs.size() - about_.added);
   });
   pump_ = std::thread{[this] { pump(); }};
 }

@@ -177,7 +177,7 @@ class simulation {
   void go_through() {
     for (std::size_t i = 0; i < cluster_.replicas(); ++i)
       cluster_.start(i);
-    workload_.start(*system_, about_.programs.size());
+    workload_.start(*system_, about_.programs.size() - about_.added);
     processes_.start();
     run_checked(scenario_.time);
     if (options_.calm_end) calm();

@@ -98,7 +98,8 @@ void add_calls(
   }
 }
 
-std::vector<planned_call> draw_calls(const world& w, const scenario_limits& limits) {
+std::vector<planned_call> draw_calls(
+    const world& w, const scenario_limits& limits, std::size_t added_programs) {
   std::vector<planned_call> calls;
   auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
   sim_duration pause = pause_between_calls;
@@ -111,6 +112,9 @@ std::vector<planned_call> draw_calls(const world& w, const scenario_limits& limi
     programs = {which.chance(1, 2) ? various : which.below(limits.programs)};
     pause /= 5;  // as many calls as five programs make
   }
+  prng adds = w.chance_for("added programs");
+  for (std::size_t i = 0; i < added_programs; ++i)
+    if (adds.chance(1, 5)) programs.push_back(limits.programs + i);
   for (std::size_t client = 0; client < limits.clients; ++client) {
     for (const std::size_t program : programs) {
       const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
@@ -219,7 +223,7 @@ void complete(scenario_limits& limits, prng size) {
   if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
   if (limits.clients == 0) limits.clients = limits.has_calls || limits.has_processes ? clients : 1;
   if (limits.programs == 0) {
-    limits.programs = catalog_topic().programs.size();
+    limits.programs = catalog_topic().programs.size() - catalog_topic().added;
   } else if (limits.kinds.size() == all_fault_kinds().size()) {
     // Tests of users' machines have an operator only if they name its faults.
     std::erase_if(limits.kinds, needs_operator);
@@ -378,7 +382,8 @@ scenario draw_scenario(scenario_limits limits) {
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
-  if (limits.has_calls) drawn.calls = draw_calls(w, limits);
+  if (limits.has_calls)
+    drawn.calls = draw_calls(w, limits, own_programs ? 0 : catalog_topic().added);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
   if (!own_programs && has_long_values(drawn.calls)) drawn.cluster.part_bytes = 0;

@@ -10,6 +10,11 @@
 namespace atomix::sim {
 namespace {
 
+std::vector<program_maker>& added_programs() {
+  static std::vector<program_maker> all;
+  return all;
+}
+
 class catalog_system final : public system_under_test {
  public:
   resources::machine_registry machines() override {
@@ -21,15 +26,15 @@ class catalog_system final : public system_under_test {
   std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) override {
     const auto types = resource_types();
+    if (position > types.size())
+      return added_programs().at(position - types.size() - 1)(std::move(parts), holdings);
     if (position == types.size()) return make_various_program(std::move(parts), holdings);
     return make_resource_program(types[position], std::move(parts), holdings);
   }
 };
 
-}  // namespace
-
-const topic& catalog_topic() {
-  static const topic all = [] {
+topic& catalog() {
+  static topic all = [] {
     topic made;
     for (const resource_type& each : resource_types())
       made.programs.emplace_back(each.name);
@@ -41,6 +46,18 @@ const topic& catalog_topic() {
     return made;
   }();
   return all;
+}
+
+}  // namespace
+
+const topic& catalog_topic() {
+  return catalog();
+}
+
+void add_to_catalog(const std::string& name, program_maker make) {
+  catalog().programs.push_back(name);
+  ++catalog().added;
+  added_programs().push_back(std::move(make));
 }
 
 }  // namespace atomix::sim

@@ -88,9 +88,15 @@ struct topic {
   bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
   std::vector<user_node> nodes = {};
   std::string steps = {};  ///< TOML: the steps of a plan that the test's code adds to every run
+  std::size_t added = 0;   ///< so many of the last `programs` come from `add_to_catalog`
 };
 
 /// The resources of the catalog: a program for each type, and one for all of them.
 [[nodiscard]] const topic& catalog_topic();
+
+using program_maker = std::function<std::unique_ptr<program>(program_parts, client_holdings&)>;
+/// Adds a program for code above the simulator. Some runs have it beside their other programs, and
+/// all other runs stay as they are. Requires: no run has begun.
+void add_to_catalog(const std::string& name, program_maker make);
 
 }  // namespace atomix::sim

@@ -181,7 +181,7 @@ class workload {
   workload& operator=(const workload&) = delete;
   ~workload();
 
-  /// With the first `programs` programs of `about`.
+  /// With the first `programs` programs of `about`, and with later ones that have calls.
   void start(system_under_test& about, std::size_t programs);
   /// No new operations; `at_rest` once all have ended.
   void stop();

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// The program "etcd" of campaigns: each client runs etcd's port on its session, and uses it.
+#include "sim/workload/system_under_test.hpp"
+
+#include "tools/cli/simulator_commands.hpp"
+#include "tools/sim/port_client.hpp"
+
+namespace atomix::tools {
+namespace {
+
+// The port lives from the first operation to the end of its session, or of the last check.
+class port_program final : public sim::program {
+ public:
+  port_program(sim::program_parts p, sim::client_holdings& holdings)
+      : program(std::move(p)), holdings_(holdings) {}
+
+  [[nodiscard]] std::string_view name() const override { return "etcd"; }
+  void bind(const std::shared_ptr<invoker>& session) override {
+    end_client();
+    session_ = session;
+  }
+  void unbind() override {
+    client_.reset();
+    session_.reset();
+  }
+
+ private:
+  void operate() override {
+    began();
+    if (!client_)
+      client_.emplace(parts(), holdings_, session_, [this](const auto& how) { end(how); });
+    client_->operate(parts().chance);
+  }
+  void read_outcome() override {
+    began();
+    client_ ? client_->check_watchers() : finished(absl::OkStatus());
+  }
+
+  // The port has a deadline of its own, so its errors say nothing about the session.
+  void end(const absl::Status& how) {
+    if (looks() && how.ok()) at().after(0, parts().process, [this] { client_.reset(); });
+    finished(how.ok() ? how : absl::FailedPreconditionError(how.message()));
+  }
+  void end_client() {
+    client_.reset();
+    if (under_way()) finished(absl::FailedPreconditionError("the session has ended"));
+  }
+
+  sim::client_holdings& holdings_;
+  std::shared_ptr<invoker> session_;
+  std::optional<port_client> client_;
+};
+
+}  // namespace
+
+void add_port_program() {
+  sim::add_to_catalog("etcd", [](sim::program_parts parts, sim::client_holdings& holdings) {
+    return std::make_unique<port_program>(std::move(parts), holdings);
+  });
+}
+
+}  // namespace atomix::tools
