@@ -45,6 +45,8 @@ inline void draw_field(
           &m, &field, *rc::gen::element<std::int64_t>(0, 1, 2, -1, last, -last - 1));
     case type::CPPTYPE_UINT64:
       return access.SetUInt64(&m, &field, draw_number(field.name()));
+    case type::CPPTYPE_UINT32:
+      return access.SetUInt32(&m, &field, static_cast<std::uint32_t>(draw_number(field.name())));
     case type::CPPTYPE_STRING:
       return access.SetString(&m, &field, *rc::gen::element<std::string>("", "a", "b", "1", "2"));
     case type::CPPTYPE_ENUM: {

@@ -28,6 +28,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "server": (f"--id a --cluster a={NOBODY} --data d", None, "--id a"),
     "status": ("", 1, "--timeout 0"), "top": ("", 1, "--timeout 0"),
     "access allow": ("a read p", 1, "a all p", "'' read p", f"a read {LONG}"), "access revoke": ("a p", 3, "'' p"),
+    "access password set": ("a", None, "''", LONG), "access password remove": ("a", 3, "''"), "access password list": ("", 1),
     "access clear": ("", 1), "access list": ("", 1), "leader transfer": ("", 1),
     "member list": ("", 1), "member remove": ("a", 1, "''"), "member set": ("a passive", 1, "a idle", "'' passive"),
     "upgrade status": ("", 1), "upgrade finish": ("", 1), "quota show": ("", 1), "quota set": ("1GiB", 1, "0", "1KiB"),

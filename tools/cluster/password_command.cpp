@@ -136,7 +136,7 @@ void add_password_command(CLI::App& access, int& exit_code) {
   CLI::App& setting = add_question(
       noun, "set", "Set or change a password: asks for it, or reads a line of standard input", *a);
   password_command::add_name(setting, *a);
-  setting.callback([a, &exit_code] { exit_code = password_command::set(*a); });
+  on_request(setting, a, exit_code, password_command::set);
 
   a = std::make_shared<call_arguments>();
   a->failed = exit_no_answer;

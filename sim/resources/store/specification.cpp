@@ -97,7 +97,9 @@ class store_specification final
     return with(part_of(result));
   }
   [[nodiscard]] code error_of(const store_proto::Txn& m) const {
-    if (!specified_txn::is_well_formed(m)) return code::kInvalidArgument;
+    const std::int64_t room = version() == 0 || m.steps_max() == 0 ? 128 : m.steps_max();
+    if (!specified_txn::is_well_formed(m) || !specified_txn::fits_in(m, room))
+      return code::kInvalidArgument;
     specified_txn trial = new_txn();
     trial.run(m);
     if (trial.error() != code::kOk) return trial.error();

@@ -61,6 +61,15 @@ bool specified_txn::is_well_formed(const store_proto::Txn& txn) {
   return is_so;
 }
 
+bool specified_txn::fits_in(const store_proto::Txn& txn, std::int64_t room) {
+  room -= std::max({txn.compare_size(), txn.success_size(), txn.failure_size()});
+  const auto fits = [room](const store_proto::Step& step) {
+    return fits_in(step.request_txn(), room);
+  };
+  return room >= 0 && std::ranges::all_of(txn.success(), fits)
+         && std::ranges::all_of(txn.failure(), fits);
+}
+
 bool specified_txn::has_writes(const store_proto::Txn& txn) {
   store_proto::Step whole;
   *whole.mutable_request_txn() = txn;

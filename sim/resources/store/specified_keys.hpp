@@ -64,6 +64,8 @@ class specified_txn {
       : keys_(keys), room_(std::move(room)), keys_left_(static_cast<std::int64_t>(keys_max)) {}
 
   [[nodiscard]] static bool is_well_formed(const store_proto::Txn& txn);
+  /// No list is longer than `room`, less the longest list of each transaction around it.
+  [[nodiscard]] static bool fits_in(const store_proto::Txn& txn, std::int64_t room);
   [[nodiscard]] static bool has_writes(const store_proto::Txn& txn);
   store_proto::TxnResult run(const store_proto::Txn& txn);
   void remove(const store_proto::Entry& entry);

@@ -20,8 +20,9 @@ struct leaders_time_test : findings_fixture {
     }
   }
   /// It leads `term`, and writes an entry of this time.
-  void write(node_id id, std::uint64_t term, std::uint64_t time) {
+  void write(node_id id, std::uint64_t term, std::uint64_t time, bool commits = true) {
     raft::status now = status_of(id, term, time);
+    if (commits) now.commit = now.last.index;
     now.role = raft::role_name::leader;
     raft::effects out;
     out.save.entries.push_back({now.last, raft::entry_kind::command, now.now, {}});
@@ -52,6 +53,15 @@ TEST_F(leaders_time_test, goes_on_while_its_leader_sleeps) {
   shown_ms = 12'000;
   write(ada, 3, 5'100);
   EXPECT_TRUE(found.empty());
+}
+
+TEST_F(leaders_time_test, stands_still_in_a_long_wait_for_a_commit) {
+  write(ada, 3, 100, false);
+  shown_ms = 5'000;
+  write(ada, 3, 100 + raft::commit_wait_ms_max, false);
+  EXPECT_TRUE(found.empty());
+  write(ada, 3, 5'100, false);
+  EXPECT_EQ(found.all().size(), 1U);
 }
 
 TEST_F(leaders_time_test, is_never_ahead) {

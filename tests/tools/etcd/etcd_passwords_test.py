@@ -41,6 +41,9 @@ class Passwords(unittest.TestCase):
             self.assertEqual(cluster.gateway(name, by=None).post("kv/put", PUT, token)[0], 200, name)
         self.assertEqual(cluster.gateway().post("kv/put", {"key": b64("other")}, token)[0], 403, "a token counts before a certificate")
         self.assertEqual(cluster.etcdctl("--user=bob:sé cret", "get", "bob/1", "--keys-only", by=None), "bob/1")
+        python = self.enterContext(etcd3.client("127.0.0.1", cluster.etcd["n2"], ca_cert=cluster.authority.folder / "ca.crt", user="bob", password="sé cret",
+                                                timeout=PATIENCE))
+        python.put("bob/2", "leased", python.lease(60))
         self.assertIn("invalid user ID or password", cluster.etcdctl("--user=bob:wrong", "get", "bob/1", by=None))
 
         cluster.urls = cluster.urls.split(",")[0]
@@ -67,8 +70,7 @@ class Passwords(unittest.TestCase):
         wait_until(lambda: gateway.get("/livez")[0] == 200, "n1 listens")
         self.assertEqual(gateway.post("kv/put", PUT)[0], 400)
         self.assertEqual(cluster.output("access", "password", "list", "--no-header"), "ann\n")
-        client = self.enterContext(etcd3.client("127.0.0.1", cluster.etcd["n1"], user="ann", password="secret", timeout=PATIENCE))
-        client.put("k", "value", client.lease(60))
+        self.assertEqual(cluster.etcdctl("--user=ann:secret", "put", "k", "value"), "OK")
         self.enterContext(Process(*cluster.etcdctl_command("--user=ann:secret", "watch", "k", "--rev=1"))).line_with("value")
         self.assertEqual([cluster.call("access", "password", "remove", "ann").returncode for _ in range(2)], [0, 1])
         wait_until(lambda: gateway.post("kv/put", PUT)[0] == 200, "the port is open again")
