@@ -27,25 +27,31 @@ port_client::port_client(
     sim::client_holdings& holdings,
     const std::shared_ptr<invoker>& session,
     simulated_port::on_end done)
-    : port_(client, session), holdings_(holdings), name_(client.client), done_(std::move(done)) {
+    : port_(client, session),
+      holdings_(holdings),
+      name_(client.client),
+      done_(std::move(done)),
+      favourite_(client.at.chance_for("favourite call of etcd's port").next()) {
   kv::Configure tiny;
   tiny.set_slice_keys_max(2);
   tiny.set_history_bytes(8'000);
   etcd::remote{session, etcd::store_name}.command<kv::Usage>(tiny, [](const auto&) {});
 }
 
+// Half of the operations are of one kind in each run, so that clients meet there.
 void port_client::operate(prng chance) {
   chance_ = chance;
   constexpr std::array operations{
       &port_client::write,
-      &port_client::write,
+      &port_client::write_and_compact,
       &port_client::count_up,
       &port_client::read,
       &port_client::watch,
-      &port_client::watch,
       &port_client::use_lease,
-      &port_client::use_lease};
-  (this->*operations.at(chance_.below(operations.size())))();
+      &port_client::lock,
+      &port_client::campaign};
+  const std::uint64_t which = chance_.chance(1, 2) ? favourite_ : chance_.next();
+  (this->*operations.at(which % operations.size()))();
 }
 
 void port_client::note_revision(std::int64_t revision) {
@@ -83,6 +89,23 @@ void port_client::write() {
     port_.require(result.header().revision() > least, "a write got an old revision");
     succeed();
   });
+}
+
+// All at once, so that the compaction overtakes watchers.
+void port_client::write_and_compact() {
+  const auto send_unseen = [this](const char* method, const etcd::message& request) {
+    simulated_port::send(port_.open<etcd::api::Done>(method, [](auto&) {}, [](auto&) {}), request);
+  };
+  const auto writes = static_cast<std::int64_t>(chance_.between(2, 4));
+  for (std::int64_t i = 0; i < writes; ++i) {
+    kv::Put put;
+    put.set_key(draw_key(chance_));
+    send_unseen("KV/Put", put);
+  }
+  kv::Compact compaction;
+  compaction.set_revision(revision_told_to_anybody() + writes);
+  send_unseen("KV/Compact", compaction);
+  watch();
 }
 
 void port_client::count_up() {
@@ -144,8 +167,8 @@ void port_client::watch() {
   const std::uint64_t choice = chance_.below(8);
   if (choice < 4 && watchers_.size() < 4) {
     kv::Range range = draw_range();
-    range.set_revision(
-        std::max<std::int64_t>(1, told_ - static_cast<std::int64_t>(chance_.below(6))));
+    const auto back = static_cast<std::int64_t>(chance_.below(6));
+    if (chance_.chance(1, 2)) range.set_revision(std::max<std::int64_t>(1, told_ - back));
     ask<kv::RangeResult>("KV/Range", range, [this, range](kv::RangeResult& entries) {
       watchers_.add(range, entries);
       succeed();

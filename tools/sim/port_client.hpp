@@ -36,6 +36,7 @@ class port_client {
       use(response);
     };
     const auto opened = port_.open<Response>(method, take, [this](const absl::Status& how) {
+      if (absl::IsNotFound(how)) lease_ = {};
       if (!how.ok()) done_(how);
     });
     simulated_port::send(opened, request);
@@ -48,6 +49,7 @@ class port_client {
   // Keys and watchers.
   [[nodiscard]] kv::Range draw_range();
   void write();
+  void write_and_compact();
   void count_up();
   void count_up_from(const kv::Entry& before);
   void read();
@@ -69,6 +71,7 @@ class port_client {
   sim::client_holdings& holdings_;
   const std::string name_;
   const simulated_port::on_end done_;
+  const std::uint64_t favourite_;
   port_watchers watchers_{port_};
   prng chance_{0};
   std::int64_t told_ = 1;  // the highest revision

@@ -17,14 +17,7 @@ std::string key_with(std::int64_t lease) {
 
 void port_client::use_lease() {
   if (lease_.id == 0) return grant();
-  constexpr std::array operations{
-      &port_client::renew,
-      &port_client::renew,
-      &port_client::lock,
-      &port_client::lock,
-      &port_client::campaign,
-      &port_client::revoke};
-  (this->*operations.at(chance_.below(operations.size())))();
+  chance_.chance(1, 4) ? revoke() : renew();
 }
 
 void port_client::grant() {
@@ -85,6 +78,7 @@ void port_client::revoke() {
 }
 
 void port_client::lock() {
+  if (lease_.id == 0) return grant();
   etcd::api::LockRequest request;
   request.set_name("lock");
   request.set_lease(lease_.id);
@@ -95,6 +89,7 @@ void port_client::lock() {
 }
 
 void port_client::campaign() {
+  if (lease_.id == 0) return grant();
   etcd::api::CampaignRequest request;
   request.set_name("election");
   request.set_lease(lease_.id);
@@ -107,7 +102,7 @@ void port_client::campaign() {
 }
 
 void port_client::give_up_later(const std::weak_ptr<etcd::call>& waiting) {
-  port_.after(chance_.between(10, 3'000) * sim::millisecond, [this, waiting] {
+  port_.after(chance_.between(10, 1'500) * sim::millisecond, [this, waiting] {
     const auto open = waiting.lock();
     if (open == nullptr || open->has_ended()) return;
     port_.cancel(open);

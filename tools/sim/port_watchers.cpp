@@ -18,13 +18,15 @@ void port_watchers::send(const api::WatchRequest& request) {
 }
 
 void port_watchers::add(const kv::Range& range, kv::RangeResult& entries) {
-  const store_range<> start{resources::store::take_entries(entries), range.revision()};
+  const std::int64_t revision =
+      range.revision() > 0 ? range.revision() : entries.header().revision();
+  const store_range<> start{resources::store::take_entries(entries), revision};
   watchers_.emplace(++last_id_, watcher{range, sim::watch_check{start}});
   api::WatchRequest request;
   api::WatchRequest::Create& create = *request.mutable_create_request();
   create.set_key(range.key());
   create.set_range_end(range.range_end());
-  create.set_start_revision(range.revision() + 1);
+  create.set_start_revision(revision + 1);
   create.set_watch_id(last_id_);
   create.set_prev_kv(true);
   create.set_progress_notify(last_id_ % 2 == 0);

@@ -15,7 +15,7 @@ class port_watchers {
  public:
   explicit port_watchers(simulated_port& port) : port_(port) {}
 
-  /// `entries` are the answer to `range`, which names a revision.
+  /// `entries` are the answer to `range`.
   void add(const kv::Range& range, kv::RangeResult& entries);
   void cancel_one(prng& chance);
   void request_progress();
