@@ -105,7 +105,9 @@ void use_lease(const read_lease& lease, query_order& order) {
 void forward_at_member(gateway_self self, query_order&& order, bool is_atomic) {
   auto& s = self->state;
   if (planted(bug::follower_skips_read_index)) is_atomic = false;
-  if (!s.setup.tls) return send_to_applier(self, std::move(order), is_atomic);
+  // etcd's clients expect reads without a quorum, and there is no rule that could be outdated.
+  const bool is_for_open_port = !order.caller.empty() && !s.access.guard().rules.are_on();
+  if (!s.setup.tls || is_for_open_port) return send_to_applier(self, std::move(order), is_atomic);
   const read_lease& lease = s.reads.lease();
   if (is_atomic || s.now_ms >= lease.end_ms()) {
     order.lease_end_ms = read_lease{s.now_ms, {}}.end_ms();

@@ -41,7 +41,7 @@ void machine::commit(commit_context& c) {
 }
 
 void machine::apply(commit_context& c, const proto::Put& op) {
-  if (fails(c, plan_for(c.tenant()).check(op))) return;
+  if (fails(c, plan_for(c).check(op))) return;
   proto::PutResult result;
   begin(c);
   run(c, op, result);
@@ -50,7 +50,7 @@ void machine::apply(commit_context& c, const proto::Put& op) {
 }
 
 void machine::apply(commit_context& c, const proto::Remove& op) {
-  if (fails(c, plan_for(c.tenant()).check(op))) return;
+  if (fails(c, plan_for(c).check(op))) return;
   proto::RemoveResult result;
   begin(c);
   run(c, op, result);
@@ -60,7 +60,7 @@ void machine::apply(commit_context& c, const proto::Remove& op) {
 
 void machine::apply(commit_context& c, const proto::Txn& op) {
   proto::TxnResult result;
-  if (fails(c, plan_for(c.tenant()).check(op, steps_max_of(op, c.version()), result))) return;
+  if (fails(c, plan_for(c).check(op, result))) return;
   begin(c);
   run(op, result, [&](const proto::Step& step, proto::StepResult& done) {
     if (step.has_request_put()) return run(c, step.request_put(), *done.mutable_response_put());
@@ -150,7 +150,7 @@ void machine::apply(commit_context& c, const proto::Renew& op) {
   std::vector<std::int64_t> known;
   for (const std::int64_t id : op.ids()) {
     if (!leases_.all().contains(id)) continue;
-    if (fails(c, leases_.check_use(id, c.tenant()))) return;
+    if (fails(c, leases_.check_keeping(id, c.tenant(), c.version()))) return;
     known.push_back(id);
   }
   for (const std::int64_t id : known)

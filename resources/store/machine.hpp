@@ -76,11 +76,8 @@ class machine : public operations {
   void on_loaded();
 
  private:
-  [[nodiscard]] static std::uint32_t steps_max_of(const proto::Txn& op, type_version in_force) {
-    return in_force == 0 ? 0 : op.steps_max();
-  }
-  [[nodiscard]] plan plan_for(std::string_view tenant) const {
-    return {keys_, leases_, limits_, tenant};
+  [[nodiscard]] plan plan_for(const commit_context& c) const {
+    return {keys_, leases_, limits_, c.tenant(), c.version()};
   }
   /// Around all changes of one revision.
   void begin(const commit_context& c);

@@ -25,6 +25,16 @@ absl::Status lease_table::check_use(std::int64_t id, std::string_view tenant) co
   return error_for(refusal::foreign_lease);
 }
 
+// The name of a caller without a certificate begins with a zero byte.
+absl::Status lease_table::check_keeping(
+    std::int64_t id, std::string_view tenant, type_version in_force) const {
+  const auto found = tenant.empty() || in_force == 0 ? leases_.end() : leases_.find(id);
+  const bool is_nameless =
+      found != leases_.end()
+      && (found->second.tenant.empty() || found->second.tenant.starts_with('\0'));
+  return is_nameless ? absl::OkStatus() : check_use(id, tenant);
+}
+
 void lease_table::add(std::int64_t id, lease granted) {
   if (granted.ttl_ms == 0) by_session_.emplace(granted.session, id);
   leases_[id] = std::move(granted);

@@ -44,9 +44,8 @@ absl::Status plan::check(const proto::Remove& request) {
   return verdict();
 }
 
-absl::Status plan::check(
-    const proto::Txn& request, std::uint32_t steps_max, proto::TxnResult& path) {
-  error_ = validate(request, steps_max);
+absl::Status plan::check(const proto::Txn& request, proto::TxnResult& path) {
+  error_ = validate(request, version_ == 0 ? 0 : request.steps_max());
   if (error_.ok()) add(request, path);
   return verdict();
 }
@@ -110,7 +109,7 @@ void plan::add(const proto::Put& put) {
   if (before == nullptr && keeps) error_.Update(error_for(refusal::missing_key));
   if (before != nullptr && put.prev_kv()) answer_bytes_ += before->second.bytes();
   if (put.lease() == 0) return;
-  error_.Update(leases_.check_use(put.lease(), tenant_));
+  error_.Update(leases_.check_keeping(put.lease(), tenant_, version_));
   if (before != nullptr && before->second.lease == put.lease()) return;
   if (leases_.keys_of(put.lease()).size() + ++attached_[put.lease()] > limits_.keys_max)
     error_.Update(more_keys_than(limits_.keys_max));

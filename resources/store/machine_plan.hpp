@@ -29,14 +29,17 @@ struct limits {
 class plan {
  public:
   plan(
-      const history& keys, const lease_table& leases, const limits& bounds, std::string_view tenant)
-      : keys_(keys), leases_(leases), limits_(bounds), tenant_(tenant) {}
+      const history& keys,
+      const lease_table& leases,
+      const limits& bounds,
+      std::string_view tenant,
+      type_version in_force)
+      : keys_(keys), leases_(leases), limits_(bounds), tenant_(tenant), version_(in_force) {}
 
   [[nodiscard]] absl::Status check(const proto::Put& request);
   [[nodiscard]] absl::Status check(const proto::Remove& request);
   /// Sets `succeeded`, and adds an empty response for each step that is taken, at every depth.
-  [[nodiscard]] absl::Status check(
-      const proto::Txn& request, std::uint32_t steps_max, proto::TxnResult& path);
+  [[nodiscard]] absl::Status check(const proto::Txn& request, proto::TxnResult& path);
 
  private:
   void add(const proto::Txn& txn, proto::TxnResult& path);
@@ -52,6 +55,7 @@ class plan {
   const lease_table& leases_;
   const limits& limits_;
   std::string_view tenant_;
+  type_version version_;
   absl::Status error_;  // the first one
   std::uint64_t entries_visited_ = 0;
   std::uint64_t keys_visited_ = 0;  // with those of other revisions

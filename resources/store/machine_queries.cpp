@@ -54,8 +54,9 @@ void machine::query(query_context& c, const proto::Changes& op) const {
   reply.set_revision(keys_.revision());
   reply.set_store(began_.value());
   // A cursor from 2 has seen only the empty store.
-  if (from.first < keys_.compacted() || (op.from() > 2 && keys_.is_of_earlier_store(op.from()))) {
-    reply.set_compacted(keys_.oldest());
+  if (from.first < keys_.compacted() || (op.from() > 2 && keys_.is_of_earlier_store(op.from()))
+      || is_of_other_restore(op.from(), keys_.revision())) {
+    reply.set_compacted(std::max<std::int64_t>(1, keys_.oldest()));
     return c.reply(reply);
   }
   if (from < future) from = collect(op, from, reply);
@@ -87,7 +88,7 @@ change_id machine::collect(const proto::Changes& op, change_id from, proto::Chan
 void machine::query(query_context& c, const proto::Txn& op) const {
   if (may_write(op)) return c.fail(absl::InvalidArgumentError("A query must not write."));
   proto::TxnResult result;
-  const absl::Status valid = plan_for({}).check(op, steps_max_of(op, c.version()), result);
+  const absl::Status valid = plan{keys_, leases_, limits_, {}, c.version()}.check(op, result);
   if (!valid.ok()) return c.fail(valid);
   run(op, result, [](const proto::Step&, proto::StepResult&) {});
   c.reply(result);

@@ -72,6 +72,13 @@ template <class Request>
 inline constexpr std::uint32_t usual_steps_max = 128;
 inline constexpr std::uint32_t highest_steps_max = 4'096;
 
+/// Whether a watch from `from` would wait for revisions of another restore, which never come. A
+/// backup from before version 1 gives far higher ones than a later backup does.
+[[nodiscard]] constexpr bool is_of_other_restore(std::int64_t from, std::int64_t revision) {
+  constexpr std::int64_t far = 1'000'000'000;
+  return revision >= far && from > revision && from - revision > far;
+}
+
 /// Whether operators are told that a store with these figures is full.
 [[nodiscard]] bool is_full(
     std::uint64_t data_bytes, std::uint64_t keys, std::uint64_t quota_bytes) noexcept;

@@ -111,7 +111,10 @@ void add_to(CLI::App& app, int& exit_code) {
 
   a = std::make_shared<arguments>();
   CLI::App& clearing = add_question(
-      noun, "clear", "Remove all rules: every valid certificate may do everything again", *a);
+      noun,
+      "clear",
+      "Remove all rules: every valid certificate and password may do everything again",
+      *a);
   on_call<arguments>(clearing, a, exit_code, clear);
 
   a = std::make_shared<arguments>();

@@ -86,28 +86,40 @@ absl::StatusOr<std::string> read_password() {
   return password;
 }
 
+// A new hash of the same password would end its tokens and streams.
+int set_to(const std::string& password, const password_list& all, const call_arguments& a) {
+  const auto before = await(all.read(), a.timeout);
+  if (!before.ok()) return show(a, before.status());
+  const auto old =
+      std::ranges::find(before->passwords(), a.name, &etcd::stored_password::principal);
+  if (old != before->passwords().end() && etcd::unlock(*old, password))
+    return show(a, absl::OkStatus());
+  const etcd::stored_password stored =
+      etcd::hash_password(a.name, password, etcd::usual_iterations);
+  const absl::Status done = await(all.set(stored), a.timeout).status();
+  if (done.ok() && !before->has_rules()) {
+    say("etcd's port now needs a password or a certificate. There are no access rules, so "
+        "whoever logs in may do everything, and the members' own port asks for no password.");
+  }
+  return show(a, done);
+}
+
 int set(const call_arguments& a) {
   const absl::StatusOr<std::string> password = read_password();
   if (!password.ok()) return fail(a, password.status());
-  const etcd::stored_password stored =
-      etcd::hash_password(a.name, *password, etcd::usual_iterations);
-  return with_client(a, [&](const client& c) {
-    const password_list all{c};
-    const auto before = await(all.read(), a.timeout);
-    const absl::Status done =
-        before.ok() ? await(all.set(stored), a.timeout).status() : before.status();
-    if (done.ok() && !before->has_rules()) {
-      say("etcd's port now needs a password or a certificate. There are no access rules, so "
-          "whoever logs in may do everything, and the members' own port asks for no password.");
-    }
-    return show(a, done);
-  });
+  return with_client(a, [&](const client& c) { return set_to(*password, password_list{c}, a); });
 }
 
 int remove(const client& c, const call_arguments& a) {
+  const password_list all{c};
   etcd::stored_password none;
   none.set_principal(a.name);
-  return finish(a, password_list{c}.set(none));
+  const absl::StatusOr<bool> was_there = await(all.set(none), a.timeout);
+  if (!was_there.value_or(false)) return show(a, was_there);
+  if (const auto left = await(all.read(), a.timeout);
+      left.ok() && left->passwords().empty() && !left->has_rules())
+    say("That was the last password, and there are no access rules: etcd's port asks for none.");
+  return show(a, was_there);
 }
 
 int list(const client& c, const call_arguments& a) {

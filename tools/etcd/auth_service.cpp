@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/auth_service.hpp"
 
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/str_cat.h>
+
 namespace atomix::tools::etcd {
 namespace {
 
@@ -44,7 +48,10 @@ void auth_service::authenticate(call& c, const api::AuthenticateRequest& request
   if (!logins_.has_passwords())
     return c.finish(absl::FailedPreconditionError("etcdserver: authentication is not enabled"));
   if (!c.connection().is_private) return c.finish(not_private());
-  if (request.password().size() > password_bytes_max) return c.finish(wrong_password());
+  if (logins_.is_outdated()) return c.finish(no_leader());
+  // The hash ignores zero bytes at the end.
+  if (request.password().size() > password_bytes_max || request.password().ends_with('\0'))
+    return c.finish(wrong_password());
   const stored_password stored = stored_for(request.name());
   const auto is_of_name = [&stored](const auto& each) {
     return each->stored.principal() == stored.principal();
@@ -82,12 +89,29 @@ void auth_service::end(const attempt& done) {
   const std::optional<std::string> key = is_current ? done.private_key : std::nullopt;
   std::erase_if(right_, [this](const auto& each) { return logins_.find(each.first) == nullptr; });
   if (key) right_[principal] = {done.digest, *key};
-  if (!key) next_start_ms_ = now_ms_ + std::max<std::uint64_t>(taken_ms, 100);
+  if (!key) {
+    next_start_ms_ = now_ms_ + std::max<std::uint64_t>(taken_ms, 100);
+    note_failure(principal);
+  }
   for (const auto& weak : done.calls) {
     if (const auto c = weak.lock())
       key ? send_token(*c, principal, *key) : c->finish(wrong_password());
   }
   start_next();
+}
+
+void auth_service::note_failure(const std::string& principal) {
+  ++failures_;
+  if (backend_.cluster().warn == nullptr || now_ms_ < next_warning_ms_) return;
+  next_warning_ms_ = now_ms_ + 10'000;
+  backend_.cluster().warn(
+      absl::StrCat(
+          "a login has failed: ",
+          principal.empty() ? "its name has no password"
+                            : "wrong password for '" + visible(principal) + "'",
+          ". Failed logins since the start: ",
+          failures_,
+          "."));
 }
 
 // All tokens of a principal in one minute are equal, so members check few signatures.

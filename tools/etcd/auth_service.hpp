@@ -34,6 +34,7 @@ class auth_service {
   [[nodiscard]] std::string digest_of(const stored_password& stored, const std::string& password);
   void start_next();
   void end(const attempt& done);
+  void note_failure(const std::string& principal);
   void send_token(call& c, const std::string& principal, const std::string& private_key);
 
   backend& backend_;
@@ -43,6 +44,8 @@ class auth_service {
   std::deque<std::shared_ptr<attempt>> attempts_;
   std::uint64_t now_ms_ = 0;
   std::uint64_t next_start_ms_ = 0;
+  std::uint64_t next_warning_ms_ = 0;
+  std::uint64_t failures_ = 0;
   std::optional<std::uint64_t> started_ms_;  // while the first attempt is being hashed
   const std::shared_ptr<bool> life_ = std::make_shared<bool>();
 };

@@ -27,7 +27,7 @@ using resources::store::remote;
 /// callers.
 enum class traffic : std::uint8_t { writes, renewals, reads, watches };
 
-/// A connection to this member, which answers in order. Dropping it cancels the questions.
+/// A connection to a member, which answers in order. Dropping it cancels the questions.
 using member_link = std::function<void(
     const wire::Request&, std::function<void(const absl::StatusOr<wire::Response>&)> done)>;
 
@@ -44,13 +44,14 @@ struct cluster_access {
       const std::string& principal,
       std::function<void(const absl::Status&)> done)>
       transfer_leadership;
-  /// Null: there are neither metrics nor backups.
-  std::function<member_link()> dial_member = nullptr;
+  /// An empty address is that of this member. Null: there are neither metrics nor backups.
+  std::function<member_link(const std::string& address)> dial_member = nullptr;
   /// Runs `work` on another thread, and then `done`. Null: rules and passwords are not looked at.
   std::function<void(std::function<void()> work, std::function<void()> done)> in_background =
       nullptr;
   /// Since 1970.
   std::function<std::int64_t()> time_of_day_s = nullptr;
+  std::function<void(const std::string& sentence)> warn = nullptr;
 };
 
 struct member_identity {
@@ -74,6 +75,10 @@ class backend {
   [[nodiscard]] const cluster_access& cluster() const { return cluster_; }
   [[nodiscard]] const member_identity& self() const { return self_; }
   [[nodiscard]] const service_limits& limits() const { return limits_; }
+  /// How long a call that this member could answer waits for the leader.
+  [[nodiscard]] std::uint64_t patience_ms() const {
+    return cluster_.leader().name.empty() ? 0 : self_.election_timeout_ms;
+  }
   /// Without a principal, with the rights of this member.
   [[nodiscard]] const remote& store(
       traffic kind, const std::optional<std::string>& principal = {}) {

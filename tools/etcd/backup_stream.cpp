@@ -6,6 +6,8 @@
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/snapshot_stream.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include "tools/etcd/credentials.hpp"
 
 namespace atomix::tools::etcd {
@@ -24,34 +26,53 @@ class backup_stream final : public call_handler {
   }
 
  private:
+  // etcdctl would repeat the call after "unavailable", for ever and in silence.
+  void fail(const absl::Status& why) {
+    if (!absl::IsUnavailable(why)) return call_.finish(why);
+    call_.finish(
+        absl::FailedPreconditionError(
+            absl::StrCat(
+                "no backup (",
+                why.message(),
+                "): ask a member that has data and a leader, or use `atomix snapshot save "
+                "--stale`")));
+  }
+  template <class Use>
+  [[nodiscard]] auto unless_failed(Use use) {
+    return [this, use, weak = call_.weak_from_this()](const auto& reply) {
+      if (weak.expired() || call_.has_ended()) return;
+      reply.ok() ? use(*reply) : fail(translate(reply.status()));
+    };
+  }
+
   // The backup must have all writes that were confirmed before the call.
   void begin() {
     using resources::store::operations;
     if (std::exchange(has_begun_, true)) return;
-    call_.await_cluster();
+    call_.if_late(5'000, [this] { fail(no_leader()); });
     backend_.cluster()
         .session(traffic::reads, {})
         ->query(
             {store_name, std::string{operations::type_name}},
             resources::encode_op<operations::queries>(kv::GetUsage{}),
             consistency::atomic,
-            while_open(call_, [this](const outcome& now) { begin_at(now.index); }));
+            unless_failed([this](const outcome& now) { begin_at(now.index); }));
   }
 
   void begin_at(index_t index) {
     constexpr std::uint32_t part_bytes = 1U << 20U;
-    call_.await_cluster(false);
+    call_.if_late({}, {});
     wire::SnapshotRequest& wanted = *question_.mutable_snapshot();
     wanted.set_at_least(index.value());
     wanted.set_client(id_of(random_bytes(sizeof(std::uint64_t))) | 1U);
     wanted.set_bytes_max(part_bytes);
     wanted.set_caller(call_.principal());
-    member_ = backend_.cluster().dial_member();
+    member_ = backend_.cluster().dial_member({});
     ask();
   }
 
   void ask() {
-    member_(question_, while_open(call_, [this](const wire::Response& r) { take(r.snapshot()); }));
+    member_(question_, unless_failed([this](const wire::Response& r) { take(r.snapshot()); }));
   }
 
   [[nodiscard]] absl::Status check(const wire::SnapshotPart& part) {

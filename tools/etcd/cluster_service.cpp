@@ -97,7 +97,7 @@ std::function<void()> cluster_service::soon(call& c, void (cluster_service::*sen
   std::function<void()> answer = [this, send, weak = c.weak_from_this()] {
     if (const auto open = weak.lock(); open && !open->has_ended()) (this->*send)(*open);
   };
-  c.if_late(backend_.self().election_timeout_ms, answer);
+  c.if_late(backend_.patience_ms(), answer);
   return answer;
 }
 
@@ -194,7 +194,8 @@ void cluster_service::health(call& c, const api::Empty& request) {
 }
 
 void cluster_service::health_without_space(call& c, const api::Empty& /*request*/) {
-  send_health(c, is_serving() ? "" : "RAFT NO LEADER");
+  if (!is_serving()) return send_health(c, "RAFT NO LEADER");
+  send_health(c, known_.leader().is_stalled() ? "RAFT NOT COMMITTING" : "");
 }
 
 void cluster_service::send_health(call& c, const std::string& trouble) {
@@ -216,8 +217,10 @@ void cluster_service::liveness(call& c, const api::Empty& /*request*/) {
 }
 
 void cluster_service::readiness(call& c, const api::Empty& /*request*/) {
-  is_serving() ? c.send_text(200, "ok\n")
-               : c.send_text(503, "[-]linearizable_read failed: etcdserver: no leader\n");
+  if (!is_serving())
+    return c.send_text(503, "[-]linearizable_read failed: etcdserver: no leader\n");
+  known_.leader().is_stalled() ? c.send_text(503, "[-]commits failed: the leader commits nothing\n")
+                               : c.send_text(200, "ok\n");
 }
 
 api::Serving cluster_service::serving() const {

@@ -159,7 +159,8 @@ void front_end::add_route(
     const server& serve,
     bool needs_name) {
   const std::string grpc_path = absl::StrCat(*grpc == '/' ? "" : "/etcdserverpb.", grpc);
-  const route& added = routes_[grpc_path] = {serve, &counts_[grpc_path], needs_name};
+  const bool reaches_keys = !grpc_path.ends_with("/Status") && !grpc_path.ends_with("/MemberList");
+  const route& added = routes_[grpc_path] = {serve, &counts_[grpc_path], needs_name, reaches_keys};
   for (const char* path : json) {
     for (const char* version : {"/v3/", "/v3beta/", "/v3alpha/"})
       routes_[absl::StrCat(version, path)] = added;
@@ -213,7 +214,12 @@ void front_end::admit(call& c, const route& to, const std::string& token) {
   const absl::Status admitted = who.ok() ? logins_.check(*who) : who.status();
   if (!admitted.ok()) return c.finish(admitted);
   c.run_as(*std::move(who));
+  if (to.reaches_keys && has_outdated_token(c)) return c.finish(no_leader());
   to.serve(c);
+}
+
+bool front_end::has_outdated_token(const call& c) const {
+  return c.who().by == identity::proof::token && logins_.is_outdated();
 }
 
 void front_end::on_logins_changed() {
@@ -232,8 +238,10 @@ void front_end::tick(std::uint64_t now_ms) {
   members_.tick(now_ms);
   feed_.tick(now_ms);
   std::erase_if(early_, [](const early_call& each) { return each.opened.expired(); });
-  for (call* each : calls_.all)
+  for (call* each : calls_.all) {
+    if (each->is_stream() && has_outdated_token(*each)) each->finish(no_leader());
     each->check_deadlines(members_.has_leader());
+  }
 }
 
 void front_end::stop() {

@@ -44,6 +44,7 @@ class front_end final : public http::service {
     server serve;
     call_counts* counts = nullptr;  // null: a probe, which takes any method
     bool needs_name = false;        // once there are rules or passwords
+    bool reaches_keys = false;      // so a token counts only while the passwords are up to date
   };
   // A call that waits until this member knows the rules and passwords.
   struct early_call {
@@ -63,6 +64,7 @@ class front_end final : public http::service {
   void add_member_routes();
   [[nodiscard]] absl::Status dispatch(call& c, const call_head& head);
   void admit(call& c, const route& to, const std::string& token);
+  [[nodiscard]] bool has_outdated_token(const call& c) const;
   void on_logins_changed();
 
   call_list calls_;

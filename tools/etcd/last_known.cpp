@@ -6,9 +6,11 @@
 
 namespace atomix::tools::etcd {
 
-last_known::last_known(backend& cluster) : reads_(cluster.cluster().session(traffic::reads, {})) {}
+last_known::last_known(backend& cluster)
+    : reads_(cluster.cluster().session(traffic::reads, {})), leader_(cluster) {}
 
 void last_known::tick(std::uint64_t now_ms) {
+  leader_.tick(now_ms);
   if (now_ms < next_read_ms_ || std::exchange(is_reading_, true)) return;
   next_read_ms_ = now_ms + 1'000;
   read_usage([this] { read_urls([this] { is_reading_ = false; }); });
@@ -48,6 +50,7 @@ void last_known::read_urls(const std::function<void()>& done) {
 }
 
 bool last_known::is_full() const {
+  if (leader_.refuses_data()) return true;
   return usage().has_limits()
          && resources::store::is_full(
              usage().data_bytes(), usage().keys(), usage().limits().quota_bytes());

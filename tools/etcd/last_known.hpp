@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "tools/etcd/backend.hpp"
+#include "tools/etcd/leader_report.hpp"
 
 namespace atomix::tools::etcd {
 
@@ -26,7 +26,9 @@ class last_known {
   [[nodiscard]] const kv::Usage& usage() const { return facts_->usage; }
   /// Of the entry after which the store had that usage.
   [[nodiscard]] index_t index() const { return facts_->index; }
+  /// The store is, or the cluster.
   [[nodiscard]] bool is_full() const;
+  [[nodiscard]] const leader_report& leader() const { return leader_; }
   /// By the name of the member.
   [[nodiscard]] const std::map<std::string, std::string>& urls() const { return facts_->urls; }
 
@@ -39,6 +41,7 @@ class last_known {
 
   const std::shared_ptr<invoker> reads_;
   const std::shared_ptr<facts> facts_ = std::make_shared<facts>();
+  leader_report leader_;
   std::uint64_t next_read_ms_ = 0;
   bool is_reading_ = false;
 };

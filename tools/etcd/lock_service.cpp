@@ -134,6 +134,8 @@ std::shared_ptr<call_handler> lock_service::open_campaign(call& c) {
 
 void lock_service::proclaim(call& c, const api::ProclaimRequest& request) {
   if (!request.has_leader()) return c.finish(no_leader_key());
+  if (request.ByteSizeLong() > backend_.limits().request_bytes)
+    return c.finish(request_too_large());
   kv::Txn txn;
   *txn.add_compare() = is_created_at(request.leader().key(), request.leader().rev());
   kv::Put& put = *txn.add_success()->mutable_request_put();

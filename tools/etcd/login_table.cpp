@@ -59,6 +59,7 @@ void login_table::ask() {
 // A leader of an earlier version has no passwords. It lists its rules, or refuses if it has some.
 void login_table::on_answer(const absl::StatusOr<rules_proto::Rules>& answer) {
   if (!answer.ok() && !absl::IsPermissionDenied(answer.status())) return;
+  confirmed_ms_ = now_ms_;
   if (answer.ok() && answer->has_logins()) {
     const rules_proto::Logins& now = answer->logins();
     if (std::exchange(last_change_, now.last_change()) == now.last_change()) return;

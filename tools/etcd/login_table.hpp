@@ -18,6 +18,8 @@ class login_table {
 
   /// False until the leader has answered once.
   [[nodiscard]] bool is_known() const { return is_known_; }
+  /// The leader has not confirmed it for five seconds, so a password may have changed.
+  [[nodiscard]] bool is_outdated() const { return now_ms_ > confirmed_ms_ + 4'800; }
   [[nodiscard]] bool has_passwords() const { return !passwords_.empty(); }
   /// Null if the principal has none.
   [[nodiscard]] const stored_password* find(const std::string& principal) const;
@@ -42,6 +44,7 @@ class login_table {
   const std::function<void()> on_change_;
   const std::shared_ptr<bool> is_asking_ = std::make_shared<bool>(false);
   std::uint64_t now_ms_ = 0;
+  std::uint64_t confirmed_ms_ = 0;
   std::uint64_t next_question_ms_ = 0;
   std::uint64_t next_sweep_ms_ = 0;
   bool is_known_ = false;

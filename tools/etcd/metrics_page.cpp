@@ -92,13 +92,13 @@ void add_raft(exposition& out, const wire::StatusReply& own) {
 }
 
 // Alerts divide the size by the quota. Our history has a limit of its own, so both include it.
-void add_store(exposition& out, const kv::Usage& usage) {
+void add_store(exposition& out, const kv::Usage& usage, bool is_cluster_full) {
   const std::uint64_t bytes =
       std::max<std::uint64_t>(1, usage.data_bytes() + usage.history_bytes());
   out.metric("etcd_mvcc_db_total_size_in_bytes", "Size of keys, leases and history.").is(bytes);
   out.metric("etcd_mvcc_db_total_size_in_use_in_bytes", "The same.").is(bytes);
-  out.metric("etcd_server_quota_backend_bytes", "That size when the store is full.")
-      .is(usage.limits().quota_bytes() + usage.history_bytes());
+  out.metric("etcd_server_quota_backend_bytes", "That size when the store or the cluster is full.")
+      .is(is_cluster_full ? bytes : usage.limits().quota_bytes() + usage.history_bytes());
   out.metric("etcd_debugging_mvcc_keys_total", "Keys of the store.", "gauge").is(usage.keys());
   out.metric("etcd_debugging_mvcc_current_revision", "Its revision.").is(usage.revision());
   out.metric("etcd_debugging_mvcc_compact_revision", "Its compacted revision.")
@@ -114,7 +114,7 @@ class metrics_page final : public call_handler {
   void on_request() override {
     wire::Request question;
     question.mutable_status();
-    member_ = backend_.cluster().dial_member();
+    member_ = backend_.cluster().dial_member({});
     member_(question, while_open(call_, [this](const wire::Response& r) { send(r.status()); }));
   }
 
@@ -122,7 +122,7 @@ class metrics_page final : public call_handler {
   void send(const wire::StatusReply& own) {
     exposition out;
     add_raft(out, own);
-    if (known_.usage().has_limits()) add_store(out, known_.usage());
+    if (known_.usage().has_limits()) add_store(out, known_.usage(), known_.leader().refuses_data());
     add_calls(out, counts_);
     out.add_process();
     call_.send_text(200, out.text());

@@ -86,7 +86,8 @@ absl::Status check(const service_limits& limits) {
   return absl::OkStatus();
 }
 
-member_link dial(net::transport* network, const net::address& member) {
+member_link dial(net::transport* network, const std::string& own, const std::string& address) {
+  const auto member = net::parse_address(address.empty() ? own : address).value_or(net::address{});
   return [link = std::make_shared<actors::member_connection>(*network, member)](
              const wire::Request& question, const actors::member_answer& done) {
     link->ask(question, done);
@@ -152,18 +153,18 @@ class port::parts {
       open_sessions(system, world, servers);
       const auto timeout_ms = static_cast<std::uint64_t>(member_.election_timeout.count());
       const auto told = net::parse_address(member_.address);
+      const auto warn = [this](const std::string& sentence) {
+        member_.log("warning", "etcd port: " + sentence);
+      };
       cluster_access access = access_by(sessions_, *world.network, member_.tls.is_on());
-      access.dial_member = std::bind_front(
-          dial, world.network, net::parse_address(servers.front()).value_or(net::address{}));
+      access.dial_member = std::bind_front(dial, world.network, servers.front());
+      access.warn = warn;
       access.in_background = std::bind_front(&parts::in_background, this);
       services_.emplace(
           std::move(access),
           member_identity{
               member_.cluster, member_.name, url_, timeout_ms, told.ok() ? told->to_string() : ""},
           settings_.limits);
-      const auto warn = [this](const std::string& sentence) {
-        member_.log("warning", "etcd port: " + sentence);
-      };
       listener_ = std::make_shared<http::listener>(
           std::move(sockets_),
           *services_,

@@ -27,6 +27,13 @@ kv::Txn removal_of(const std::string& key, std::int64_t written) {
   return txn;
 }
 
+// With the rights of the member, because the caller may have lost its own.
+void leave(const remote& as_member, const kv::Txn& removal) {
+  as_member.command<kv::TxnResult>(removal, [as_member, removal](const auto& done) {
+    if (resources::store::is_outage(done.status())) leave(as_member, removal);
+  });
+}
+
 bool has_made_key(const kv::TxnResult& entered) {
   return entered.responses(0).response_put().prev_kv().create_revision() == 0;
 }
@@ -77,12 +84,12 @@ void await_change(
 
 place_in_line::~place_in_line() {  // NOLINT(bugprone-exception-escape): an exception ends the
                                    // process
-  if (!leaving_) return;
-  backend_.store(traffic::renewals, principal_).command<kv::TxnResult>(*leaving_, [](const auto&) {
-  });
+  if (leaving_) leave(backend_.store(traffic::renewals), *leaving_);
 }
 
 void place_in_line::enter(const api::CampaignRequest& request) {
+  if (request.ByteSizeLong() > backend_.limits().request_bytes)
+    return call_.finish(request_too_large());
   own_.set_name(request.name());
   own_.set_lease(request.lease());
   value_ = request.value();
@@ -106,13 +113,13 @@ void place_in_line::put_key() {
   put.set_prev_kv(true);
   *txn.add_success()->mutable_request_range() = first_in_line(own_.name());
   const auto receive = [weak = weak_from_this(),
-                        store = backend_.store(traffic::renewals, principal_),
+                        store = backend_.store(traffic::renewals),
                         key = own_.key()](const absl::StatusOr<kv::TxnResult>& result) {
     const auto self = weak.lock();
     if (self != nullptr && !self->call_.has_ended()) return self->on_entered(result);
     // The caller has gone. The reply of a withdrawn write has no steps.
     if (!result.ok() || result->responses_size() != 2 || !has_made_key(*result)) return;
-    store.command<kv::TxnResult>(removal_of(key, result->header().revision()), [](const auto&) {});
+    leave(store, removal_of(key, result->header().revision()));
   };
   backend_.write<kv::TxnResult>(call_, txn, receive);
 }

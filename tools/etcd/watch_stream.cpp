@@ -137,6 +137,8 @@ class watch_stream final : public call_handler, private feed_reader {
     api::WatchResponse response;
     response.set_created(true);
     send(id, response, now.revision());
+    if (resources::store::is_of_other_restore(w.next, now.revision()))
+      return cancel(id, {}, now.revision());
     place(id, now);
   }
 

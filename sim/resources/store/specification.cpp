@@ -267,7 +267,9 @@ class store_specification final
 
   [[nodiscard]] bool is_other(std::uint64_t store) const { return store != 0 && store != began_; }
   [[nodiscard]] bool is_of_earlier_store(const store_proto::Changes& m) const {
-    return m.from() > 2 && m.from() < keys_.first;
+    constexpr std::int64_t far = 1'000'000'000;
+    return (m.from() > 2 && m.from() < keys_.first)
+           || (keys_.revision() >= far && m.from() > keys_.revision() + far);
   }
   [[nodiscard]] place future() const { return {keys_.revision() + 1, 0}; }
   [[nodiscard]] place start_of(const store_proto::Changes& m) const {

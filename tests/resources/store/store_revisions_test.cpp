@@ -52,6 +52,12 @@ TEST_F(store_revisions, after_a_restore_they_have_14_digits_until_2057) {
   EXPECT_EQ(revision_after_restore(77, index_t{1'000}), 1'000U);
 }
 
+TEST_F(store_revisions, a_watch_from_the_long_revisions_of_another_restore_ends) {
+  const store_revision now = ok(here.skip_to(3'000'000'000'000)).revision;
+  EXPECT_FALSE(is_overtaken("k", now + 1'000'000));
+  EXPECT_TRUE(is_overtaken("k", 1'800'000'000'000'000));
+}
+
 TEST_F(store_revisions, a_compaction_overtakes_only_watchers_that_it_takes_something_from) {
   ok(here.txn().put("idle", "").put("changed", "").put("old/1", "").put("old/2", "").commit());
   const store_revision from = ok(here.put("changed", ""));

@@ -183,6 +183,7 @@ class LostQuorum(unittest.TestCase):
             process.signal(signal.SIGKILL)
             ours.kill(name)
         self.maxDiff = None
+        self.assertEqual(gateways[1].post("kv/range", EVERYTHING)[0], 503)  # this takes longer than a member trusts its rules
         self.assertEqual(*map(self.answers_of, gateways))
 
     def test_without_tls(self):

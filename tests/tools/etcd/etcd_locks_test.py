@@ -134,6 +134,19 @@ class Cluster(Calls):
         self.assertEqual(json.load(waiter.getresponse())["message"], "etcdserver: server stopped")
         wait_until(lambda: "l/b" not in self.cluster.gateway(self.leader).keys(), "the waiter has left")
 
+    def test_a_waiter_that_gives_up_in_a_long_outage_leaves_the_line(self):
+        self.grant(10, 11)
+        _, waiter = map(self.lock, (10, 11))
+        self.gateway.put("after the reply to the waiter's write")
+        gone = (self.leader, self.others[1])
+        for name in gone:
+            self.cluster.kill(name)
+        waiter.close()
+        self.assertEqual(self.gateway.post("kv/range", {"key": b64("k")})[0], 503)  # the port's sessions end meanwhile
+        for name in gone:
+            self.cluster.start(name)
+        wait_until(lambda: [each for each in self.gateway.keys() if each.startswith("l/")] == ["l/a"], "the waiter has left")
+
     def test_the_service_waits_for_a_lock_of_etcdctl(self):
         holder = self.enterContext(Process(*self.cluster.etcdctl_command("lock", "l")))
         holder.line_with("l/")
@@ -146,6 +159,21 @@ class Cluster(Calls):
         holder.signal(signal.SIGINT)
         self.assertTrue(waiting.result().endswith(b"l/a"))
         self.assertEqual(self.gateway.keys(), ["l/a"])
+
+
+class Rules(Calls):
+    def test_a_waiter_that_loses_its_rule_leaves_the_line(self):
+        cluster = EtcdCluster(self.addCleanup, 1, "require")
+        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "bob", "write", "etcd:l/")
+        self.gateway, bob = cluster.gateway(), cluster.gateway(by="bob")
+        self.grant(10)
+        bob.post("lease/grant", {"ID": 11, "TTL": 600})
+        self.lock(10)
+        waiter = self.lock(11, bob)
+        cluster.output("access", "revoke", "bob", "etcd:l/")
+        self.assertEqual(waiter.getresponse().status, 403)
+        wait_until(lambda: self.gateway.keys() == ["l/a"], "the waiter has left")
 
 
 if __name__ == "__main__":

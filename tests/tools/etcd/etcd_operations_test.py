@@ -36,6 +36,8 @@ class Operations(unittest.TestCase):
         restored = Gateway(self.addCleanup, port)
         wait_until(restored.is_healthy, "the restored member serves")
         self.assertEqual(restored.keys(), [f"k{i}" for i in range(5)])
+        of_other_restore = restored.watch({"create_request": {**EVERYTHING, "start_revision": 18 * 10**14}})
+        self.assertIn("compact_revision", [next(of_other_restore) for _ in range(2)][1])
         first = restored.put("k")
         call("store", "delete", "etcd", "--connect", f"127.0.0.1:{address}")
         self.assertTrue(last < first < restored.put("k") < 10**14)
@@ -74,6 +76,20 @@ class Operations(unittest.TestCase):
         cluster.kill("n2")
         cluster.kill("n3")
         wait_until(lambda: samples_of(gateway)["etcd_server_has_leader"] == 0, "the metric shows the outage")
+        cluster.urls = cluster.urls.split(",")[0]
+        self.assertIn("--stale", cluster.etcdctl("snapshot", "save", cluster.directory + "/backup"))
+
+    def test_a_stall_of_all_disks_shows_in_the_health_and_ends_no_lease(self):
+        cluster = EtcdCluster(self.addCleanup, 1)
+        gateway = cluster.gateway()
+        lease = gateway.post("lease/grant", {"TTL": 3})[1]["ID"]
+        delay = ("-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_exit=6s:when=1")
+        with Process("strace", "-f", "-o", "/dev/null", *delay, "-p", cluster.processes["n1"].pid) as stall:
+            stall.line_with("attached")
+            gateway.connect().request("POST", "/v3/lease/keepalive", json.dumps({"ID": lease}))
+            wait_until(lambda: "NOT COMMITTING" in gateway.get("/health")[1], "the health shows the stall")
+            renewal = wait_until(lambda: gateway.post("lease/keepalive", {"ID": lease})[1].get("result"), "a renewal")
+        self.assertEqual(renewal.get("TTL"), "3")
 
     def test_settings(self):
         flags = ("--etcd-max-request-bytes=3MiB", "--etcd-max-txn-ops=2000", "--etcd-progress-interval=100ms")

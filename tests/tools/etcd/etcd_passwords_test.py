@@ -23,7 +23,7 @@ class Passwords(unittest.TestCase):
     def test_with_tls_and_rules(self):
         cluster = self.cluster = EtcdCluster(self.addCleanup, 3, "require", ["--etcd-client-certs=optional"])
         nobody = cluster.gateway(by=None)
-        nobody.put("while the port is open")
+        lease = {"ID": nobody.post("lease/grant", {"TTL": 600})[1]["ID"]}
         watch = nobody.watch({"create_request": EVERYTHING})
         next(watch)
         cluster.output("access", "allow", "root", "own", "")
@@ -39,6 +39,8 @@ class Passwords(unittest.TestCase):
         token = self.log_in(nobody, "bob", "sé cret")
         for name in cluster.names:
             self.assertEqual(cluster.gateway(name, by=None).post("kv/put", PUT, token)[0], 200, name)
+        self.assertEqual(nobody.post("lease/keepalive", lease, token)[1]["result"]["TTL"], "600", "it was granted without a name")
+        self.assertEqual(nobody.post("lease/revoke", lease, token)[0], 403)
         self.assertEqual(cluster.gateway().post("kv/put", {"key": b64("other")}, token)[0], 403, "a token counts before a certificate")
         self.assertEqual(cluster.etcdctl("--user=bob:sé cret", "get", "bob/1", "--keys-only", by=None), "bob/1")
         python = self.enterContext(etcd3.client("127.0.0.1", cluster.etcd["n2"], ca_cert=cluster.authority.folder / "ca.crt", user="bob", password="sé cret",
@@ -55,6 +57,10 @@ class Passwords(unittest.TestCase):
 
         watch = nobody.watch({"create_request": PUT}, headers=token)
         next(watch)
+        self.set_password("bob", "sé cret")
+        self.assertEqual(nobody.post("kv/put", PUT, token)[0], 200, "the same password changes nothing")
+        self.assertIn("events", next(watch))
+        self.assertIn("wrong password for 'bob'", "".join(map(cluster.log, cluster.names)))
         self.set_password("bob", "changed")
         self.assertEqual(next(watch)["error"]["message"], "etcdserver: invalid auth token")
         self.assertEqual(nobody.post("kv/put", PUT, token)[0], 401)

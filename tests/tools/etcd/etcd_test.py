@@ -186,6 +186,12 @@ class OneMember(unittest.TestCase):
         first = next(each for each in self.frames_after(frame(1, 5, 1, head)) if each.stream == 1)
         self.assertEqual((first.kind, first.flags), (1, 5))  # headers, which end the stream
 
+    def test_a_refusal_in_json_is_not_followed_by_a_reset(self):
+        frames = self.frames_after(frame(1, 4, 1, b"\x83\x04\x06/other"))
+        next(each for each in frames if each.kind == 0 and each.flags & 1)
+        self.raw.sendall(frame(6, 0, 0, bytes(8)))
+        self.assertEqual(next(each.kind for each in frames if each.kind in (3, 6)), 6)  # the answer to the ping
+
     def test_head_gets_no_body_in_http2(self):
         first = next(each for each in self.frames_after(frame(1, 5, 1, b"\x02\x04HEAD\x04\x06/livez")) if each.stream == 1)
         self.assertEqual((first.kind, first.flags), (1, 5))
@@ -213,9 +219,11 @@ class OneMember(unittest.TestCase):
         keys = map(str, itertools.count())
         refusal = wait_until(lambda: self.gateway.post("kv/put", {"key": b64(next(keys)), "value": "A" * 1_400_000})[1].get("error"), "it is full")
         self.assertEqual(refusal, "etcdserver: mvcc: database space exceeded")
+        wait_until(lambda: "NOSPACE" in self.gateway.get("/health")[1], "the health shows it")
         self.gateway.post("kv/compaction", {"revision": self.gateway.post("kv/deleterange", EVERYTHING)[1]["header"]["revision"]})
         self.gateway.post("maintenance/defragment")
         wait_until(lambda: self.gateway.post("kv/put", {"key": "AA==", "value": "A" * 1_400_000})[0] == 200, "there is room")
+        wait_until(self.gateway.is_healthy, "the alarm ends")
 
     def test_many_cancelled_streams_keep_their_connection(self):
         path = b"/etcdserverpb.Watch/Watch"

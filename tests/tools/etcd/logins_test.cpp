@@ -48,6 +48,7 @@ struct port_logins : testing::Test {
   void pass(std::int64_t seconds) {
     for (const std::int64_t end = now_s + seconds; now_s < end;) {
       if (hashed) std::exchange(hashed, nullptr)();
+      if (has_leader) replica.advance(1'000);  // ends the query that waits for a change
       services.tick(static_cast<std::uint64_t>(++now_s) * 1'000);
     }
   }
@@ -88,6 +89,7 @@ struct port_logins : testing::Test {
   std::shared_ptr<invoker> session = replica.connect();
   std::int64_t now_s = 1'000;
   int hashes = 0;
+  bool has_leader = true;
   std::function<void()> hashed;
   caller from{.principal = "", .is_private = true};
   front_end services{access(), {"cluster", "n1", "url"}};
@@ -148,6 +150,21 @@ TEST_F(port_logins, a_changed_password_ends_its_tokens_and_streams) {
   const auto attempt = try_password("right");
   pass(1);
   EXPECT_TRUE(absl::IsInvalidArgument(end_of(attempt)));
+}
+
+TEST_F(port_logins, a_member_that_is_cut_off_trusts_its_passwords_for_five_seconds) {
+  const std::string token = log_in();
+  const auto stream = open(services, "Watch/Watch", api::WatchRequest{}, token);
+  has_leader = false;
+  pass(5);
+  EXPECT_EQ(end_of(stream), no_leader());
+  EXPECT_EQ(use(token), no_leader());
+  EXPECT_EQ(end_of(try_password("right")), no_leader());
+  EXPECT_EQ(end_of(open(services, "Maintenance/Status", api::Empty{}, token)), absl::OkStatus());
+  has_leader = true;
+  pass(1);
+  EXPECT_EQ(use(token), absl::OkStatus());
+  EXPECT_FALSE(end_of(try_password(std::string{"right\0", 6})).ok());
 }
 
 TEST_F(port_logins, calls_wait_until_a_new_member_knows_the_passwords) {
