@@ -47,8 +47,8 @@ add_library(atomix_etcd STATIC ${of_etcd})
 target_include_directories(atomix_etcd PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_etcd PRIVATE ATOMIX_COMMON)
 target_link_libraries(
-  atomix_etcd PUBLIC atomix_etcd_protos atomix_http absl::statusor absl::str_format
-  PRIVATE atomix_options atomix_net_protos atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json OpenSSL::SSL)
+  atomix_etcd PUBLIC atomix_etcd_protos atomix_net_protos atomix_http absl::statusor absl::str_format
+  PRIVATE atomix_options atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json OpenSSL::SSL)
 # Tests link the logic without the port.
 set_source_files_properties(etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_compile_as(atomix_etcd library)

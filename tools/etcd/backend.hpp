@@ -4,6 +4,7 @@
 
 #include "actors/base/cluster_view.hpp"
 
+#include "net/wire.pb.h"
 #include "resources/store/remote.hpp"
 
 #include <map>
@@ -12,11 +13,6 @@
 #include "tools/etcd/errors.hpp"
 #include "tools/etcd/etcd.pb.h"
 #include "tools/etcd/settings.hpp"
-
-namespace atomix::wire {
-class Request;   // NOLINT(readability-identifier-naming)
-class Response;  // NOLINT(readability-identifier-naming)
-}  // namespace atomix::wire
 
 namespace atomix::tools::etcd {
 

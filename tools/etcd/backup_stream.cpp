@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/backup_stream.hpp"
 
-#include "net/wire.pb.h"
-
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/snapshot_stream.hpp"
 

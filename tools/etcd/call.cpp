@@ -122,6 +122,7 @@ void call::keep_input(std::string_view bytes) {
 }
 
 void call::add_input(std::string_view bytes) {
+  if (!refusal_.ok()) return;
   if (handler_ == nullptr) return keep_input(bytes);
   while (!bytes.empty() && !end_ && (is_stream_ || !has_request_)) {
     const std::size_t before = reader_.held_bytes();
@@ -144,6 +145,7 @@ void call::dispatch() {
 
 void call::end_input() {
   has_input_ended_ = true;
+  if (!refusal_.ok()) return finish(refusal_);
   if (end_ || handler_ == nullptr) return;
   const bool lacks_request = !is_stream_ && !has_request_;
   if (reader_.held_bytes() > 0 || (lacks_request && encoding_ == encoding::grpc))
@@ -184,6 +186,13 @@ void call::finish(const absl::Status& status) {
     add_output(encoded_response{json_error(status, is_stream_)});
   end_ = status;
   on_output_();
+}
+
+void call::refuse(const absl::Status& why) {
+  if (encoding_ == encoding::grpc || has_input_ended_ || has_request_) return finish(why);
+  if (!refusal_.ok()) return;
+  refusal_ = why;
+  if_late(300, [this] { finish(refusal_); });
 }
 
 // Shared bytes weigh on each caller that has not taken them, and on the member only once.
@@ -251,7 +260,7 @@ void call::check_deadlines(bool has_leader) {
   if (list_.now_ms >= client_deadline_ms_)
     finish(absl::DeadlineExceededError("context deadline exceeded"));
   if (list_.now_ms >= deadline_ms_) finish(timed_out());
-  if (requires_leader_ && !has_leader && (is_stream_ || !has_request_)) finish(no_leader());
+  if (requires_leader_ && !has_leader && (is_stream_ || !has_request_)) refuse(no_leader());
   if (if_late_ && !end_ && list_.now_ms > late_ms_) std::exchange(if_late_, {})();
 }
 

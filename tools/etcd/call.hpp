@@ -110,6 +110,9 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   /// The whole answer, as plain text.
   void send_text(int status, std::string text);
   void finish(const absl::Status& status);
+  /// Finishes a call whose request may still be on its way. In JSON it waits a moment for that:
+  /// over HTTP/2, curl drops an answer that comes earlier.
+  void refuse(const absl::Status& why);
   /// For JSON.
   void set_http_status(int status) { http_status_ = status; }
   /// The client keeps up with the responses.
@@ -154,6 +157,7 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   call_counts* counts_ = nullptr;
   std::string early_input_;  // these two while it has no handler
   bool has_input_ended_ = false;
+  absl::Status refusal_;  // that waits for the end of the input
   bool is_stream_ = false;
   bool has_request_ = false;
   int http_status_ = 0;

@@ -26,11 +26,11 @@ void require(bool has_worked) {
 }
 
 const unsigned char* bytes_of(std::string_view text) {
-  return static_cast<const unsigned char*>(static_cast<const void*>(text.data()));
+  return reinterpret_cast<const unsigned char*>(text.data());
 }
 
 unsigned char* space_in(std::string& text) {
-  return static_cast<unsigned char*>(static_cast<void*>(text.data()));
+  return reinterpret_cast<unsigned char*>(text.data());
 }
 
 std::string private_key_of(std::string_view password, const stored_password& how) {

@@ -174,7 +174,7 @@ void front_end::add_probe(const char* path, const server& serve) {
 std::shared_ptr<call> front_end::open_call(
     caller& from, const call_head& head, std::function<void()> on_output) {
   auto opened = std::make_shared<call>(calls_, from, head, std::move(on_output));
-  if (const absl::Status why = dispatch(*opened, head); !why.ok()) opened->finish(why);
+  if (const absl::Status why = dispatch(*opened, head); !why.ok()) opened->refuse(why);
   opened->check_deadlines(members_.has_leader());
   return opened;
 }
@@ -212,9 +212,9 @@ void front_end::admit(call& c, const route& to, const std::string& token) {
   if (!to.needs_name) return to.serve(c);
   absl::StatusOr<identity> who = logins_.identify(c.connection(), token);
   const absl::Status admitted = who.ok() ? logins_.check(*who) : who.status();
-  if (!admitted.ok()) return c.finish(admitted);
+  if (!admitted.ok()) return c.refuse(admitted);
   c.run_as(*std::move(who));
-  if (to.reaches_keys && has_outdated_token(c)) return c.finish(no_leader());
+  if (to.reaches_keys && has_outdated_token(c)) return c.refuse(no_leader());
   to.serve(c);
 }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/leader_report.hpp"
 
-#include "net/wire.pb.h"
-
 namespace atomix::tools::etcd {
 
 void leader_report::tick(std::uint64_t now_ms) {

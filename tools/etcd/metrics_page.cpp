@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/metrics_page.hpp"
 
-#include "net/wire.pb.h"
-
 #include <absl/strings/str_cat.h>
 
 #include "tools/etcd/cluster_service.hpp"
@@ -46,9 +44,10 @@ void add_ends(exposition& out, const std::string& labels, const call_counts& cou
       "Unavailable",
       "DataLoss",
       "Unauthenticated"};
-  for (std::size_t code = 0; code < counts.ended.size(); ++code)
-    out.is(
-        counts.ended.at(code), absl::StrCat(label("grpc_code", code_names.at(code)), ",", labels));
+  for (std::size_t code = 0; code < counts.ended.size(); ++code) {
+    const std::string code_label = label("grpc_code", code_names.at(code));
+    out.is(counts.ended.at(code), absl::StrCat(code_label, ",", labels));
+  }
 }
 
 void add_calls(exposition& out, const counts_by_method& all) {

@@ -131,11 +131,10 @@ class http2 final : public protocol {
       self(to).on_frame(*frame);
       return 0;
     });
-    // A client of gRPC that is still sending need not go on. After a body, curl would take the
-    // reset for an error, and drop the answer.
+    // A client that is still sending need not go on.
     nghttp2_session_callbacks_set_on_frame_send_callback(
         made, [](auto* session, auto* frame, void*) {
-          if (ends_stream(*frame) && frame->hd.type == NGHTTP2_HEADERS
+          if (ends_stream(*frame)
               && nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0) {
             nghttp2_submit_rst_stream(
                 session, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);

@@ -186,11 +186,10 @@ class OneMember(unittest.TestCase):
         first = next(each for each in self.frames_after(frame(1, 5, 1, head)) if each.stream == 1)
         self.assertEqual((first.kind, first.flags), (1, 5))  # headers, which end the stream
 
-    def test_a_refusal_in_json_is_not_followed_by_a_reset(self):
-        frames = self.frames_after(frame(1, 4, 1, b"\x83\x04\x06/other"))
-        next(each for each in frames if each.kind == 0 and each.flags & 1)
-        self.raw.sendall(frame(6, 0, 0, bytes(8)))
-        self.assertEqual(next(each.kind for each in frames if each.kind in (3, 6)), 6)  # the answer to the ping
+    def test_a_refusal_in_json_waits_for_the_request(self):
+        frames = self.frames_after(frame(1, 4, 1, b"\x83\x04\x06/other") + frame(1, 5, 3, b"\x82\x04\x08/version"))
+        self.assertEqual(next(each.stream for each in frames if each.stream), 3)
+        self.assertIn(b"does not serve", next(each.body for each in frames if each.stream == 1 and each.kind == 0))
 
     def test_head_gets_no_body_in_http2(self):
         first = next(each for each in self.frames_after(frame(1, 5, 1, b"\x02\x04HEAD\x04\x06/livez")) if each.stream == 1)
