@@ -184,7 +184,8 @@ void port_client::watch() {
 void port_client::check_watchers() {
   ask<kv::RangeResult>("KV/Range", request_for<kv::Range>(counter_key), [this](const auto& now) {
     if (!goal_) goal_ = now.header().revision();
-    if (watchers_.have_reached(*goal_)) return succeed();
+    if (watchers_.size() == 0) return succeed();
+    watchers_.cancel_those_at(*goal_);
     watchers_.request_progress();
     done_(absl::UnavailableError("a watcher is behind"));
   });

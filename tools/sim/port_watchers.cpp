@@ -37,7 +37,11 @@ void port_watchers::cancel_one(prng& chance) {
   if (watchers_.empty()) return;
   auto& [id, chosen] =
       *std::next(watchers_.begin(), static_cast<std::ptrdiff_t>(chance.below(watchers_.size())));
-  chosen.is_cancelled = true;
+  cancel(id, chosen);
+}
+
+void port_watchers::cancel(std::int64_t id, watcher& gone) {
+  gone.is_cancelled = true;
   api::WatchRequest request;
   request.mutable_cancel_request()->set_watch_id(id);
   send(request);
@@ -57,10 +61,10 @@ void port_watchers::disturb(prng& chance) {
   watchers_.clear();
 }
 
-bool port_watchers::have_reached(std::int64_t revision) const {
-  return std::ranges::all_of(watchers_, [revision](const auto& each) {
-    return each.second.check.state().revision >= revision;
-  });
+// A watcher that starts after the newest revision holds back the progress of all, as in etcd.
+void port_watchers::cancel_those_at(std::int64_t revision) {
+  for (auto& [id, each] : watchers_)
+    if (each.check.state().revision >= revision) cancel(id, each);
 }
 
 void port_watchers::on_response(api::WatchResponse& response) {

@@ -18,12 +18,13 @@ class port_watchers {
   /// `entries` are the answer to `range`.
   void add(const kv::Range& range, kv::RangeResult& entries);
   void cancel_one(prng& chance);
+  /// Those that have all events through this revision.
+  void cancel_those_at(std::int64_t revision);
   void request_progress();
   /// The client takes no responses for some time, or the stream ends.
   void disturb(prng& chance);
 
   [[nodiscard]] std::size_t size() const { return watchers_.size(); }
-  [[nodiscard]] bool have_reached(std::int64_t revision) const;
 
  private:
   struct watcher {
@@ -34,6 +35,7 @@ class port_watchers {
   };
 
   void send(const etcd::api::WatchRequest& request);
+  void cancel(std::int64_t id, watcher& gone);
   void on_response(etcd::api::WatchResponse& response);
   void on_events(watcher& of, etcd::api::WatchResponse& response);
   void on_progress(watcher& of, std::int64_t revision);
