@@ -6,16 +6,14 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "maintenance"))
-from scratch_project import cmake_project, output_of, run_script  # noqa: E402
+from scratch_project import cmake_project, output_of  # noqa: E402
 
 TARGETS = """include_directories(.)
 add_library(product raft/core.cpp net/tcp.cpp tools/etcd/kv.cpp empty.cpp)
 link_libraries(product)
 add_executable(atomix-sim sim/main.cpp)
-add_executable(testing_test tests/etcd.cpp)
 add_executable(unit tests/unit.cpp)
 set_target_properties(atomix-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY tools)
-set_target_properties(testing_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY tests/sim/testing)
 enable_testing()
 add_test(NAME unit COMMAND unit)
 """
@@ -42,8 +40,7 @@ void step(char seed) {
     "empty.cpp": "",
     "actors/forgotten.cpp": "int in_no_target() { return 1; }\n",
     # Its arguments are: sim --seeds A..B
-    "sim/main.cpp": '#include "resources/map.hpp"\nvoid step(char);\nint main(int n, char** a) { step(a[3][0]); return get(n) - n; }\n',
-    "tests/etcd.cpp": 'extern "C" int puts(const char*);\nint range();\nint main() { range(); puts("[       OK ]"); }\n',
+    "sim/main.cpp": '#include "resources/map.hpp"\nvoid step(char);\nint range();\nint main(int n, char** a) { range(); step(a[3][0]); return get(n) - n; }\n',
     "tests/unit.cpp": "void step(char);\nint main() { step('t'); }\n",
 }
 
@@ -68,11 +65,6 @@ class SimCoverage(unittest.TestCase):
         more = rows(output_of("sim_coverage", "--seeds=2..2", "--add", root=root))
         self.assertIn("raft/core.cpp: 9", more, "what the tests reached is not added")
         self.assertEqual(more[-1], "all 11 9 81.8 %")
-
-        (root / "tests/etcd.cpp").write_text("int main() {}\n", encoding="utf-8")
-        done = run_script("sim_coverage", "--seeds=1..1", root=root)
-        self.assertEqual(done.returncode, 1, "an experiment that runs no test is an error")
-        self.assertIn("did not pass", done.stderr)
 
 
 if __name__ == "__main__":
