@@ -16,7 +16,7 @@
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/strict_arguments.hpp"
-#include "tools/etcd/credentials.hpp"
+#include "tools/etcd/logins/credentials.hpp"
 
 namespace atomix::tools {
 namespace password_command {

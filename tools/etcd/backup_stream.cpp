@@ -6,7 +6,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include "tools/etcd/credentials.hpp"
+#include "tools/etcd/logins/credentials.hpp"
 
 namespace atomix::tools::etcd {
 namespace {

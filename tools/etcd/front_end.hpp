@@ -3,11 +3,11 @@
 /// so it runs in the simulator too.
 #pragma once
 
-#include "tools/etcd/auth_service.hpp"
 #include "tools/etcd/cluster_service.hpp"
 #include "tools/etcd/kv_service.hpp"
 #include "tools/etcd/lease_service.hpp"
 #include "tools/etcd/lock_service.hpp"
+#include "tools/etcd/logins/auth_service.hpp"
 #include "tools/etcd/metrics_page.hpp"
 #include "tools/etcd/watch_feed.hpp"
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "tools/etcd/backend.hpp"
-#include "tools/etcd/credentials.hpp"
+#include "tools/etcd/logins/credentials.hpp"
 
 namespace atomix::tools::etcd {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/credentials.hpp"
+#include "tools/etcd/logins/credentials.hpp"
 
 #include <absl/strings/escaping.h>
 #include <absl/strings/numbers.h>

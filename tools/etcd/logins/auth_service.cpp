@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/auth_service.hpp"
+#include "tools/etcd/logins/auth_service.hpp"
 
 #include "raft/base/visible_text.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/login_table.hpp"
+#include "tools/etcd/logins/login_table.hpp"
 
 #include "resources/access/machine.hpp"
 

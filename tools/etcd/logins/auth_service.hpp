@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "tools/etcd/login_table.hpp"
+#include "tools/etcd/logins/login_table.hpp"
 
 namespace atomix::tools::etcd {
 
