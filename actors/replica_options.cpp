@@ -2,6 +2,7 @@
 #include "actors/replica_options.hpp"
 
 #include "actors/base/name_check.hpp"
+#include "actors/rules/features.hpp"
 
 #include "resources/access/machine.hpp"
 

@@ -11,7 +11,7 @@
 #include "actors/messages/status_messages.hpp"
 #include "actors/rules/access_guard.hpp"
 #include "actors/rules/call_costs.hpp"
-#include "actors/rules/membership.hpp"
+#include "actors/rules/membership_setup.hpp"
 #include "actors/rules/peer_hello.hpp"
 #include "actors/rules/space_rules.hpp"
 #include "actors/rules/state_hashes.hpp"

@@ -262,7 +262,7 @@ node_view view_of_node(const node_state& s) {
   }
   // Without their leader, the others need their connections to each other.
   for (const known_member& m : s.told_roster.members)
-    view.peers[m.id].active = s.members->is_connected(m.id);
+    view.peers[m.id].active = s.members->peers.is_connected(m.id);
   return view;
 }
 
@@ -272,7 +272,7 @@ void share_room(node_self self, const member_room& own) {
   wire::Room message;
   message.set_bytes(own.on_disk.bytes);
   message.set_may_grow(own.on_disk.may_grow);
-  for (const node_id peer : s.members->peers_with(*s.core, feature_reports_room))
+  for (const node_id peer : s.members->peers.peers_with(*s.core, feature_reports_room))
     send_to_peer(self, peer, net::frame_type::room, message);
 }
 
@@ -356,7 +356,7 @@ node_actor::behavior_type node(
       [=](peer_hashes& in) { on_peer_hashes(self, std::move(in)); },
       [=](const features_wanted& in) { after_ticks(self, [&] { want_features(self, in); }); },
       [=](const quota_wanted& q) {
-        after_ticks(self, [&] { self->state.members->want_quota(q.bytes); });
+        after_ticks(self, [&] { self->state.members->wanted.want_quota(q.bytes); });
       },
       [=](const member_room& own) { share_room(self, own); },
       [=](const view_request&) {

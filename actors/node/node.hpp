@@ -17,6 +17,7 @@
 #include "actors/node/state_comparison.hpp"
 #include "actors/rules/core_observer.hpp"
 #include "actors/rules/member_notes.hpp"
+#include "actors/rules/members/membership.hpp"
 #include "actors/rules/replica_setup.hpp"
 
 #include <chrono>

@@ -17,7 +17,7 @@ namespace atomix::actors {
 namespace {
 
 std::vector<node_id> comparing_peers(const node_state& s) {
-  return s.members->peers_with(*s.core, feature_compares);
+  return s.members->peers.peers_with(*s.core, feature_compares);
 }
 
 std::string frame_of_hashes(const state_hashes& hashes) {

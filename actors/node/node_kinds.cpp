@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/rules/member_lists.hpp"
+#include "actors/rules/members/kinds.hpp"
 
 #include "net/wire.pb.h"
 
@@ -23,7 +24,7 @@ std::optional<absl::Status> advance_kind_change(
   if (now.role != raft::role_name::leader)
     return absl::UnavailableError(s.parts.members.name + " does not lead: ask the leader");
   if (!s.core->may_reconfigure()) return std::nullopt;
-  auto next = s.members->with_kind(*s.core, order.name, order.kind);
+  auto next = with_kind(*s.members, *s.core, order.name, order.kind);
   if (!next.ok()) return next.status();
   const node_id id = *members_called(*next, order.name).begin();
   const bool lacks_vote = order.kind == member_kind::active && !next->voters.contains(id);
@@ -53,7 +54,7 @@ std::optional<absl::Status> advance_kind_change(
 std::set<node_id> find_absent(const node_state& s) {
   std::set<node_id> absent;
   for (const known_member& m : s.told_roster.members)
-    if (m.id != s.parts.options.self && !s.members->is_connected(m.id)) absent.insert(m.id);
+    if (m.id != s.parts.options.self && !s.members->peers.is_connected(m.id)) absent.insert(m.id);
   for (const auto& [id, peer] : s.core->peers())
     if (peer.silent_ms > 2 * s.parts.members.election_timeout_ms) absent.insert(id);
   return absent;
@@ -77,7 +78,7 @@ void change_kind(node_self self, const kind_change& order) {
 void retire(node_self self, const retirement& order) {
   auto& s = self->state;
   s.retiring = order;
-  s.members->begin_stop();
+  s.members->peers.begin_stop();
   s.configured.reset();
 }
 
@@ -91,8 +92,8 @@ void follow_kinds(node_self self) {
   });
   if (!s.retiring.done) return;
   const node_id own = s.parts.options.self;
-  const bool is_needed =
-      s.members->newest(*s.core).outgoing.contains(own) || s.members->can_be_relieved(*s.core, own);
+  const bool is_needed = s.members->reserve.newest(*s.core).outgoing.contains(own)
+                         || can_be_relieved(*s.members, *s.core, own);
   if (!is_needed) std::exchange(s.retiring, {}).done();
 }
 
@@ -125,14 +126,14 @@ void on_members_told(node_self self, const peer_said& in) {
   const auto said = parse<wire::Members>(in.frame);
   if (!said || in.from != s.core->view().leader) return;
   auto c = raft::decode_configuration(said->configuration());
-  if (c.ok() && s.members->hear_configuration(index_t{said->index()}, *std::move(c)))
+  if (c.ok() && s.members->reserve.hear_configuration(index_t{said->index()}, *std::move(c)))
     s.configured.reset();
 }
 
 void warn_of_other_balance(node_self self, const peer_hello& said) {
   const auto& s = self->state;
   const balance_goal& own = s.parts.members.balance;
-  if (said.balance == own || s.members->is_connected(said.id)) return;
+  if (said.balance == own || s.members->peers.is_connected(said.id)) return;
   s.parts.log(
       severity::warning,
       absl::StrFormat(

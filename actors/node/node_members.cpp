@@ -5,6 +5,8 @@
 #include "actors/node/node_comparison.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
+#include "actors/rules/members/admission.hpp"
+#include "actors/rules/members/reports.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "raft/base/permanent_error.hpp"
@@ -44,7 +46,7 @@ void announce_upgrade(node_self self, const pending_features& pending) {
           "all members have features that are not on yet: '",
           names,
           "' (",
-          s.members->programs(),
+          programs_of(s.members->peers),
           "). Until one is needed, members can go back to their earlier program. To turn them on, "
           "use: atomix upgrade finish."));
 }
@@ -68,26 +70,26 @@ void tell(node_self self) {
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
   const bool is_founded = !s.core->configured_by().index.is_none();
   if (is_founded && !s.has_log) return;
-  if (auto values = s.members->update_reserve_note(*s.core))
+  if (auto values = s.members->reserve.update_note(*s.core))
     s.parts.notes.write_later(*s.parts.disk, note::reserve, *std::move(values), [](const auto&) {});
-  roster now{s.members->introduction(*s.core), s.members->members(*s.core), {}, {}, {}};
+  roster now{own_hello(*s.members, *s.core), list_members(*s.members, *s.core), {}, {}, {}};
   if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();
   if (is_settled) now.settled = s.core->configured_by().index;
   now.features = is_settled ? s.core->members().features : s.told_roster.features;
   now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told_roster.quota_bytes;
-  s.parts.view->missing = now.trouble = s.members->what_is_missing(*s.core);
-  s.parts.view->heard = s.members->heard();
-  now.kind = s.members->newest(*s.core).kind_of(s.parts.options.self);
-  if (now.kind == member_kind::reserve) now.cluster = s.members->newest(*s.core).cluster;
-  now.pending = s.members->pending(*s.core);
+  s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);
+  s.parts.view->heard = s.members->peers.names();
+  now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
+  if (now.kind == member_kind::reserve) now.cluster = s.members->reserve.newest(*s.core).cluster;
+  now.pending = find_pending_features(*s.members, *s.core);
   announce_features(self, now.features);
   std::erase_if(s.may_come_on, [&now](const std::string& f) { return now.features.contains(f); });
   for (const auto& [feature, lacking] : now.pending)
     s.may_come_on.insert(feature);
   announce_upgrade(self, now.pending);
   if (now == s.told_roster) return;
-  const bool is_known = !format_1::is_in_use(s.members->newest(*s.core));
+  const bool is_known = !format_1::is_in_use(s.members->reserve.newest(*s.core));
   if (is_known && now.members != s.told_roster.members && s.parts.on_members)
     s.parts.on_members(now.members);
   s.parts.view->members = now.members;
@@ -108,11 +110,11 @@ std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
   auto& s = self->state;
   if (!is_leader(self))
     return absl::UnavailableError("the leader has changed meanwhile: ask the new one");
-  const bool is_there = is_on_list(s.members->members(*s.core), r.name);
+  const bool is_there = is_on_list(list_members(*s.members, *s.core), r.name);
   const bool is_committed = s.core->is_settled() || planted(bug::removal_answered_early);
   if (!is_there && is_committed) return absl::OkStatus();
   if (!is_there || !s.core->may_reconfigure()) return std::nullopt;
-  if (absl::Status can = s.members->check_removal(*s.core, r.name); !can.ok()) return can;
+  if (absl::Status can = check_removal(*s.members, *s.core, r.name); !can.ok()) return can;
   return std::nullopt;
 }
 
@@ -120,7 +122,7 @@ void answer_removals(node_self self) {
   auto& s = self->state;
   for (removal& r : std::exchange(s.removals, {})) {
     if (const auto outcome = outcome_of(self, r)) {
-      s.members->keep(r.name);
+      s.members->removals.keep(r.name);
       r.done(*outcome);
     } else {
       s.removals.push_back(std::move(r));
@@ -135,9 +137,9 @@ void change_members(node_self self, const raft::input& change) {
   const raft::configuration before = s.core->members();
   step(self, change);
   for (const auto& [id, facts] : before.members) {
-    if (s.core->members().members.contains(id) || !s.members->is_newcomer(id)) continue;
+    if (s.core->members().members.contains(id) || !s.members->peers.is_newcomer(id)) continue;
     if (planted(bug::unreachable_newcomer_admitted)) continue;
-    if (before.kind_of(id) == member_kind::reserve) s.members->on_reserve_removed(id);
+    if (before.kind_of(id) == member_kind::reserve) s.members->newcomers.on_reserve_removed(id);
     s.members->left(id);
     self->send(
         s.actors.peers,
@@ -156,7 +158,7 @@ bool may_go_on(node_self self) {
     return false;
   }
   s.is_member = s.is_member || is_member;
-  const std::string lacking = s.members->lacks(c);
+  const std::string lacking = s.members->peers.lacks(c);
   if (lacking.empty()) return true;
   fail(
       self,
@@ -176,13 +178,14 @@ void follow_members(node_self self) {
       s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
   const bool has_changed = std::exchange(s.configured, now) != now;
   // Any answer of a member may allow a change that waits. Only a leader makes changes.
-  const bool waits = !s.removals.empty() || !s.kind_changes.empty() || s.members->wants_features()
-                     || (s.core->may_reconfigure() && s.members->has_newcomer(s.core->members()));
+  const bool waits =
+      !s.removals.empty() || !s.kind_changes.empty() || !s.members->wanted.is_empty()
+      || (s.core->may_reconfigure() && s.members->peers.has_newcomer(s.core->members()));
   if (!has_changed && !waits) return;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
   if (has_changed) tell_reserves(self);
-  s.members->review_wanted(*s.core);
-  const auto next = s.members->next_step(*s.core);
+  review_wanted(*s.members, *s.core);
+  const auto next = next_change(*s.members, *s.core);
   if (next) change_members(self, *next);
   answer_removals(self);
   if (has_changed || next) tell(self);
@@ -214,7 +217,7 @@ void finish_renewal(node_self self, const number_renewed& now) {
   s.parts.options.self = now.self;
   s.parts.view->raft.self = now.self;
   s.parts.view->names[now.self] = s.parts.members.name;
-  s.members->renew(now.self, now.uuid);
+  s.members->peers.renew(now.self, now.uuid);
   // Its replies from before must not count for the new member.
   s.gathered.urgent.clear();
   s.gathered.after_save.clear();
@@ -229,26 +232,29 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
   peer_hello& said = greeted.said;
   const node_id peer = said.id;
   if (is_leader(self)) {
-    const absl::Status welcome = s.members->check_newcomer(*s.core, said);
+    const absl::Status welcome = check_newcomer(*s.members, *s.core, said);
     if (!welcome.ok()) self->send(s.actors.peers, turn_away{peer, welcome});
     if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
   }
   s.parts.view->names[peer] = said.name;
   warn_of_other_balance(self, said);
-  const bool is_confirmed = s.members->former_addresses().contains(said.address);
-  s.members->greeted(std::move(said));
+  const bool is_confirmed = s.members->peers.own().former_addresses.contains(said.address);
+  s.members->peers.greeted(std::move(said));
   s.comparison.start_over();
-  if (greeted.knows_us) s.members->reached_by(peer);
+  if (greeted.knows_us) s.members->peers.reached_by(peer);
   // If this fails, the address is avoided again after a restart, until the next hello.
   if (is_confirmed) {
     s.parts.notes.write_later(
-        *s.parts.disk, note::former_addresses, s.members->former_addresses(), [](const auto&) {});
+        *s.parts.disk,
+        note::former_addresses,
+        s.members->peers.own().former_addresses,
+        [](const auto&) {});
   }
   s.configured.reset();
 }
 
 void want_features(node_self self, const features_wanted& order) {
-  self->state.members->want(order.features);
+  self->state.members->wanted.want(order.features);
 }
 
 void remove_member(node_self self, const removal& order) {
@@ -257,9 +263,9 @@ void remove_member(node_self self, const removal& order) {
     return order.done(
         absl::FailedPreconditionError(absl::StrCat(s.parts.members.name, " does not lead")));
   }
-  if (absl::Status can = s.members->check_removal(*s.core, order.name); !can.ok())
+  if (absl::Status can = check_removal(*s.members, *s.core, order.name); !can.ok())
     return order.done(can);
-  s.members->remove(order.name, s.core->view().now);
+  s.members->removals.add(order.name, s.core->view().now);
   s.removals.push_back(order);
 }
 

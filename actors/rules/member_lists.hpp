@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Members of a configuration, by name. For the sources of `membership`.
+/// \file Members of a configuration, by name. For the rules of membership.
 #pragma once
 
 #include "raft/core/entry.hpp"

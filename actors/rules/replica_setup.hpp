@@ -2,13 +2,14 @@
 /// \file What a replica is told at its start, and what it publishes of itself.
 #pragma once
 
-#include "actors/rules/membership.hpp"
+#include "actors/rules/membership_setup.hpp"
 
 #include "net/address.hpp"
 #include "net/tls_options.hpp"
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/session_table.hpp"
 
+#include "raft/core/core.hpp"
 #include "raft/storage/log.hpp"
 
 #include <chrono>

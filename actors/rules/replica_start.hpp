@@ -4,7 +4,7 @@
 
 #include "actors/base/world.hpp"
 #include "actors/rules/member_notes.hpp"
-#include "actors/rules/membership.hpp"
+#include "actors/rules/membership_setup.hpp"
 #include "actors/rules/replica_setup.hpp"
 
 #include "raft/core/core.hpp"

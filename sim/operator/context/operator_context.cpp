@@ -3,6 +3,7 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/status_reply.hpp"
+#include "actors/rules/features.hpp"
 #include "sim/disk/snapshot_damage.hpp"
 #include "sim/operator/context/session_requests.hpp"
 #include "sim/recording/recorder.hpp"

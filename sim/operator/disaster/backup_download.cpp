@@ -2,6 +2,7 @@
 #include "sim/operator/disaster/backup_download.hpp"
 
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/features.hpp"
 
 #include "raft/base/check.hpp"
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The leader copies the snapshot of a faulty follower before their states are compared.
+#include "actors/rules/features.hpp"
+
 #include "resources/counter/counter.hpp"
 
 #include <absl/strings/match.h>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which newcomers a leader takes in, and in whose place.
+#include "actors/rules/members/admission.hpp"
+
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
-#include "actors/rules/membership.hpp"
+#include "actors/rules/members/kinds.hpp"
 
 #include "raft/base/planted.hpp"
 
@@ -77,48 +78,14 @@ absl::Status check_place(
           ": start it with --join to add it"));
 }
 
-}  // namespace
-
-bool membership::is_newcomer(node_id peer) const {
-  const auto found = greeted_.find(peer);
-  return found != greeted_.end() && found->second.is_new;
-}
-
-/// The name of a member that must have dialled the newcomer and has not; else empty. One that the
-/// leader cannot dial would never get an entry. One that replaces a voter must serve the next
-/// leader too. Older programs do not say who has dialled them.
-std::string membership::who_cannot_reach(const raft::core& core, const peer_hello& g) const {
-  if (!g.features.contains(feature_successors) || planted(bug::unreachable_newcomer_admitted))
-    return {};
-  const std::set<node_id>& callers = g.is_new->reached_by;
-  if (!callers.contains(own_.self)) return own_.name;
-  const raft::configuration& c = core.members();
-  const node_id replaced = voter_of(c, holders_of(c, place_wanted_by(g, c)));
-  if (replaced.is_none()) return {};
-  for (const node_id id : c.voters) {
-    if (id == replaced || callers.contains(id) || !is_running(core, id)) continue;
-    if (offers_of(c, id).contains(feature_successors)) return c.members.at(id).name;
-  }
-  return {};
-}
-
-/// Connected, and has answered this leader lately.
-bool membership::is_running(const raft::core& core, node_id member) const {
-  if (member == own_.self) return true;
-  const auto peers = core.peers();
-  const auto peer = peers.find(member);
-  return greeted_.contains(member) && peer != peers.end() && peer->second.active
-         && (!peer->second.match.is_none()
-             || core.members().kind_of(member) == member_kind::reserve);
-}
-
 /// A server with a running member's name would take that member's place at its next restart.
-absl::Status membership::check_name(const raft::core& core, const peer_hello& g) const {
+absl::Status check_name(
+    const connected_members& peers, const raft::core& core, const peer_hello& g) {
   if (g.is_new->replaces == g.name) return absl::OkStatus();
   const raft::configuration& c = core.members();
   for (const node_id id : members_called(c, g.name)) {
     const std::string& address = c.members.at(id).address;
-    if (address == g.address || !is_running(core, id)) continue;
+    if (address == g.address || !peers.is_running(core, id)) continue;
     return absl::AlreadyExistsError(
         absl::StrCat(
             "the member ",
@@ -132,20 +99,33 @@ absl::Status membership::check_name(const raft::core& core, const peer_hello& g)
   return absl::OkStatus();
 }
 
-absl::Status membership::check_newcomer(const raft::core& core, const peer_hello& g) {
+member_kind kind_of_newcomer(
+    const connected_members& peers,
+    const peer_hello& g,
+    const raft::configuration& c,
+    const std::set<node_id>& replaced) {
+  if (!replaced.empty()) return c.kind_of(*replaced.begin());
+  const bool is_balanced = peers.own().balance.is_on() && c.features.contains(feature_kinds);
+  return is_balanced ? member_kind::reserve : g.is_new->kind;
+}
+
+}  // namespace
+
+absl::Status check_newcomer(membership& known, const raft::core& core, const peer_hello& g) {
   if (!g.is_new || !core.may_reconfigure() || format_1::is_in_use(core.members())
       || core.members().members.contains(g.id))
     return absl::OkStatus();
-  if (is_removed_reserve(core, g))
+  if (is_removed_reserve(known, core, g))
     return absl::AbortedError(g.name + " was removed from the cluster");
   const log_time now = core.view().now;
-  const log_time since = waiting_since_.try_emplace(g.id, now).first->second;
-  if (now >= later(since, std::max(time_to_fall_silent_ms, 2 * own_.election_timeout_ms))) {
-    if (absl::Status is_free = check_name(core, g); !is_free.ok()) return is_free;
+  const log_time since = known.newcomers.asks(g.id, now);
+  if (now >= later(
+          since, std::max(time_to_fall_silent_ms, 2 * known.peers.own().election_timeout_ms))) {
+    if (absl::Status is_free = check_name(known.peers, core, g); !is_free.ok()) return is_free;
   }
   raft::configuration next = core.members();
-  if (absl::Status taken = admit(g, next); !taken.ok()) return taken;
-  const std::string without_connection = who_cannot_reach(core, g);
+  if (absl::Status taken = admit_newcomer(known.peers, g, next); !taken.ok()) return taken;
+  const std::string without_connection = who_cannot_reach(known.peers, core, g);
   if (!without_connection.empty() && now >= later(since, time_to_reach_ms)) {
     return absl::UnavailableError(
         absl::StrCat(
@@ -162,13 +142,14 @@ absl::Status membership::check_newcomer(const raft::core& core, const peer_hello
           "too few members of ", names_of(core.members()), " are running to take in ", g.name));
 }
 
-absl::Status membership::admit(const peer_hello& g, raft::configuration& c) const {
+absl::Status admit_newcomer(
+    const connected_members& peers, const peer_hello& g, raft::configuration& c) {
   const std::string& place = place_wanted_by(g, c);
   if (auto s = check_features(g, c); !s.ok()) return s;
   if (auto s = check_place(g, c, place); !s.ok()) return s;
   const std::set<node_id> holders = holders_of(c, place);
-  const auto is_there = [this](node_id id) {
-    return id == own_.self || greeted_.contains(id);
+  const auto is_there = [&](node_id id) {
+    return id == peers.own().self || peers.is_connected(id);
   };
   if (std::any_of(holders.begin(), holders.end(), is_there)) {
     return absl::UnavailableError(
@@ -179,14 +160,15 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
   // it beside the member that it replaces, so with them it takes the place at once.
   const node_id voter = voter_of(c, holders);
   const auto offers_it = [&](const auto& member) {
-    return offers_of(c, member.first).contains(feature_successors);
+    return peers.offers_of(c, member.first).contains(feature_successors);
   };
   const bool is_needed = !voter.is_none() && g.features.contains(feature_successors);
   if (is_needed && std::ranges::all_of(c.members, offers_it)) c.features.insert(feature_successors);
   const bool learns = voter.is_none() || c.features.contains(feature_successors);
-  const member_kind kind = voter.is_none() ? kind_of_newcomer(g, c, holders) : member_kind::active;
+  const member_kind kind =
+      voter.is_none() ? kind_of_newcomer(peers, g, c, holders) : member_kind::active;
   if (kind != member_kind::active) {
-    if (auto s = use_kinds(c); !s.ok()) return s;
+    if (auto s = use_kinds(peers, c); !s.ok()) return s;
     c.spares[g.id] = kind;
   }
   for (const node_id id : holders)
@@ -198,11 +180,38 @@ absl::Status membership::admit(const peer_hello& g, raft::configuration& c) cons
   return absl::OkStatus();
 }
 
-/// A member that is back keeps its place against a server that only has its name.
-void membership::drop_needless_successors(const raft::core& core, raft::configuration& c) const {
+// A newcomer that the leader cannot dial would never get an entry. One that replaces a voter must
+// serve the next leader too. Older programs do not say who has dialled them.
+std::string who_cannot_reach(
+    const connected_members& peers, const raft::core& core, const peer_hello& g) {
+  const membership_setup& own = peers.own();
+  if (!g.features.contains(feature_successors) || planted(bug::unreachable_newcomer_admitted))
+    return {};
+  const std::set<node_id>& callers = g.is_new->reached_by;
+  if (!callers.contains(own.self)) return own.name;
+  const raft::configuration& c = core.members();
+  const node_id replaced = voter_of(c, holders_of(c, place_wanted_by(g, c)));
+  if (replaced.is_none()) return {};
+  for (const node_id id : c.voters) {
+    if (id == replaced || callers.contains(id) || !peers.is_running(core, id)) continue;
+    if (peers.offers_of(c, id).contains(feature_successors)) return c.members.at(id).name;
+  }
+  return {};
+}
+
+// A deposed leader may not know that it has joined.
+bool is_removed_reserve(const membership& known, const raft::core& core, const peer_hello& g) {
+  if (known.newcomers.was_removed(g.id)) return true;
+  const index_t noted = g.is_new->reserve_at;
+  return !noted.is_none() && noted < core.view().commit
+         && members_called(core.members(), g.name).empty();
+}
+
+void drop_needless_successors(
+    const connected_members& peers, const raft::core& core, raft::configuration& c) {
   for (const auto& [learner, voter] : core.members().successors) {
     const bool is_namesake = c.members[learner].name == c.members[voter].name;
-    if (is_namesake && is_running(core, voter)) erase_member(c, learner);
+    if (is_namesake && peers.is_running(core, voter)) erase_member(c, learner);
   }
 }
 

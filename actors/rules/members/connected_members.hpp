@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file This member, and what the servers that are connected to it say of themselves. Pure.
+#pragma once
+
+#include "actors/rules/membership_setup.hpp"
+#include "actors/rules/peer_hello.hpp"
+
+#include "raft/core/core.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+/// Invariant: every caller is connected.
+class connected_members {
+ public:
+  explicit connected_members(membership_setup own) : own_(std::move(own)) {}
+
+  /// `g.id` is connected, and says this of itself.
+  void greeted(peer_hello g);
+  /// `peer` has dialled this very member. Requires: `peer` is connected.
+  void reached_by(node_id peer);
+  void left(node_id peer);
+  /// This member goes on under another number, as a newcomer.
+  void renew(node_id self, std::string uuid);
+  /// This member is about to stop, so a spare should take its place.
+  void begin_stop() { stopping_.insert(own_.self); }
+
+  /// Its `former_addresses` are the addresses from which no member has greeted yet.
+  [[nodiscard]] const membership_setup& own() const { return own_; }
+  [[nodiscard]] const std::map<node_id, peer_hello>& hellos() const { return greeted_; }
+  /// The peers that have dialled this member.
+  [[nodiscard]] const std::set<node_id>& callers() const { return reached_by_; }
+  [[nodiscard]] std::set<std::string> names() const;
+  [[nodiscard]] bool is_connected(node_id peer) const { return greeted_.contains(peer); }
+  [[nodiscard]] bool is_stopping(node_id member) const { return stopping_.contains(member); }
+  /// Whether the member is connected, and has answered this leader lately.
+  [[nodiscard]] bool is_running(const raft::core& core, node_id member) const;
+  /// Whether the peer is connected, and does not know itself to be a member.
+  [[nodiscard]] bool is_newcomer(node_id peer) const;
+  /// Whether a newcomer is connected that `c` does not name.
+  [[nodiscard]] bool has_newcomer(const raft::configuration& c) const;
+
+  /// The name of a connected peer whose program lacks `feature`; empty: all have it.
+  [[nodiscard]] std::string who_lacks(const std::string& feature) const;
+  /// The members that are connected and have `feature`. None unless this member has it, too.
+  [[nodiscard]] std::vector<node_id> peers_with(
+      const raft::core& core, const std::string& feature) const;
+  /// A feature that the cluster uses and this program does not have; empty: none.
+  [[nodiscard]] std::string lacks(const raft::configuration& c) const;
+  /// The features that `member` has and that are not on in `c`: as the member says now, or else as
+  /// the log has recorded.
+  [[nodiscard]] std::set<std::string> offers_of(const raft::configuration& c, node_id member) const;
+
+ private:
+  membership_setup own_;
+  std::map<node_id, peer_hello> greeted_;
+  std::set<node_id> reached_by_;
+  std::set<node_id> stopping_;  // until they greet again
+};
+
+}  // namespace atomix::actors

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Which members are active, passive or reserve. Pure.
+#pragma once
+
+#include "actors/rules/members/membership.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <optional>
+#include <string>
+
+namespace atomix::actors {
+
+/// Turns `feature_kinds` on in `c`. Errors: failed_precondition – which members lack it.
+[[nodiscard]] absl::Status use_kinds(const connected_members& peers, raft::configuration& c);
+/// Whether balancing is on, the member votes, and a spare is there to take its place.
+[[nodiscard]] bool can_be_relieved(const membership& known, const raft::core& core, node_id member);
+/// `c` after the next step of balancing; none if there is nothing to do.
+[[nodiscard]] std::optional<raft::configuration> next_balance(
+    const membership& known, const raft::core& core, raft::configuration c);
+/// The configuration in which the member called `name` is of that kind, or why there is none.
+[[nodiscard]] absl::StatusOr<raft::configuration> with_kind(
+    const membership& known, const raft::core& core, const std::string& name, member_kind kind);
+
+}  // namespace atomix::actors

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Who belongs to the cluster. The next change follows from what members say of each other,
+/// and from the log. The node carries it out. Only a leader changes a cluster that exists.
+///
+/// The classes below hold the state. The rules are functions that read it: here, and in
+/// founding.hpp, admission.hpp, kinds.hpp and reports.hpp.
+#pragma once
+
+#include "actors/rules/members/connected_members.hpp"
+#include "actors/rules/members/leaving_members.hpp"
+#include "actors/rules/members/reserve_state.hpp"
+#include "actors/rules/members/waiting_newcomers.hpp"
+#include "actors/rules/members/wanted_settings.hpp"
+
+#include "raft/core/core.hpp"
+
+#include <absl/status/status.h>
+
+#include <optional>
+#include <string>
+
+namespace atomix::actors {
+
+struct membership {
+  explicit membership(const membership_setup& own) : peers(own), reserve(own.reserve_at) {}
+
+  /// `peer` has no connection to this member any more.
+  void left(node_id peer) {
+    peers.left(peer);
+    newcomers.left(peer);
+  }
+
+  connected_members peers;
+  reserve_state reserve;
+  waiting_newcomers newcomers;
+  leaving_members removals;
+  wanted_settings wanted;
+};
+
+/// Forgets the wanted settings that are in the log or cannot be met; all, unless this member leads.
+void review_wanted(membership& known, const raft::core& core);
+/// What to do now; none: nothing, or it is not for this node to do.
+[[nodiscard]] std::optional<raft::input> next_change(
+    const membership& known, const raft::core& core);
+/// Why the member called `name` cannot leave now.
+[[nodiscard]] absl::Status check_removal(
+    const membership& known, const raft::core& core, const std::string& name);
+
+}  // namespace atomix::actors

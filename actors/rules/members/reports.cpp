@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/rules/members/reports.hpp"
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/base/version.hpp"
+#include "actors/rules/format_1.hpp"
+#include "actors/rules/member_lists.hpp"
+#include "actors/rules/members/founding.hpp"
+
+#include "raft/base/planted.hpp"
+#include "raft/core/configuration.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+
+namespace atomix::actors {
+namespace {
+
+/// A copy of a cluster neither dials its original nor sends clients there.
+std::string usable_address(const connected_members& peers, const raft::member_facts& facts) {
+  const membership_setup& own = peers.own();
+  if (!own.former_addresses.contains(facts.address) || planted(bug::copy_dials_original))
+    return facts.address;
+  if (facts.name == own.name) return own.address;
+  for (const known_member& m : own.listed)
+    if (m.name == facts.name) return m.address;
+  return {};
+}
+
+std::string why_not_taken_in(const connected_members& peers) {
+  const membership_setup& own = peers.own();
+  const std::string& place = own.replaces.empty() ? own.name : own.replaces;
+  for (const auto& [id, g] : peers.hellos()) {
+    if (g.name != place || g.is_new) continue;
+    return absl::StrCat(
+        own.name,
+        " waits for the place of ",
+        place,
+        ", which is still running at ",
+        g.address,
+        ".");
+  }
+  const bool knows_cluster =
+      std::ranges::any_of(peers.hellos(), [](const auto& g) { return !g.second.is_new; });
+  if (own.is_in_memory && !own.joins && !knows_cluster) {
+    return own.name + " keeps its data in memory, and finds no member with data. To found an empty cluster, start all members with --new-cluster, once.";
+  }
+  if (const std::string old = peers.who_lacks(feature_kinds);
+      !old.empty() && own.kind != member_kind::active)
+    return why_not_on(feature_kinds, {old}) + ".";
+  if (!peers.callers().empty()) {
+    return absl::StrCat(
+        own.name, " waits to be taken in. That needs a leader, and its log says what is missing.");
+  }
+  return absl::StrCat(
+      own.name,
+      " has an empty data directory, and no member of its cluster has connected to it at ",
+      own.address,
+      ". Check that the members run, and that they can reach this address",
+      own.joins ? " (--address)." : ". To found a new cluster, start it without --no-new-cluster.");
+}
+
+}  // namespace
+
+peer_hello own_hello(const membership& known, const raft::core& core) {
+  const membership_setup& own = known.peers.own();
+  const raft::configuration& c = core.members();
+  peer_hello g;
+  g.id = own.self;
+  g.name = own.name;
+  g.uuid = own.uuid;
+  g.address = own.address;
+  g.features = own.features;
+  g.program = version;
+  g.is_stopping = known.peers.is_stopping(own.self);
+  g.balance = own.balance;
+  g.is_in_memory = own.is_in_memory;
+  const bool is_member = core.is_member();
+  if (is_member) g.cluster = c.cluster;
+  g.configured = core.configured_by().index;
+  g.is_certain = !core.is_cluster_tentative();
+  if (g.configured == index_t{1}) g.founding = shared_bytes{raft::encode(c)};
+  if (!is_member) {
+    const bool is_blank = core.view().last.index.is_none();
+    g.is_new = newcomer{
+        expected_founders(known.peers),
+        blank_newcomers(known.peers),
+        own.joins,
+        own.replaces,
+        is_blank,
+        known.peers.callers()};
+    g.is_new->kind = own.kind;
+    g.is_new->reserve_at = known.reserve.noted_at();
+    if (g.is_certain) g.is_new->log_of = c.cluster;
+  }
+  return g;
+}
+
+std::vector<known_member> list_members(const membership& known, const raft::core& core) {
+  const raft::configuration& c = known.reserve.newest(core);
+  if (format_1::is_in_use(c)) return known.peers.own().listed;
+  std::vector<known_member> all;
+  all.reserve(c.members.size());
+  for (const auto& [id, facts] : c.members)
+    all.push_back(
+        {id,
+         facts.name,
+         usable_address(known.peers, facts),
+         !c.learners.contains(id),
+         c.kind_of(id)});
+  std::stable_sort(
+      all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  return all;
+}
+
+pending_features find_pending_features(const membership& known, const raft::core& core) {
+  const raft::configuration& c = known.reserve.newest(core);
+  pending_features found;
+  if (c.voters.empty()) return found;
+  std::multimap<std::string, std::set<std::string>> offers;  // by the name of the member
+  for (const known_member& m : list_members(known, core)) {
+    if (planted(bug::absent_member_ignored) && m.id != known.peers.own().self
+        && !known.peers.is_connected(m.id))
+      continue;
+    for (const std::string& feature :
+         offers.emplace(m.name, known.peers.offers_of(c, m.id))->second)
+      found.try_emplace(feature);
+  }
+  for (auto& [feature, lacking] : found) {
+    for (const auto& [name, offered] : offers)
+      if (!offered.contains(feature)) lacking.push_back(name);
+  }
+  return found;
+}
+
+std::string programs_of(const connected_members& peers) {
+  std::set<std::string> all{absl::StrCat(peers.own().name, " runs ", version)};
+  for (const auto& [id, g] : peers.hellos()) {
+    all.insert(
+        absl::StrCat(g.name, " runs ", g.program.empty() ? "0.2.0 or older" : escaped(g.program)));
+  }
+  return absl::StrJoin(all, ", ");
+}
+
+std::string what_is_missing(const membership& known, const raft::core& core) {
+  const membership_setup& own = known.peers.own();
+  const raft::configuration& c = known.reserve.newest(core);
+  std::vector<std::string> names;
+  if (c.voters.empty()) {
+    if (own.joins || !own.may_found) return why_not_taken_in(known.peers);
+    const std::set<std::string> connected = known.peers.names();
+    for (const std::string& name : expected_founders(known.peers))
+      if (name != own.name && !connected.contains(name)) names.push_back(name);
+    if (names.empty()) return why_kinds_prevent_founding(known.peers);
+    return absl::StrCat(
+        own.name,
+        " has an empty data directory and waits for ",
+        absl::StrJoin(names, ", "),
+        ". Start the members that are missing. If one will never come, start all others with a "
+        "list without it: that begins an empty cluster, so do not if it has ever held data.");
+  }
+  for (const auto& [id, facts] : c.members) {
+    if (id == own.self || known.peers.is_connected(id) || c.spares.contains(id)) continue;
+    for (const auto& [other, g] : known.peers.hellos())
+      if (g.is_new && g.name == facts.name && !c.members.contains(other)) names.push_back(g.name);
+  }
+  if (names.empty()) return {};
+  return absl::StrCat(
+      absl::StrJoin(names, ", "),
+      names.size() == 1 ? " has" : " have",
+      " lost the data directory, and too few of the other members of ",
+      names_of_active(c),
+      " are running to go on. Start those, or bring the old data directories back. If they are "
+      "lost for good, ",
+      own.is_in_memory ? "save this member's data before it stops: atomix snapshot save --stale"
+                       : "see: atomix recover --help");
+}
+
+}  // namespace atomix::actors

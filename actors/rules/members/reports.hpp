@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What other members, clients and the operator are told about the members. Pure.
+#pragma once
+
+#include "actors/rules/members/membership.hpp"
+
+#include <string>
+#include <vector>
+
+namespace atomix::actors {
+
+/// What this member says of itself.
+[[nodiscard]] peer_hello own_hello(const membership& known, const raft::core& core);
+/// The members as the log names them, else as the operator did.
+[[nodiscard]] std::vector<known_member> list_members(
+    const membership& known, const raft::core& core);
+/// According to the newest configuration.
+[[nodiscard]] pending_features find_pending_features(
+    const membership& known, const raft::core& core);
+/// "n1 runs 0.3.0, n2 runs 0.3.0": this member and the connected ones.
+[[nodiscard]] std::string programs_of(const connected_members& peers);
+/// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
+[[nodiscard]] std::string what_is_missing(const membership& known, const raft::core& core);
+
+}  // namespace atomix::actors
