@@ -25,10 +25,6 @@
 namespace atomix::actors {
 namespace {
 
-bool is_new_leadership(const leadership& told, const raft::status& now) {
-  return now.state.term != told.term || now.leader != told.leader;
-}
-
 // What a node sends to itself (its own vote) never touches the network.
 void transmit(node_self self, std::vector<raft::outbound> messages) {
   auto& s = self->state;
@@ -48,16 +44,15 @@ void publish_leadership(node_self self) {
   auto& s = self->state;
   s.parts.view->raft = s.core->view();
   const raft::status& now = s.parts.view->raft;
-  if (!is_new_leadership(s.told, now)) return;
-  s.told = {now.state.term, now.leader};
+  if (!s.told.update_leadership(now)) return;
   s.timing.leader_changed(now);
   s.comparison.start_over();
-  s.peer_reads.clear();
+  s.reads.forget_all();
   // The applier first: sessions that attach to a leader's gateway wait for what it applies.
-  self->send(s.actors.applier, s.told);
-  self->send(s.actors.gateway, s.told);
+  self->send(s.actors.applier, s.told.who_leads());
+  self->send(s.actors.gateway, s.told.who_leads());
   if (s.parts.on_leadership) s.parts.on_leadership(s.parts.view->raft);
-  if (s.handing_over) end_hand_over(self);
+  if (s.requests.is_handing_over()) end_hand_over(self);
 }
 
 void flush(node_self self) {
@@ -70,7 +65,7 @@ void flush(node_self self) {
     fault_point("node.save_ordered");
     if (planted(bug::ack_before_sync)) transmit(self, std::exchange(out.after_save, {}));
     const index_t last = out.save.entries.empty() ? index_t{} : out.save.entries.back().id.index;
-    s.held.push_back({std::move(out.after_save), self->clock().now(), last});
+    s.saves.push({std::move(out.after_save), self->clock().now(), last});
     self->send(s.actors.log_writer, save_order{std::move(out.save)});
   }
   // Leadership goes first: the gateway must not take an answer of this term for one of the last.
@@ -110,17 +105,17 @@ bool acknowledges_up_to(const std::vector<raft::outbound>& messages, index_t las
 void on_saved(node_self self, const log_saved& done) {
   auto& s = self->state;
   fault_point("node.before_promise");
-  s.slow_wakes = 0;
-  if (!s.held.empty()) s.timing.saved(done.last.index, s.held.front().since);
-  if (!done.last.index.is_none() && !std::exchange(s.has_log, true)) s.configured.reset();
-  for (std::size_t i = 0; i < done.orders; ++i) {
-    auto messages = std::move(s.held.front().messages);
-    s.held.pop_front();
-    transmit(self, std::move(messages));
-  }
-  for (pending_save& later : s.held) {
-    if (planted(bug::stale_save_vouches) && acknowledges_up_to(later.messages, done.last.index))
-      transmit(self, std::exchange(later.messages, {}));
+  s.slow_disk.on_saved();
+  if (const auto* oldest = s.saves.oldest()) s.timing.saved(done.last.index, oldest->since);
+  if (!done.last.index.is_none() && s.saves.note_log()) s.standing.look_again();
+  for (std::size_t i = 0; i < done.orders; ++i)
+    transmit(self, s.saves.pop());
+  if (planted(bug::stale_save_vouches)) {
+    const auto is_covered = [&done](const auto& m) {
+      return acknowledges_up_to(m, done.last.index);
+    };
+    for (auto& messages : s.saves.take_messages(is_covered))
+      transmit(self, std::move(messages));
   }
   fault_point("node.after_promise");
   step(self, raft::saved{done.last});
@@ -157,8 +152,7 @@ void note_applied(node_self self, const applied_upto& a) {
   s.timing.applied(a.index);
   s.comparison.note_change(a.changed);
   step(self, raft::applied{a.index, a.deadline});
-  if (std::exchange(s.awaited_time_of_day, a.awaited_time_of_day) != a.awaited_time_of_day)
-    write_time_of_day(self);
+  if (s.time_of_day.await(a.awaited_time_of_day)) write_time_of_day(self);
   if (a.overdue.empty()) return;
   proposals closings{closings_of(a.overdue, s.core->unapplied())};
   if (!closings.commands.empty()) propose(self, closings);
@@ -169,13 +163,10 @@ void close_old_sessions(node_self self) {
   auto& s = self->state;
   const raft::status now = s.core->view();
   if (now.role != raft::role_name::leader || planted(bug::restore_keeps_sessions)) return;
-  if (s.old_sessions_closed.term != now.state.term) {
-    proposals closings{closings_of(s.parts.old_sessions, {})};
-    propose(self, closings);
-    s.old_sessions_closed = s.core->view().last;
-  } else if (now.commit >= s.old_sessions_closed.index) {
-    s.parts.old_sessions = {};
-  }
+  if (s.restored.are_proposed_in(now.state.term)) return s.restored.on_commit(now);
+  proposals closings{closings_of(s.restored.open(), {})};
+  propose(self, closings);
+  s.restored.on_proposed(s.core->view().last);
 }
 
 // How many ticks may be counted together. A node that was stopped for longer does not know how long
@@ -186,27 +177,20 @@ std::uint64_t ticks_per_wake(node_self self) {
   return std::min<std::uint64_t>(s.core->quiet_ticks(), s.parts.options.heartbeat_ticks - 1) + 1;
 }
 
-std::chrono::milliseconds ticks_to_ms(node_self self, std::uint64_t ticks) {
-  return std::chrono::milliseconds{ticks * self->state.parts.options.tick_ms};
-}
-
 void count_ticks(node_self self, alarm::time_point until) {
   auto& s = self->state;
-  if (until < s.counted + ticks_to_ms(self, 1)) return;
-  const auto over = static_cast<std::uint64_t>((until - s.counted) / ticks_to_ms(self, 1));
-  const auto count = std::min(over, ticks_per_wake(self));
-  s.counted = count < over ? until : s.counted + ticks_to_ms(self, count);
+  if (!s.ticks.is_due(until)) return;
+  const std::uint64_t count = s.ticks.take(until, ticks_per_wake(self));
   step(self, raft::tick{now_ms(self), count});
 }
 
 void set_alarm(node_self self) {
   auto& s = self->state;
-  s.next_ticks.set<tick_due>(
-      self, node_actor{self}, s.counted + ticks_to_ms(self, ticks_per_wake(self)));
+  s.next_ticks.set<tick_due>(self, node_actor{self}, s.ticks.after(ticks_per_wake(self)));
 }
 
 void end_message(node_self self) {
-  if (!self->state.parts.old_sessions.empty()) close_old_sessions(self);
+  if (!self->state.restored.open().empty()) close_old_sessions(self);
   follow_members(self);
   self->state.this_turn.handled<turn_ends, node_actor>(self, [=] { flush(self); });
   set_alarm(self);
@@ -221,7 +205,7 @@ void after_ticks(node_self self, Act act) {
   self->state.timing.set_time(now);
   count_ticks(self, std::min(now, self->state.next_ticks.due()));
   // An entry with an earlier time would let a session end before its client expects it.
-  if (now - ticks_to_ms(self, 1) >= self->state.next_ticks.due())
+  if (now - self->state.ticks.tick() >= self->state.next_ticks.due())
     step(self, raft::tick{now_ms(self), 0});
   act();
   end_message(self);
@@ -245,7 +229,7 @@ void end_turn(node_self self) {
 void on_peer_down(node_self self, const peer_down& p) {
   auto& s = self->state;
   if (p.left) s.members->left(p.peer);
-  if (p.left) s.configured.reset();
+  if (p.left) s.standing.look_again();
   step(self, raft::peer_lost{p.peer});
 }
 
@@ -261,7 +245,7 @@ node_view view_of_node(const node_state& s) {
     return view;
   }
   // Without their leader, the others need their connections to each other.
-  for (const known_member& m : s.told_roster.members)
+  for (const known_member& m : s.told.last_roster().members)
     view.peers[m.id].active = s.members->peers.is_connected(m.id);
   return view;
 }
@@ -293,10 +277,11 @@ void step(node_self self, const raft::input& in) {
   auto& s = self->state;
   auto out = s.core->step(in);
   s.timing.stepped(in, out);
-  if (s.handing_over && s.core->view().role == raft::role_name::leader) end_hand_over(self);
+  if (s.requests.is_handing_over() && s.core->view().role == raft::role_name::leader)
+    end_hand_over(self);
   if (s.parts.observer != nullptr) s.parts.observer->stepped(*s.core, in, out);
   // Most ticks of an idle node.
-  if (out.empty() && !is_new_leadership(s.told, s.core->view())) return;
+  if (out.empty() && !s.told.is_news(s.core->view())) return;
   raft::merge(s.gathered, std::move(out));
   s.this_turn.gather();
 }
@@ -324,8 +309,10 @@ node_actor::behavior_type node(
     const std::shared_ptr<raft::recovered_state>& recovered) {
   self->state.parts = parts;
   self->state.timing = request_timer{parts.slow};
-  self->state.counted = self->clock().now();
-  self->state.has_log = !recovered->entries.empty() || !recovered->start.id.index.is_none();
+  self->state.ticks = {self->clock().now(), std::chrono::milliseconds{parts.options.tick_ms}};
+  self->state.restored = old_sessions{std::exchange(self->state.parts.old_sessions, {})};
+  if (!recovered->entries.empty() || !recovered->start.id.index.is_none())
+    self->state.saves.note_log();
   self->state.core.emplace(parts.options, std::move(*recovered));
   self->state.members.emplace(parts.members);
   parts.view->raft = self->state.core->view();

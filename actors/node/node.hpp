@@ -12,8 +12,18 @@
 #include "actors/base/turn.hpp"
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "actors/node/disk_comparison.hpp"
 #include "actors/node/request_timer.hpp"
+#include "actors/node/state/comparison_timer.hpp"
+#include "actors/node/state/feature_news.hpp"
+#include "actors/node/state/old_sessions.hpp"
+#include "actors/node/state/operator_requests.hpp"
+#include "actors/node/state/own_standing.hpp"
+#include "actors/node/state/peer_reads.hpp"
+#include "actors/node/state/published_state.hpp"
+#include "actors/node/state/save_queue.hpp"
+#include "actors/node/state/slow_disk_watch.hpp"
+#include "actors/node/state/tick_counter.hpp"
+#include "actors/node/state/time_of_day_pace.hpp"
 #include "actors/node/state_comparison.hpp"
 #include "actors/rules/core_observer.hpp"
 #include "actors/rules/member_notes.hpp"
@@ -21,7 +31,6 @@
 #include "actors/rules/replica_setup.hpp"
 
 #include <chrono>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -51,71 +60,31 @@ struct node_parts {
   std::function<void(node_id from, const absl::Status& why)> on_contradiction;
 };
 
-/// What the next step of a change of members depends on.
-struct configuration_state {
-  raft::entry_id by;
-  bool is_settled = false;
-  bool may_change = false;
-  friend bool operator==(const configuration_state&, const configuration_state&) = default;
-};
-
-/// What waits for a save, and since when.
-struct pending_save {
-  std::vector<raft::outbound> messages;
-  alarm::time_point since;
-  index_t last;  ///< of its entries; none: it has none
-};
-
-/// A read index that another member has asked for: see `wire::ReadIndex`.
-struct peer_read {
-  static constexpr std::uint64_t first_id = std::uint64_t{1} << 62U;  ///< above the gateway's
-
-  node_id peer;
-  std::uint64_t process = 0;
-  std::uint64_t id = 0;
-};
-
+/// Each part keeps its own state. The functions of this folder pass messages between the parts.
 struct node_state {
   static constexpr const char* name = "node";
 
   replica_refs actors;
   node_parts parts;
   std::optional<raft::core> core;
+  std::optional<membership> members;
   raft::effects gathered;
   turn this_turn;
-  request_timer timing;
-  std::deque<pending_save> held;  // by save order
-  leadership told;                // what the other actors know
-  alarm::time_point counted;      // the core has counted the ticks until then
   alarm next_ticks;
-  std::function<void(const absl::Status&)> handing_over;  // hears how it ended; null: it is not
-  alarm::time_point may_hand_over;                        // for a slow disk, from then on
-  unsigned slow_wakes = 0;                                // in a row, without an answer of the disk
-  disk_comparison disks;
-  raft::entry_id old_sessions_closed;  // by the entries up to this one
-  bool is_renewing = false;            // its new number is on the way to the disk
-  bool has_log = false;                // on its disk, not only in memory
-  std::optional<membership> members;
-  std::vector<removal> removals;  // that were asked for
-  roster told_roster;             // what the other actors know
-  bool is_member = false;
-  std::optional<configuration_state> configured;  // when members were looked at last
-  std::set<std::string> may_come_on;  // features that were pending, and are not certain to be on
-  std::string announced_upgrade;      // as a leader, in the operator's log
-  std::map<std::string, std::pair<kind_change, log_time>> kind_changes;  // by name; and since when
-  retirement retiring;
-  std::set<node_id> told_absent;
-  alarm::time_point next_review;
-  std::map<std::uint64_t, peer_read> peer_reads;  // by their id in the core
-  std::uint64_t last_peer_read = peer_read::first_id;
+
+  tick_counter ticks;
+  save_queue saves;
+  slow_disk_watch slow_disk;
+  request_timer timing;
+  published_state told;
+  old_sessions restored;
+  own_standing standing;
+  operator_requests requests;
+  feature_news news;
+  peer_reads reads;
   state_comparison comparison;
-  alarm::time_point next_comparison;
-  bool told_difference = false;  // what the snapshot keeper knows
-  absl::Status outvoted;         // why it stops at `stops_at`; ok: it does not
-  alarm::time_point stops_at;
-  std::optional<std::uint64_t> awaited_time_of_day;  // by the applied state
-  raft::entry_id time_of_day_written;                // last, by this node
-  alarm::time_point next_time_of_day;                // none is written earlier
+  comparison_timer comparing;
+  time_of_day_pace time_of_day;
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

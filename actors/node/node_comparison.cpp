@@ -51,8 +51,7 @@ std::string difference_text(const node_state& s, const std::vector<node_id>& oth
 void tell_snapshot_keeper(node_self self) {
   auto& s = self->state;
   const bool differs = !s.comparison.differences().empty();
-  if (std::exchange(s.told_difference, differs) != differs)
-    self->send(s.actors.snapshots, states_compared{differs});
+  if (s.told.update_difference(differs)) self->send(s.actors.snapshots, states_compared{differs});
 }
 
 void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
@@ -74,10 +73,8 @@ void judge_round(node_self self, index_t index, const std::vector<node_id>& newl
         "Its machine is not deterministic, the programs differ without a new version of the type, "
         "or the hardware is faulty. Correct that, move its data directory away, and start it with "
         "--no-new-cluster: it gets the state of the others";
-    // The others need its hashes, which are still on their way: they must drop its snapshots.
-    constexpr std::chrono::milliseconds time_to_tell{200};
-    if (s.outvoted.ok()) s.stops_at = self->clock().now() + time_to_tell;
-    return s.outvoted.Update(absl::FailedPreconditionError(text + advice));
+    return s.comparing.on_outvoted(
+        self->clock().now(), absl::FailedPreconditionError(text + advice));
   }
   if (newly_different.empty()) return;
   s.parts.log(
@@ -95,18 +92,15 @@ void compare_with(node_self self, const std::set<node_id>& members) {
 }
 
 bool stop_if_outvoted(node_self self) {
-  const auto& s = self->state;
-  if (s.outvoted.ok() || self->clock().now() < s.stops_at) return false;
-  fail(self, absl::Status{s.outvoted});
-  return true;
+  const absl::Status why = self->state.comparing.reason_to_stop(self->clock().now());
+  if (!why.ok()) fail(self, why);
+  return !why.ok();
 }
 
 void request_comparison(node_self self) {
   auto& s = self->state;
-  const auto now = self->clock().now();
-  if (now < s.next_comparison) return;
-  s.next_comparison = now + s.parts.compare_every;
-  if (s.told.leader != s.parts.options.self || comparing_peers(s).empty()) return;
+  if (!s.comparing.take_turn(self->clock().now(), s.parts.compare_every)) return;
+  if (s.told.who_leads().leader != s.parts.options.self || comparing_peers(s).empty()) return;
   const std::optional<slice_start> from = s.comparison.take_request();
   if (!from) return;
   log::Entry entry;

@@ -29,7 +29,7 @@ std::optional<absl::Status> advance_kind_change(
   const node_id id = *members_called(*next, order.name).begin();
   const bool lacks_vote = order.kind == member_kind::active && !next->voters.contains(id);
   const bool is_recorded = *next == s.core->members();
-  if (lacks_vote && s.told_absent.contains(id)) {
+  if (lacks_vote && s.told.absent().contains(id)) {
     return absl::FailedPreconditionError(
         absl::StrCat(
             order.name,
@@ -53,7 +53,7 @@ std::optional<absl::Status> advance_kind_change(
 
 std::set<node_id> find_absent(const node_state& s) {
   std::set<node_id> absent;
-  for (const known_member& m : s.told_roster.members)
+  for (const known_member& m : s.told.last_roster().members)
     if (m.id != s.parts.options.self && !s.members->peers.is_connected(m.id)) absent.insert(m.id);
   for (const auto& [id, peer] : s.core->peers())
     if (peer.silent_ms > 2 * s.parts.members.election_timeout_ms) absent.insert(id);
@@ -64,50 +64,36 @@ std::set<node_id> find_absent(const node_state& s) {
 
 void change_kind(node_self self, const kind_change& order) {
   auto& s = self->state;
-  const kind_change earlier =
-      std::exchange(s.kind_changes[order.name], {order, s.core->view().now}).first;
-  if (!earlier.done) return;
-  if (earlier.kind != order.kind)
-    return earlier.done(absl::AbortedError("a later request asks for another kind"));
-  s.kind_changes[order.name].first.done = [earlier, order](const absl::Status& outcome) {
-    earlier.done(outcome);
-    order.done(outcome);
-  };
+  s.requests.add(order, s.core->view().now);
 }
 
 void retire(node_self self, const retirement& order) {
   auto& s = self->state;
-  s.retiring = order;
+  s.requests.begin_retirement(order);
   s.members->peers.begin_stop();
-  s.configured.reset();
+  s.standing.look_again();
 }
 
 void follow_kinds(node_self self) {
   auto& s = self->state;
-  std::erase_if(s.kind_changes, [self](const auto& each) {
-    const auto& [order, asked] = each.second;
-    const auto outcome = advance_kind_change(self, order, asked);
-    if (outcome) order.done(*outcome);
-    return outcome.has_value();
+  s.requests.answer_kind_changes([self](const kind_change& order, log_time asked) {
+    return advance_kind_change(self, order, asked);
   });
-  if (!s.retiring.done) return;
+  if (!s.requests.is_retiring()) return;
   const node_id own = s.parts.options.self;
   const bool is_needed = s.members->reserve.newest(*s.core).outgoing.contains(own)
                          || can_be_relieved(*s.members, *s.core, own);
-  if (!is_needed) std::exchange(s.retiring, {}).done();
+  if (!is_needed) s.requests.end_retirement();
 }
 
 void review_members(node_self self) {
   auto& s = self->state;
-  if (std::set<node_id> absent = find_absent(s); absent != s.told_absent) {
-    s.told_absent = std::move(absent);
-    self->send(s.actors.gateway, absent_members{s.told_absent});
-  }
+  if (s.told.update_absent(find_absent(s)))
+    self->send(s.actors.gateway, absent_members{s.told.absent()});
   const bool has_work = s.parts.members.balance.is_on() || !s.core->members().spares.empty();
-  if (!has_work || !s.core->may_reconfigure() || self->clock().now() < s.next_review) return;
-  s.next_review =
-      self->clock().now() + std::chrono::milliseconds{s.parts.members.election_timeout_ms};
-  s.configured.reset();
+  if (!has_work || !s.core->may_reconfigure()) return;
+  s.standing.look_again_after(
+      self->clock().now(), std::chrono::milliseconds{s.parts.members.election_timeout_ms});
 }
 
 void tell_reserves(node_self self) {
@@ -127,7 +113,7 @@ void on_members_told(node_self self, const peer_said& in) {
   if (!said || in.from != s.core->view().leader) return;
   auto c = raft::decode_configuration(said->configuration());
   if (c.ok() && s.members->reserve.hear_configuration(index_t{said->index()}, *std::move(c)))
-    s.configured.reset();
+    s.standing.look_again();
 }
 
 void warn_of_other_balance(node_self self, const peer_hello& said) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_members.hpp"
 
-#include "actors/base/escaped_text.hpp"
 #include "actors/node/node_comparison.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
@@ -14,7 +13,6 @@
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <utility>
@@ -34,12 +32,8 @@ bool is_on_list(const std::vector<known_member>& members, const std::string& nam
 /// Once for each set of features that all members have and do not use.
 void announce_upgrade(node_self self, const pending_features& pending) {
   auto& s = self->state;
-  std::vector<std::string> ready;
-  for (const auto& [feature, lacking] : pending)
-    if (lacking.empty()) ready.push_back(escaped(feature));
-  const bool is_due = is_leader(self) && ready.size() == pending.size();
-  const std::string names = is_due ? absl::StrJoin(ready, "', '") : "";
-  if (std::exchange(s.announced_upgrade, names) == names || names.empty()) return;
+  const std::string names = s.news.take_ready(pending, is_leader(self));
+  if (names.empty()) return;
   s.parts.log(
       severity::info,
       absl::StrCat(
@@ -51,58 +45,49 @@ void announce_upgrade(node_self self, const pending_features& pending) {
           "use: atomix upgrade finish."));
 }
 
-void announce_features(node_self self, const std::set<std::string>& now) {
-  const auto& s = self->state;
-  std::vector<std::string> added;
-  for (const std::string& feature : now)
-    if (s.may_come_on.contains(feature)) added.push_back(escaped(feature));
+void announce_features(node_self self, const roster& now) {
+  auto& s = self->state;
+  const std::string added = s.news.take_turned_on(now.features, now.pending);
   if (added.empty()) return;
   s.parts.log(
       severity::info,
-      absl::StrCat(
-          "the cluster now uses '",
-          absl::StrJoin(added, "', '"),
-          "'. Programs without that cannot be members."));
+      absl::StrCat("the cluster now uses '", added, "'. Programs without that cannot be members."));
 }
 
 void tell(node_self self) {
   auto& s = self->state;
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
   const bool is_founded = !s.core->configured_by().index.is_none();
-  if (is_founded && !s.has_log) return;
+  if (is_founded && !s.saves.has_log()) return;
   if (auto values = s.members->reserve.update_note(*s.core))
     s.parts.notes.write_later(*s.parts.disk, note::reserve, *std::move(values), [](const auto&) {});
   roster now{own_hello(*s.members, *s.core), list_members(*s.members, *s.core), {}, {}, {}};
   if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();
   if (is_settled) now.settled = s.core->configured_by().index;
-  now.features = is_settled ? s.core->members().features : s.told_roster.features;
-  now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told_roster.quota_bytes;
+  now.features = is_settled ? s.core->members().features : s.told.last_roster().features;
+  now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told.last_roster().quota_bytes;
   s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);
   s.parts.view->heard = s.members->peers.names();
   now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
   if (now.kind == member_kind::reserve) now.cluster = s.members->reserve.newest(*s.core).cluster;
   now.pending = find_pending_features(*s.members, *s.core);
-  announce_features(self, now.features);
-  std::erase_if(s.may_come_on, [&now](const std::string& f) { return now.features.contains(f); });
-  for (const auto& [feature, lacking] : now.pending)
-    s.may_come_on.insert(feature);
+  announce_features(self, now);
   announce_upgrade(self, now.pending);
-  if (now == s.told_roster) return;
+  const bool has_other_members = now.members != s.told.last_roster().members;
+  if (!s.told.update_roster(now)) return;
   const bool is_known = !format_1::is_in_use(s.members->reserve.newest(*s.core));
-  if (is_known && now.members != s.told_roster.members && s.parts.on_members)
-    s.parts.on_members(now.members);
+  if (is_known && has_other_members && s.parts.on_members) s.parts.on_members(now.members);
   s.parts.view->members = now.members;
   std::set<node_id> numbers;
   for (const known_member& m : now.members) {
     if (!m.id.is_none()) s.parts.view->names[m.id] = m.name;
     numbers.insert(m.id);
   }
-  if (now.members != s.told_roster.members) compare_with(self, numbers);
+  if (has_other_members) compare_with(self, numbers);
   self->send(s.actors.peers, now);
   self->send(s.actors.gateway, now);
   if (s.actors.snapshots) self->send(s.actors.snapshots, now);
-  s.told_roster = std::move(now);
 }
 
 /// The answer, if there is one by now.
@@ -119,15 +104,11 @@ std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
 }
 
 void answer_removals(node_self self) {
-  auto& s = self->state;
-  for (removal& r : std::exchange(s.removals, {})) {
-    if (const auto outcome = outcome_of(self, r)) {
-      s.members->removals.keep(r.name);
-      r.done(*outcome);
-    } else {
-      s.removals.push_back(std::move(r));
-    }
-  }
+  self->state.requests.answer_removals([self](const removal& r) {
+    auto outcome = outcome_of(self, r);
+    if (outcome) self->state.members->removals.keep(r.name);
+    return outcome;
+  });
 }
 
 /// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to be
@@ -153,11 +134,11 @@ bool may_go_on(node_self self) {
   auto& s = self->state;
   const raft::configuration& c = s.core->members();
   const bool is_member = s.core->is_member();
-  if (s.is_member && !is_member && s.core->is_settled()) {
+  if (s.standing.was_member() && !is_member && s.core->is_settled()) {
     fail(self, permanent(absl::FailedPreconditionError(expelled{}.why)));
     return false;
   }
-  s.is_member = s.is_member || is_member;
+  if (is_member) s.standing.note_membership();
   const std::string lacking = s.members->peers.lacks(c);
   if (lacking.empty()) return true;
   fail(
@@ -176,10 +157,10 @@ void follow_members(node_self self) {
   auto& s = self->state;
   const configuration_state now{
       s.core->configured_by(), s.core->is_settled(), s.core->may_reconfigure()};
-  const bool has_changed = std::exchange(s.configured, now) != now;
+  const bool has_changed = s.standing.look(now);
   // Any answer of a member may allow a change that waits. Only a leader makes changes.
   const bool waits =
-      !s.removals.empty() || !s.kind_changes.empty() || !s.members->wanted.is_empty()
+      s.requests.has_changes() || !s.members->wanted.is_empty()
       || (s.core->may_reconfigure() && s.members->peers.has_newcomer(s.core->members()));
   if (!has_changed && !waits) return;
   if (s.parts.members.new_cluster.empty() || !may_go_on(self)) return;
@@ -194,7 +175,7 @@ void follow_members(node_self self) {
 
 void begin_renewal(node_self self) {
   auto& s = self->state;
-  if (std::exchange(s.is_renewing, true)) return;
+  if (!s.standing.begin_renewal()) return;
   s.parts.log(
       severity::warning,
       absl::StrCat(
@@ -212,8 +193,7 @@ void begin_renewal(node_self self) {
 
 void finish_renewal(node_self self, const number_renewed& now) {
   auto& s = self->state;
-  s.is_renewing = s.is_member = false;
-  s.configured.reset();
+  s.standing.finish_renewal();
   s.parts.options.self = now.self;
   s.parts.view->raft.self = now.self;
   s.parts.view->names[now.self] = s.parts.members.name;
@@ -221,8 +201,7 @@ void finish_renewal(node_self self, const number_renewed& now) {
   // Its replies from before must not count for the new member.
   s.gathered.urgent.clear();
   s.gathered.after_save.clear();
-  for (pending_save& save : s.held)
-    save.messages.clear();
+  s.saves.take_messages([](const auto&) { return true; });
   self->send(s.actors.applier, number_renewed{now});
   step(self, raft::renumbered{now.self});
 }
@@ -250,7 +229,7 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
         s.members->peers.own().former_addresses,
         [](const auto&) {});
   }
-  s.configured.reset();
+  s.standing.look_again();
 }
 
 void want_features(node_self self, const features_wanted& order) {
@@ -266,7 +245,7 @@ void remove_member(node_self self, const removal& order) {
   if (absl::Status can = check_removal(*s.members, *s.core, order.name); !can.ok())
     return order.done(can);
   s.members->removals.add(order.name, s.core->view().now);
-  s.removals.push_back(order);
+  s.requests.add(order);
 }
 
 }  // namespace atomix::actors

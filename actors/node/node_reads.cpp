@@ -49,22 +49,21 @@ void on_read_index(node_self self, const peer_said& in) {
   if (!said) return;
   if (said->has_granted()) return on_grant_of_leader(self, in.from, *said);
   if (s.core->view().role != raft::role_name::leader) return;
-  s.peer_reads[++s.last_peer_read] = {in.from, said->process(), said->id()};
-  step(self, raft::read{s.last_peer_read});
+  step(self, raft::read{s.reads.add({in.from, said->process(), said->id()})});
 }
 
 void pass_on_grants(node_self self, std::vector<raft::read_grant> grants) {
   auto& s = self->state;
   for (const raft::read_grant& grant : grants) {
-    const auto asked = s.peer_reads.extract(grant.id);
-    if (asked.empty()) continue;
-    wire::ReadIndex message = read_index_message(asked.mapped().process, asked.mapped().id);
-    message.mutable_granted()->set_term(s.told.term.value());
+    const auto asked = s.reads.take(grant.id);
+    if (!asked) continue;
+    wire::ReadIndex message = read_index_message(asked->process, asked->id);
+    message.mutable_granted()->set_term(s.told.who_leads().term.value());
     message.mutable_granted()->set_index(grant.index.value());
-    send_to_peer(self, asked.mapped().peer, net::frame_type::read_index, message);
+    send_to_peer(self, asked->peer, net::frame_type::read_index, message);
   }
   std::erase_if(
-      grants, [](const raft::read_grant& grant) { return grant.id > peer_read::first_id; });
+      grants, [](const raft::read_grant& grant) { return peer_reads::is_of_peer(grant.id); });
   if (!grants.empty()) self->send(s.actors.gateway, read_granted{std::move(grants)});
 }
 

@@ -24,7 +24,7 @@ absl::Status start_hand_over(node_self self, node_id to) {
     return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
   // A leader that is removed has chosen a successor by itself.
   const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
-  if (s.handing_over || goes_to_another)
+  if (s.requests.is_handing_over() || goes_to_another)
     return absl::FailedPreconditionError("leadership is being handed over already");
   if (s.core->members().spares.contains(to))
     return absl::FailedPreconditionError(name(to) + " cannot lead: it is not an active member");
@@ -49,7 +49,7 @@ void on_transfer(node_self self, const hand_over& order) {
     return order.done(absl::OkStatus());
   if (const absl::Status started = start_hand_over(self, order.to); !started.ok())
     return order.done(started);
-  s.handing_over = order.done;
+  s.requests.begin_hand_over(order);
 }
 
 void end_hand_over(node_self self) {
@@ -57,9 +57,8 @@ void end_hand_over(node_self self) {
   const raft::status now = s.core->view();
   const bool leads = now.role == raft::role_name::leader;
   if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
-  const auto done = std::exchange(s.handing_over, nullptr);
-  if (!leads) return done(absl::OkStatus());
-  done(
+  if (!leads) return s.requests.end_hand_over(absl::OkStatus());
+  s.requests.end_hand_over(
       absl::DeadlineExceededError(
           absl::StrCat(
               "no other member took over within an election timeout; ",
@@ -71,25 +70,21 @@ void end_hand_over(node_self self) {
 // works. If all disks are slow, an election only adds an outage.
 void leave_slow_disk(node_self self) {
   auto& s = self->state;
-  const auto oldest = std::find_if(
-      s.held.begin(), s.held.end(), [](const pending_save& p) { return !p.last.is_none(); });
-  if (oldest == s.held.end()) return;
+  const save_queue::save* oldest = s.saves.oldest_with_entries();
+  if (oldest == nullptr) return;
   const auto now = self->clock().now();
-  s.disks.look(now, oldest->since, oldest->last, s.core->peers());
   const std::chrono::milliseconds patience{
       s.parts.options.election_ticks * s.parts.options.tick_ms};
-  // A process that was stopped itself wakes once.
-  constexpr unsigned few_wakes = 3;
-  s.slow_wakes = now >= oldest->since + patience ? s.slow_wakes + 1 : 0;
-  if (s.slow_wakes < few_wakes || now < s.may_hand_over || s.handing_over) return;
+  if (!s.slow_disk.look(now, *oldest, patience, s.core->peers()) || s.requests.is_handing_over())
+    return;
   const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
   const auto faster =
-      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.disks.faster();
+      planted(bug::no_election_backoff) ? std::vector<node_id>(1) : s.slow_disk.faster();
   const auto takes_over = [self](node_id to) {
     return start_hand_over(self, to).ok();
   };
   if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
-  s.may_hand_over = now + 4 * patience;
+  s.slow_disk.pause_until(now + 4 * patience);
   sometimes(probe::slow_disk_hands_over);
   s.parts.log(
       severity::warning,

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the operator's log has yet to say about features.
+#pragma once
+
+#include "actors/base/escaped_text.hpp"
+#include "actors/rules/features.hpp"
+
+#include <absl/strings/str_join.h>
+
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::actors {
+
+/// Both functions return names for a text in single quotes; empty: there is no news.
+class feature_news {
+ public:
+  /// The features of `on` that were pending at an earlier call.
+  [[nodiscard]] std::string take_turned_on(
+      const std::set<std::string>& on, const pending_features& pending) {
+    std::vector<std::string> added;
+    for (const std::string& feature : on)
+      if (may_come_on_.erase(feature) != 0) added.push_back(escaped(feature));
+    for (const auto& [feature, lacking] : pending)
+      may_come_on_.insert(feature);
+    return absl::StrJoin(added, "', '");
+  }
+  /// The pending features, if all members have them all. A leader reports each set once.
+  [[nodiscard]] std::string take_ready(const pending_features& pending, bool leads) {
+    std::vector<std::string> ready;
+    for (const auto& [feature, lacking] : pending)
+      if (lacking.empty()) ready.push_back(escaped(feature));
+    const bool is_due = leads && ready.size() == pending.size();
+    const std::string names = is_due ? absl::StrJoin(ready, "', '") : "";
+    return std::exchange(reported_, names) == names ? "" : names;
+  }
+
+ private:
+  std::set<std::string> may_come_on_;  // were pending, and are not certain to be on
+  std::string reported_;
+};
+
+}  // namespace atomix::actors
