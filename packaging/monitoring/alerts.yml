@@ -33,12 +33,38 @@ groups:
           summary: "The cluster {{ $labels.job }} has a problem: {{ $labels.member }} {{ $labels.problem }}"
           description: Run atomix status. It names the cause and the remedy.
       - alert: AtomixServerDown
-        expr: up == 0 and on (job, instance) max_over_time(atomix_info[1d])
+        # The alert itself remembers the server after the first day.
+        expr: up == 0 and on (job, instance) (max_over_time(atomix_info[1d]) or ALERTS{alertname="AtomixServerDown"})
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: Read its log, and start it again.
+      - alert: AtomixAllServersDown
+        expr: |
+          count by (job) (up == 0)
+            and on (job) (max_over_time(atomix_info[1d]) or ALERTS{alertname="AtomixAllServersDown"})
+            unless on (job) atomix_info
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No server of {{ $labels.job }} answers"
+          description: Read their logs, and start them again. If they run, check the network and the certificates of Prometheus.
+      - alert: AtomixClusterVanished
+        # It ends after a day: the cluster may have been removed on purpose.
+        expr: count by (job) (max_over_time(atomix_info[1d])) unless on (job) (atomix_info or up == 0)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no server of {{ $labels.job }} any more"
+          description: Check that the servers or their pods exist, and that service discovery lists them.
+      - alert: AtomixNoMetrics
+        expr: absent_over_time(atomix_info[1d])
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: No cluster is monitored, so the other alerts cannot fire
+          description: Let Prometheus scrape the --admin port of every member.
       - alert: AtomixMemberUnreachable
         expr: atomix_member_up == 0
         for: 2m
@@ -121,6 +147,22 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: Add room. The cluster refuses more data when a majority has no room for a snapshot.
+      - alert: AtomixQuotaNearlyUsed
+        # A quota of 0 means none.
+        expr: max by (job) (atomix_state_bytes / (atomix_quota_bytes > 0)) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.job }} takes {{ $value | humanizePercentage }} of its quota"
+          description: Delete data, or raise the quota with atomix quota set. Beyond it, the cluster refuses more data.
+      - alert: AtomixWritesRefused
+        # By job, so that a change of leader does not restart the wait. A write can also be too large for the room that is left.
+        expr: max by (job) (atomix_refuses_data) == 1 or sum by (job) (increase(atomix_refused_writes_total[5m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster {{ $labels.job }} refuses writes that add data"
+          description: Run atomix status. Delete data, raise the quota, or add room on the disks.
       - alert: AtomixStoreFull
         expr: atomix_full_stores > 0
         for: 1m

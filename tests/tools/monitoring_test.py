@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Prometheus and Chromium read a real cluster. With ATOMIX_SCREENSHOTS=DIR pictures of the page are kept."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -30,13 +31,35 @@ def query(port, expression):
     return [series for series in answer["data"]["result"] if series["value"][1] != "NaN"]
 
 
+class ClusterWithEtcdPorts(SecureCluster):
+    def __init__(self, cleanup):
+        self.etcd = dict(zip(("n1", "n2", "n3"), free_ports(3)))
+        super().__init__(cleanup)
+
+    def command(self, name):
+        return [*super().command(name), f"--etcd-listen={self.etcd[name]}"]
+
+    def etcd_call(self, name, path, body):
+        """The HTTP status."""
+        connection = http.client.HTTPSConnection("127.0.0.1", self.etcd[name], timeout=10, context=self.authority.context("root"))
+        with contextlib.closing(connection):
+            connection.request("POST", "/v3/" + path, json.dumps(body))
+            return connection.getresponse().status
+
+
 class Monitoring(unittest.TestCase):
     def promtool(self, *arguments, text=None):
         done = subprocess.run(["promtool", *arguments], input=text, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
+    def test_each_rule_passes_a_unit_test_in_which_it_fires(self):
+        tests = ROOT / "tests/packaging/alerts_test.yml"
+        self.promtool("test", "rules", tests)
+        self.assertEqual(set(re.findall(r"- alert: (\w+)", (FILES / "alerts.yml").read_text())),
+                         set(re.findall(r"- alertname: (\w+)", tests.read_text())))
+
     def test_rules_dashboard_and_manual_match_the_metrics(self):
-        cluster = SecureCluster(self.addCleanup)
+        cluster = ClusterWithEtcdPorts(self.addCleanup)
         text = wait_until(lambda: "atomix_healthy" in (t := cluster.get(cluster.leader(), "/metrics")[1]) and t, "all metrics")
         self.promtool("check", "rules", FILES / "alerts.yml")
         self.promtool("check", "metrics", text=text)
@@ -62,6 +85,9 @@ class Monitoring(unittest.TestCase):
         cluster.kill(first)
         for alert in ('"AtomixSurvivesNoFailure"', f'"AtomixUnhealthy",member="{first}",problem="silent"'):
             wait_until(lambda: query(port, f"ALERTS{{alertname={alert}}}"), alert)
+        cluster.call("value", "get", "v")
+        wait_until(lambda: cluster.etcd_call(second, "kv/range", {"key": "aw=="}) == 200, "a call of etcd's API")
+        self.assertEqual(cluster.etcd_call(second, "kv/range", {"key": ""}), 400)
         for expression in expressions:
             wait_until(lambda: query(port, expression.replace("$job", "test").replace("$__rate_interval", "1m")), expression)
         cluster.kill(second)
@@ -72,6 +98,9 @@ class Monitoring(unittest.TestCase):
         shutil.rmtree(Path(cluster.directory, first))
         cluster.start(first)
         wait_until(lambda: query(port, 'ALERTS{alertname="AtomixSeveralClusters"}'), "a second cluster is noticed")
+        for name in cluster.names:
+            cluster.kill(name)
+        wait_until(lambda: query(port, 'ALERTS{alertname="AtomixAllServersDown"}'), "the outage is noticed")
 
     def test_the_page_follows_the_cluster(self):
         cluster, browser = SecureCluster(self.addCleanup), Browser()
