@@ -1,4 +1,5 @@
 # A cluster of three members. See docs/operate/kubernetes.md: the first start needs the ConfigMap atomix-bootstrap.
+# A test keeps this file equal to what the Helm chart in packaging/helm renders by default.
 apiVersion: v1
 kind: Service
 metadata:
@@ -67,9 +68,13 @@ spec:
             - /bin/sh
             - -c
             - |
-              if [ "$NEW_CLUSTER" = yes ]; then
-                exec atomix server --cluster "$FOUNDERS"
-              fi
+              # The alias is for clients. The server keeps the name that its volume records.
+              [ "$ATOMIX_CLUSTER_NAME" != "$ATOMIX_CLUSTER_ALIAS" ] || unset ATOMIX_CLUSTER_NAME
+              case "$NEW_CLUSTER:,$FOUNDERS" in
+                yes:*",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" ;;
+                # Founders do not begin while another server is connected, so further pods wait for a leader.
+                yes:*) atomix resource list --timeout 50s >/dev/null || atomix member list || exit ;;
+              esac
               exec atomix server --join "$ATOMIX_CONNECT" --no-new-cluster
           env:
             - name: NEW_CLUSTER
@@ -84,6 +89,10 @@ spec:
               value: atomix-0=atomix-0.$(DOMAIN):7001,atomix-1=atomix-1.$(DOMAIN):7001,atomix-2=atomix-2.$(DOMAIN):7001
             - name: ATOMIX_CONNECT  # also for commands that kubectl exec runs
               value: atomix-0.$(DOMAIN):7001,atomix-1.$(DOMAIN):7001,atomix-2.$(DOMAIN):7001
+            - name: ATOMIX_CLUSTER_ALIAS  # a pod of another installation may get the IP address of one of these
+              value: atomix.$(NAMESPACE)
+            - name: ATOMIX_CLUSTER_NAME
+              value: $(ATOMIX_CLUSTER_ALIAS)
             - name: ATOMIX_ID
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}

@@ -13,10 +13,15 @@ if(NOT ATOMIX_SANITIZER)
                ENVIRONMENT "ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work")
 endif()
 
-# Kubernetes: the container's command as local processes, and, with `ctest -C Kubernetes` only, a real API server.
+# Kubernetes: the containers' commands as local processes, and, with `ctest -C Kubernetes` or `-C Full`, a real API server.
 find_program(ATOMIX_SYSTEM_PYTHON python3 HINTS /usr/bin DOC "The Python that has the package python3-yaml")
-add_test(NAME packaging.kubernetes_pods COMMAND "${ATOMIX_SYSTEM_PYTHON}" -B "${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_pods_test.py")
-add_test(NAME packaging.kubernetes_api COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_api_test.py"
-         CONFIGURATIONS Kubernetes)
-set_tests_properties(packaging.kubernetes_pods packaging.kubernetes_api
-                     PROPERTIES LABELS e2e TIMEOUT 300 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+foreach(theme kubernetes_pods kubernetes_dns helm_values helm_pods)
+  add_test(NAME packaging.${theme} COMMAND "${ATOMIX_SYSTEM_PYTHON}" -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
+  set_tests_properties(packaging.${theme} PROPERTIES LABELS e2e TIMEOUT 300 SKIP_RETURN_CODE 77
+                                                     ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+endforeach()
+foreach(theme kubernetes_api helm_api)
+  add_test(NAME packaging.${theme} COMMAND "${ATOMIX_SYSTEM_PYTHON}" -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py"
+           CONFIGURATIONS Kubernetes Full)
+  set_tests_properties(packaging.${theme} PROPERTIES LABELS "e2e;kubernetes" TIMEOUT 900)
+endforeach()

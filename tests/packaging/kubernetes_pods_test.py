@@ -125,6 +125,12 @@ class Pods(unittest.TestCase):
         self.start(*FOUNDERS)
         self.assert_healthy()
 
+    def test_a_pod_joins_although_the_bootstrap_was_not_deleted(self):
+        self.bootstrap()
+        self.config_maps["atomix-bootstrap"] = {"new-cluster": "yes"}
+        self.start(ADDED)
+        self.assert_healthy()
+
     def test_scaling(self):
         self.bootstrap()
         self.start(ADDED)

@@ -68,6 +68,12 @@ class Run:
         self._suite.build("all")
         self._suite.test("Scripts", lambda test: "scripts" in test.labels, "Full")
 
+    def kubernetes(self) -> None:
+        """the Helm chart and the manifest against the API server of Kubernetes; needs micromamba"""
+        self.phases.run("Kubernetes' programs", ["tools/setup", "--kubernetes"])
+        self._suite.configure()
+        self._suite.test("Kubernetes", lambda test: "kubernetes" in test.labels, "Full")
+
     def upgrade(self) -> None:
         """rolling upgrades from earlier releases, which it builds"""
         self.phases.run("Upgrades", ["tools/check_upgrade", "--new", self._program()])
@@ -104,8 +110,8 @@ class Run:
 
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
-    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.scripts, Run.upgrade, Run.dev,
-                 Run.asan, Run.tsan)}
+    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.scripts, Run.kubernetes,
+                 Run.upgrade, Run.dev, Run.asan, Run.tsan)}
 
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:

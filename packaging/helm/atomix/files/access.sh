@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+# Makes the arguments the only access rules. Each rule is a name, a level and a prefix; the first is that of the caller.
+set -eu
+
+allow_all() {
+  while [ $# -gt 0 ]; do
+    atomix access allow -- "$1" "$2" "$3"
+    shift 3
+  done
+}
+
+is_wanted() {
+  while [ $# -gt 0 ]; do
+    if [ "$1" = "$name" ] && [ "$3" = "$prefix" ]; then return 0; fi
+    shift 3
+  done
+  return 1
+}
+
+allow_all "$@"
+rules=$(atomix access list --no-header)
+tab=$(printf '\t')
+printf '%s\n' "$rules" | while IFS=$tab read -r name _ prefix; do
+  is_wanted "$@" || atomix access revoke -- "$name" "$prefix"
+done

@@ -1,0 +1,52 @@
+{{/* SPDX-License-Identifier: Apache-2.0 */}}
+
+{{/*
+The name of the StatefulSet and of its Service. A Service's name begins with a letter and has no dot, and a CronJob's has at most
+52 characters with "-backup". A name that must be changed for this gets a hash, so that it stays unique.
+*/}}
+{{- define "atomix.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-atomix" .Release.Name) (contains "atomix" .Release.Name) -}}
+{{- if regexMatch "^[a-z][-a-z0-9]{0,44}$" $name -}}
+{{- $name -}}
+{{- else -}}
+{{- printf "atomix-%s" .Release.Name | replace "." "-" | trunc 36 }}-{{ sha256sum .Release.Name | trunc 8 -}}
+{{- end -}}
+{{- end }}
+
+{{- define "atomix.domain" -}}
+{{ include "atomix.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "atomix.backupClaim" -}}
+{{ .Values.backup.existingClaim | default (printf "%s-backup" (include "atomix.name" .)) }}
+{{- end }}
+
+{{/* Selectors cannot change, so they have no version. Only members have this label: the pods of jobs must not count in the budget. */}}
+{{- define "atomix.selector" -}}
+app.kubernetes.io/name: {{ include "atomix.name" . }}
+{{- end }}
+
+{{- define "atomix.labels" -}}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+app.kubernetes.io/part-of: atomix
+{{- end }}
+
+{{/* Takes the root and the suffix of the name. */}}
+{{- define "atomix.metadata" -}}
+{{- $root := first . -}}
+name: {{ include "atomix.name" $root }}{{ last . }}
+namespace: {{ $root.Release.Namespace | quote }}
+labels:
+  {{- include "atomix.labels" $root | nindent 2 }}
+{{- end }}
+
+{{/* The same for three or more members, so that scaling restarts no pod. */}}
+{{- define "atomix.founders" -}}
+{{- $name := include "atomix.name" . -}}
+{{ $name }}-0{{ if ne (int .Values.replicas) 1 }} {{ $name }}-1 {{ $name }}-2{{ end }}
+{{- end }}
+
+{{- define "atomix.tlsMode" -}}
+{{ ternary "off" .Values.tls.mode (empty .Values.tls.secret) }}
+{{- end }}

@@ -1,0 +1,57 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */}}
+{{- /* Refuses values that do not go together, and changes that would stop the cluster. `lookup` finds nothing in `helm template`. */}}
+{{- $name := include "atomix.name" . }}
+{{- $replicas := int .Values.replicas }}
+{{- $mode := include "atomix.tlsMode" . }}
+
+{{- if eq $replicas 2 }}
+{{- fail "replicas: two members survive no failure. Use 3 or more, or 1 for a trial." }}
+{{- end }}
+{{- if and .Values.access.enabled (ne $mode "require") }}
+{{- fail "access.enabled needs tls.secret, and tls.mode=require." }}
+{{- end }}
+{{- if and .Values.access.rules (not .Values.access.enabled) }}
+{{- fail "access.rules would be ignored: set access.enabled=true." }}
+{{- end }}
+{{- if and (eq $mode "off") (or .Values.tls.crl (eq .Values.etcd.clientCerts "optional")) }}
+{{- fail "tls.crl and etcd.clientCerts=optional need tls.secret." }}
+{{- end }}
+{{- if and .Values.monitoring.podMonitor (ne $mode "off") (not .Values.monitoring.clientSecret) }}
+{{- fail "With TLS, Prometheus needs a client certificate: set monitoring.clientSecret." }}
+{{- end }}
+{{- range keys .Values.options }}
+{{- if regexMatch "^(id|address|listen|admin|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" . }}
+{{- fail (printf "options.%s: the chart decides this option. Remove it." .) }}
+{{- end }}
+{{- end }}
+
+{{- if .Values.restore }}
+{{- if ne $replicas 0 }}
+{{- fail "restore needs replicas=0. When its job is complete, set restore to \"\" and start the members." }}
+{{- end }}
+{{- range list 1 2 }}
+{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}
+{{- fail (printf "restore: the claim data-%s-%d still holds the old cluster. Delete the claims of all members first." $name .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* A pod that is gone is still a member. The claim of each one is deleted after its member was removed. */}}
+{{- $claim := printf "data-%s-%d" $name (add1 $replicas) }}
+{{- if and (gt $replicas 0) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
+{{- fail (printf "replicas=%d could lose the majority: the claim %s exists. Shrink by one pod at a time; after each step, run atomix member remove and delete that pod's claim." $replicas $claim) }}
+{{- end }}
+
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and (gt $replicas 1) (dig "status" "readyReplicas" 0 $running) }}
+{{- $before := "off" }}
+{{- range (first $running.spec.template.spec.containers).env }}
+{{- if eq .name "ATOMIX_TLS" }}{{ $before = .value }}{{ end }}
+{{- end }}
+{{- if has (list $before $mode) (list (list "off" "require") (list "require" "off")) }}
+{{- fail "Members with and without TLS cannot talk. Upgrade with tls.secret and tls.mode=allow first, and wait for all pods." }}
+{{- end }}
+{{- if and .Values.access.enabled (ne $before "require") }}
+{{- fail "Upgrade with tls.mode=require first, wait for all pods, and then set access.enabled." }}
+{{- end }}
+{{- end }}

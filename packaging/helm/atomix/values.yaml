@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: Apache-2.0
+# The manual is docs/operate/helm.md.
+
+image: atomix:local  # the image that you have built, of version 0.11.0 or later
+imagePullSecrets: []  # such as [{name: registry}]
+replicas: 3  # 3 or more; 1 for a trial; 0 stops all members and keeps their volumes
+clusterDomain: cluster.local
+# Whether pods with empty volumes may found a cluster. "auto" allows it until an upgrade finds a ready pod.
+# `helm template` cannot see pods: with it, set false after the first start.
+newCluster: auto
+# Further options of `atomix server`, such as {election-timeout: 1s, log-format: json}.
+options: {}
+
+storage:  # Kubernetes does not let an upgrade change these two
+  size: 10Gi
+  className: ""  # empty: the default class
+resources:  # no CPU limit: throttling delays heartbeats
+  requests: {cpu: 500m, memory: 1Gi}
+onePodPerNode: true  # false for a trial on a single node
+topologySpreadConstraints: []
+# These apply to the pods of jobs too.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+podAnnotations: {}
+jobPodAnnotations: {}  # for example, to keep out a sidecar that never ends
+
+tls:
+  secret: ""  # a Secret with tls.crt, tls.key and ca.crt; turns TLS on
+  name: atomix-member  # the common name in that certificate
+  mode: require  # "allow" is the step between no TLS and "require"
+  crl: false  # whether the Secret also has revocation lists, as ca.crl
+
+access:
+  enabled: false  # needs TLS. A job makes `rules` the only rules, beside that of tls.name as an administrator
+  rules: []  # such as [{name: billing, level: write, prefix: billing/}]
+
+etcd:
+  enabled: false  # etcd's API on port 2379, with a Service of its own
+  clientCerts: required  # with TLS, "optional" also admits clients with a password
+
+backup:
+  enabled: false
+  schedule: "0 3 * * *"
+  keep: 7
+  deadlineSeconds: 3600  # a backup that hangs must not block the next ones
+  existingClaim: ""  # empty: the chart makes a claim, which outlives the release
+  size: 20Gi  # for `keep` backups, and one more
+  className: ""
+  resources:  # also of the job that restores
+    requests: {cpu: 100m, memory: 128Mi}
+
+# With replicas=0: "latest", or a file on the volume of the backups. A job restores it for the first member.
+restore: ""
+
+monitoring:  # objects of the Prometheus Operator
+  podMonitor: false
+  clientSecret: ""  # with TLS: a Secret like tls.secret, with the client certificate of Prometheus
+  rules: false  # the rules cover all clusters that Prometheus scrapes, so turn them on in one release only
+  labels: {}  # those by which your Prometheus selects these objects
