@@ -32,6 +32,18 @@ absl::Status needs_other_program(const char* who_uses, const std::string& what) 
           "', which this program does not have. Call atomix::recover in the program that has it."));
 }
 
+absl::Status check_fit_to_recover(const member_notes& notes) {
+  const auto wrong = notes.read(note::wrong_state);
+  if (!wrong.ok() || wrong->empty()) return wrong.status();
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "The data of this member is known to be wrong: ",
+          *wrong->begin(),
+          ". Recover another member. If none is left, and wrong data is better than none, delete ",
+          notes.path_of(note::wrong_state),
+          "."));
+}
+
 }  // namespace
 
 surviving_directory::surviving_directory(
@@ -60,6 +72,7 @@ absl::Status surviving_directory::read() {
   lock_ = *std::move(held);
   const member_notes notes{*files_, directory_, owner_.uuid};
   is_reserve_ = !notes.read(note::reserve).value_or(note_values{}).empty();
+  if (auto s = check_fit_to_recover(notes); !s.ok()) return s;
   auto identity = identity_of(owner_.node, owner_.uuid, owner_.made_in, notes);
   if (!identity.ok()) return identity.status();
   identity_ = *std::move(identity);

@@ -2,12 +2,14 @@
 #include "actors/node/node_comparison.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/rules/replica_start.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
+#include <absl/strings/str_replace.h>
 
 #include <algorithm>
 #include <chrono>
@@ -54,6 +56,20 @@ void tell_snapshot_keeper(node_self self) {
   if (s.told.update_difference(differs)) self->send(s.actors.snapshots, states_compared{differs});
 }
 
+// The note keeps this member from serving after a restart.
+void on_outvoted(node_self self, const std::string& finding) {
+  auto& s = self->state;
+  if (s.comparing.is_outvoted()) return;
+  const auto noted = std::make_shared<comparison_timer::note_outcome>();
+  s.comparing.on_outvoted(
+      self->clock().now(), absl::StrCat(finding, ". ", wrong_state_advice), noted);
+  s.parts.notes.write_later(
+      *s.parts.disk,
+      note::wrong_state,
+      {absl::StrReplaceAll(finding, {{"\n", " "}})},
+      [noted](const absl::Status& outcome) { *noted = outcome; });
+}
+
 void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
   auto& s = self->state;
   for (const node_id other : newly_different) {
@@ -67,19 +83,12 @@ void judge_round(node_self self, index_t index, const std::vector<node_id>& newl
   if (!c.outgoing.empty() || s.comparison.differences().empty()) return;
   const auto [majority, is_independent] = s.comparison.majority_against(index, c.voters);
   if (majority.empty() || !s.comparison.differences().contains(majority.front())) return;
-  const std::string text = difference_text(s, majority) + ", and these are a majority. ";
-  if (is_independent) {
-    const char* const advice =
-        "Its machine is not deterministic, the programs differ without a new version of the type, "
-        "or the hardware is faulty. Correct that, move its data directory away, and start it with "
-        "--no-new-cluster: it gets the state of the others";
-    return s.comparing.on_outvoted(
-        self->clock().now(), absl::FailedPreconditionError(text + advice));
-  }
+  const std::string text = difference_text(s, majority) + ", and these are a majority";
+  if (is_independent) return on_outvoted(self, text);
   if (newly_different.empty()) return;
   s.parts.log(
       severity::error,
-      text + "This member goes on, because they may all have their state from one faulty member's "
+      text + ". This member goes on, because they may all have their state from one faulty member's "
       "snapshot. Find out which state is right, and make a member with that state the leader. Then empty the data directories of the wrong members one at a time, and start them with --no-new-cluster.");
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/member_notes.hpp"
 
+#include "raft/storage/reserve.hpp"
 #include "raft/storage/text_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -28,6 +29,8 @@ const char* file_name_of(note which) {
       return "copy";
     case note::reserve:
       return "reserve-member";
+    case note::wrong_state:
+      return "wrong-state";
   }
   return "";
 }
@@ -64,8 +67,14 @@ absl::Status member_notes::write(note which, const note_values& values) const {
   std::string body = absl::StrCat("uuid ", uuid_, "\n");
   for (const std::string& value : values)
     absl::StrAppend(&body, value_line, value, "\n");
-  return raft::write_text(
-      *files_, directory_, file_name_of(which), raft::with_checksum(body), true);
+  const auto write_file = [&] {
+    return raft::write_text(
+        *files_, directory_, file_name_of(which), raft::with_checksum(body), true);
+  };
+  const absl::Status written = write_file();
+  // The member stops after this note, so it has no later chance.
+  const bool takes_reserve = which == note::wrong_state && absl::IsResourceExhausted(written);
+  return takes_reserve && raft::release_reserve(*files_, directory_) ? write_file() : written;
 }
 
 void member_notes::write_later(

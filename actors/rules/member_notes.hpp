@@ -22,6 +22,7 @@ enum class note : std::uint8_t {
   duplicate,         ///< the UUID of the cluster that this one was founded beside, by mistake
   copy,              ///< the UUID of the cluster in which the original of this directory runs
   reserve,           ///< the index of a committed configuration that has it as a reserve
+  wrong_state,       ///< how its state differs from that of a majority
 };
 
 using note_values = std::set<std::string>;

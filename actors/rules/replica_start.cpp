@@ -104,6 +104,22 @@ void warn_of_former_addresses(
           ". If it has only moved, add these members to --cluster."));
 }
 
+absl::Status check_state_is_not_wrong(const replica_setup& setup, const member_notes& notes) {
+  const auto found = notes.read(note::wrong_state);
+  if (!found.ok() || found->empty()) return found.status();
+  return permanent(
+      absl::FailedPreconditionError(
+          absl::StrCat(
+              setup.name,
+              " does not start, because its data is known to be wrong (",
+              notes.path_of(note::wrong_state),
+              "): ",
+              *found->begin(),
+              ". ",
+              wrong_state_advice,
+              ".")));
+}
+
 absl::Status check_no_duplicate(
     const replica_setup& setup, const log_of_members& known, const member_notes& notes) {
   const auto original = notes.read(note::copy);
@@ -230,6 +246,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
     const log_of_members& known,
     const member_notes& notes,
     const log_sink& log) {
+  if (auto s = check_state_is_not_wrong(setup, notes); !s.ok()) return s;
   if (auto s = check_no_duplicate(setup, known, notes); !s.ok()) return s;
   const auto identity = identity_of(setup.name, found.uuid, found.made_in, notes);
   if (!identity.ok()) return identity.status();

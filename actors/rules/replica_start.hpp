@@ -64,6 +64,12 @@ struct member_identity {
 /// The same for `note::copy`.
 [[nodiscard]] std::string copy_text(const std::string& name, const member_notes& notes);
 
+/// Causes and remedy for a member with `note::wrong_state`.
+inline constexpr const char* wrong_state_advice =
+    "Its machine is not deterministic, the programs differ without a new version of the type, or "
+    "the hardware is faulty. Correct that, move its data directory away, and start it with "
+    "--no-new-cluster: it gets the state of the others";
+
 /// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this machine" to a caller.
 [[nodiscard]] bool is_wildcard(const std::string& address);
 

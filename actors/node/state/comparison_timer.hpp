@@ -5,8 +5,13 @@
 #include "raft/base/check.hpp"
 
 #include <absl/status/status.h>
+#include <absl/strings/str_cat.h>
 
 #include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
 
 namespace atomix::actors {
 
@@ -14,6 +19,8 @@ namespace atomix::actors {
 class comparison_timer {
  public:
   using time_point = std::chrono::steady_clock::time_point;
+  /// None: the disk has not answered yet.
+  using note_outcome = std::optional<absl::Status>;
 
   /// Returns true at most once in `pause`.
   [[nodiscard]] bool take_turn(time_point now, std::chrono::milliseconds pause) {
@@ -21,23 +28,38 @@ class comparison_timer {
     next_ = now + pause;
     return true;
   }
-  void on_outvoted(time_point now, const absl::Status& why) {
-    ATOMIX_CHECK(!why.ok(), "a verdict has a reason");
-    if (verdict_.ok()) stops_at_ = now + time_to_tell;
-    verdict_.Update(why);
+  /// `noted` gets the outcome of writing `note::wrong_state`. Requires: this is the first verdict.
+  void on_outvoted(time_point now, std::string why, std::shared_ptr<const note_outcome> noted) {
+    ATOMIX_CHECK(!is_outvoted() && noted != nullptr, "a member is outvoted once, and notes it");
+    outvoted_at_ = now;
+    verdict_ = std::move(why);
+    noted_ = std::move(noted);
   }
+  [[nodiscard]] bool is_outvoted() const { return noted_ != nullptr; }
   /// Why this member must stop now; ok: it need not.
   [[nodiscard]] absl::Status reason_to_stop(time_point now) const {
-    return now < stops_at_ ? absl::OkStatus() : verdict_;
+    if (!is_outvoted() || now < outvoted_at_ + (*noted_ ? time_to_tell : time_to_note))
+      return absl::OkStatus();
+    const absl::Status noted =
+        noted_->value_or(absl::DeadlineExceededError("the disk does not answer"));
+    if (noted.ok()) return absl::FailedPreconditionError(verdict_);
+    return absl::FailedPreconditionError(
+        absl::StrCat(
+            verdict_,
+            ". It could not note this on its disk (",
+            noted.message(),
+            "), so do not start it with the same data directory"));
   }
 
  private:
   // The others need its hashes, which are still on their way: they must drop its snapshots.
   static constexpr std::chrono::milliseconds time_to_tell{200};
+  static constexpr std::chrono::milliseconds time_to_note{2'000};
 
   time_point next_;
-  absl::Status verdict_;
-  time_point stops_at_;
+  time_point outvoted_at_;
+  std::string verdict_;
+  std::shared_ptr<const note_outcome> noted_;
 };
 
 }  // namespace atomix::actors

@@ -2,9 +2,11 @@
 // The classes that hold the state of a node, each alone.
 #include "actors/node/node.hpp"
 
+#include <absl/strings/match.h>
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -164,8 +166,12 @@ TEST(comparison_timer, the_first_verdict_stands) {
   comparison_timer timer;
   EXPECT_TRUE(timer.take_turn(at_ms(0), milliseconds{50}));
   EXPECT_FALSE(timer.take_turn(at_ms(49), milliseconds{50}));
-  timer.on_outvoted(at_ms(100), absl::AbortedError("first"));
-  timer.on_outvoted(at_ms(200), absl::AbortedError("second"));
+  const auto noted = std::make_shared<comparison_timer::note_outcome>();
+  timer.on_outvoted(at_ms(100), "first", noted);
+  EXPECT_NE(check_broken_by([&] { timer.on_outvoted(at_ms(200), "second", noted); }), "");
+  EXPECT_TRUE(timer.reason_to_stop(at_ms(2'099)).ok()) << "it waits for its note";
+  EXPECT_TRUE(absl::StrContains(timer.reason_to_stop(at_ms(2'100)).message(), "could not note"));
+  *noted = absl::OkStatus();
   EXPECT_TRUE(timer.reason_to_stop(at_ms(299)).ok());
   EXPECT_EQ(timer.reason_to_stop(at_ms(300)).message(), "first");
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One member computes something else than the others. They must notice it, and say where.
 #include "actors/node/state_comparison.hpp"
+#include "actors/surviving_directory.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/counter/machine.hpp"
@@ -70,7 +71,7 @@ class difference_drill : public drill {
     EXPECT_TRUE(succeeds(number_.set(5)));
   }
 
-  [[nodiscard]] const extra_server& named(const std::string& name) const {
+  [[nodiscard]] extra_server& named(const std::string& name) const {
     std::size_t i = 0;
     while (member(i).setup().name != name)
       ++i;
@@ -105,6 +106,27 @@ TEST_P(outvote_drill, a_member_that_differs_from_the_majority_stops) {
   EXPECT_EQ(actors::differences_from("t1", answers).size(), 2) << "the others know of it";
   EXPECT_TRUE(has_problem(addresses(), "states_differ t1", "'number' than t2 and t3"));
   EXPECT_EQ(value_of(number_.get()), 5) << "the majority goes on";
+}
+
+TEST_P(outvote_drill, a_member_with_a_wrong_state_stays_out_until_that_is_replaced) {
+  differ();
+  extra_server& odd = named("t1");
+  ASSERT_TRUE(wait_until([&odd] { return !odd.is_running(); }));
+  odd.end(ending::power_loss);
+  odd.install(resources::builtin_machines(), {});
+  const absl::Status refusal = odd.start();
+  EXPECT_TRUE(is_error(refusal, kFailedPrecondition, "resource 'number' on t1 differs"));
+  EXPECT_TRUE(is_error(refusal, kFailedPrecondition, "move its data directory away"));
+  EXPECT_TRUE(is_error(
+      actors::surviving_directory::open(odd.media(), odd.setup().directory, odd.setup().registry)
+          .status(),
+      kFailedPrecondition,
+      "Recover another member"));
+  odd.empty_disk();
+  ASSERT_TRUE(odd.start_or_report());
+  context().wait(8 * second);
+  ASSERT_TRUE(await_leader());
+  EXPECT_TRUE(is_healthy());
 }
 
 // t1 differs from t2.
