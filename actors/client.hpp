@@ -153,6 +153,18 @@ class client {
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
+  /// Asks the server, which must lead, to keep `quorum_hint` voters and `backup_count` passive
+  /// members; 0 and 0 turn balancing off. From then on the members' options of these names are
+  /// ignored. Returns when the goal is committed; the kinds of the members follow.
+  /// Errors: invalid_argument – a number is above 1000, or only `quorum_hint` is 0; others as
+  /// `finish_upgrade`. May be repeated.
+  [[nodiscard]] static absl::Status set_balance(
+      const std::string& server,
+      std::uint64_t quorum_hint,
+      std::uint64_t backup_count,
+      std::chrono::milliseconds timeout,
+      const tls_options& tls = {});
+
   /// Takes over the session. The source may then only be destroyed or assigned to.
   client(client&&) noexcept;
   /// Swaps the two clients: the previous session ends when the source is destroyed.

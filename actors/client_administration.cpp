@@ -144,6 +144,20 @@ absl::StatusOr<std::uint64_t> client::take_snapshot(
   return absl::FailedPreconditionError(answer->snapshot().error());
 }
 
+absl::Status client::set_balance(
+    const std::string& server,
+    std::uint64_t quorum_hint,
+    std::uint64_t backup_count,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_set_balance()->set_quorum_hint(quorum_hint);
+  what.mutable_set_balance()->set_backup_count(backup_count);
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok() || answer->balance_set().code() == 0) return answer.status();
+  return actors::status_from_wire(answer->balance_set().code(), answer->balance_set().error());
+}
+
 absl::Status client::set_quota(
     const std::string& server,
     std::uint64_t bytes,

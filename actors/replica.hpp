@@ -72,10 +72,11 @@ struct replica_options {
   /// What it is as a new member. Later the cluster knows: see `client::set_member_kind`.
   member_kind kind = member_kind::active;
   /// Not 0: the leader keeps so many voters and `backup_count` passive members, and makes all
-  /// others reserves. The same on every member, as are the next two.
+  /// others reserves. Both count when all members have the same, and until `client::set_balance`.
   std::uint64_t quorum_hint = 0;
   std::uint64_t backup_count = 0;  ///< passive members to keep; needs `quorum_hint`
-  /// A spare then replaces a member that was silent for so long. At least two election timeouts.
+  /// A spare then replaces a voter that was silent, or took no entries, for so long. At least
+  /// two election timeouts. The leader's value counts.
   std::chrono::milliseconds replace_after{300'000};
   storage_kind storage = storage_kind::disk;  ///< with `memory`, `directory` must be empty
   /// Members in memory found a cluster only with this. Set it for the first start alone.

@@ -102,7 +102,7 @@ absl::Status read_storage(const replica_options& options, replica_setup& setup) 
 }
 
 absl::Status read_kind(const replica_options& options, replica_setup& setup) {
-  if (options.quorum_hint > 1000 || options.backup_count > 1000)
+  if (std::max(options.quorum_hint, options.backup_count) > actors::balance_goal::count_max)
     return absl::InvalidArgumentError("--quorum-hint and --backup-count are at most 1000");
   if (options.quorum_hint == 0 && options.backup_count != 0)
     return absl::InvalidArgumentError("--backup-count needs --quorum-hint");

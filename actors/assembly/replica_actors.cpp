@@ -105,7 +105,7 @@ class running_replica final : public replica_actors {
     caf::anon_send(all_.node, actors::hand_over{node_id{}, std::move(done)});
   }
   void retire(std::function<void()> done) override {
-    if (!all_.node || !setup_.balance.is_on()) return done();
+    if (!all_.node) return done();
     caf::anon_send(all_.node, retirement{std::move(done)});
   }
   [[nodiscard]] direct_reader reader() const override {

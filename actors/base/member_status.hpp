@@ -107,6 +107,16 @@ struct full_stores {
   std::string first = {};   ///< its name
 };
 
+/// The goal by which the leader sets the kinds of the members.
+struct balance_status {
+  std::uint64_t quorum_hint = 0;    ///< voters; 0: balancing is off
+  std::uint64_t backup_count = 0;   ///< passive members
+  bool is_set = false;              ///< by `client::set_balance`; otherwise it follows the options
+  std::string unused_options = {};  ///< says which members' options disagree or are ignored
+  /// Compares all fields.
+  friend bool operator==(const balance_status&, const balance_status&) = default;
+};
+
 /// What only `replica::status` reports.
 struct local_figures {
   std::uint64_t connections = 0;           ///< of clients
@@ -172,7 +182,8 @@ struct member_status {
   bool log_lacks_room = false;    ///< its disk is full
   /// Filled with `holders`: at most `resource_holder::reported_max` of each type.
   std::vector<resource_summary> summaries = {};
-  full_stores full = {};  ///< as far as the member has applied
+  full_stores full = {};        ///< as far as the member has applied
+  balance_status balance = {};  ///< as this member sees it; ask the leader
 };
 
 }  // namespace atomix

@@ -81,6 +81,8 @@ member_status read_status(const wire::StatusReply& r) {
   s.unmigrated = {r.unmigrated(), r.first_unmigrated()};
   s.full = {r.full_stores(), r.first_full_store()};
   s.quota_bytes = r.quota_bytes();
+  const wire::BalanceStatus& goal = r.balance();
+  s.balance = {goal.quorum_hint(), goal.backup_count(), goal.is_set(), goal.unused_options()};
   s.refuses_data = r.refuses_data();
   s.log_lacks_room = r.log_lacks_room();
   return s;

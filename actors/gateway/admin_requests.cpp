@@ -101,6 +101,35 @@ void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
   reply->set_error(std::string(outcome.message()));
 }
 
+void set_balance(gateway_self self, net::connection_id to, balance_goal goal) {
+  const auto& s = self->state;
+  if (!s.clients.contains(to)) return;
+  std::set<std::string> needed{feature_balance_goal};
+  if (goal.is_on()) needed.insert(feature_kinds);
+  auto [wanted, refusal] = s.features.check(needed);
+  const balance_status& now = s.roster.balance;
+  const bool is_committed = now.is_set && goal == balance_goal{now.quorum_hint, now.backup_count}
+                            && !s.roster.settled.is_none();
+  absl::Status outcome;
+  if (std::max(goal.quorum_hint, goal.backup_count) > balance_goal::count_max) {
+    outcome = absl::InvalidArgumentError("a goal has at most 1000 voters and 1000 passive members");
+  } else if (!goal.is_on() && goal.backup_count != 0) {
+    outcome = absl::InvalidArgumentError("a goal with passive members needs voters, too");
+  } else if (!s.leads()) {
+    outcome = absl::UnavailableError(absl::StrCat(s.setup.name, " does not lead: ask the leader"));
+  } else if (!s.roster.mine.features.contains(feature_balance_goal)) {
+    outcome = absl::FailedPreconditionError(why_not_on(feature_balance_goal, {s.setup.name}));
+  } else if (!refusal.empty()) {
+    outcome = absl::FailedPreconditionError(refusal);
+  } else if (!is_committed) {
+    if (wanted.empty()) self->send(s.actors.node, balance_wanted{goal});
+    return await_features(self, std::move(wanted), [=] { set_balance(self, to, goal); });
+  }
+  auto* reply = respond(self, to).mutable_balance_set();
+  reply->set_code(static_cast<std::uint32_t>(outcome.code()));
+  reply->set_error(std::string(outcome.message()));
+}
+
 void set_kind(gateway_self self, net::connection_id to, const wire::SetKind& r) {
   const auto& s = self->state;
   const auto done = report_as<kind_changed>(self, to);
@@ -132,6 +161,8 @@ absl::Status administer(
     self->send(s.actors.node, removal{r.remove_member().name(), done});
   } else if (r.has_set_kind()) {
     set_kind(self, client.id, r.set_kind());
+  } else if (r.has_set_balance()) {
+    set_balance(self, client.id, {r.set_balance().quorum_hint(), r.set_balance().backup_count()});
   } else if (r.has_set_quota()) {
     set_quota(self, client.id, r.set_quota().bytes());
   } else if (r.has_finish_upgrade()) {

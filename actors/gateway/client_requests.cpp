@@ -225,6 +225,7 @@ absl::Status handle_request(
     case wire::Request::kFinishUpgrade:
     case wire::Request::kSetQuota:
     case wire::Request::kSetKind:
+    case wire::Request::kSetBalance:
       return administer(self, client, r);
     case wire::Request::kCommand:  // see above
     case wire::Request::kQuery:

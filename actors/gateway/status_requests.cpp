@@ -51,6 +51,13 @@ void add_holders(
   }
 }
 
+void write_balance(const balance_status& from, wire::BalanceStatus& out) {
+  out.set_quorum_hint(from.quorum_hint);
+  out.set_backup_count(from.backup_count);
+  out.set_is_set(from.is_set);
+  out.set_unused_options(from.unused_options);
+}
+
 void add_pending_features(const pending_features& pending, wire::StatusReply& out) {
   for (const auto& [feature, lacking] : pending) {
     wire::PendingFeature& row = *out.add_pending_features();
@@ -144,6 +151,7 @@ wire::StatusReply status_of(
   out.set_recent_sync_ms(node.activity.recent_sync_ms);
   out.set_directory_is_gone(node.directory_is_gone);
   out.set_quota_bytes(s.roster.quota_bytes);
+  write_balance(s.roster.balance, *out.mutable_balance());
   out.set_refuses_data(why_data_is_refused(s));
   out.set_log_lacks_room(snapshot.log_lacks_room);
   add_pending_features(s.roster.pending, out);

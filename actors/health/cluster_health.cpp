@@ -2,6 +2,7 @@
 #include "actors/health/cluster_health.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/health/balance_findings.hpp"
 #include "actors/health/cluster_health_text.hpp"
 #include "actors/health/machine_findings.hpp"
 
@@ -125,6 +126,7 @@ class judge {
         found_.problems.push_back(silence_of(entry, now_));
     }
     add_other_silence(now_, &leader_, found_);
+    add_balance_findings(leader_, found_);
     // The list does not say which voters are in which half of a joint configuration (thesis 4.3).
     if (leader_.members_change) {
       found_.notes.push_back(

@@ -39,6 +39,8 @@ enum class health_issue : std::uint8_t {
   not_migrated,
   no_space,
   store_full,
+  voters_missing,
+  options_unused,  ///< only in notes
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);
@@ -54,7 +56,7 @@ struct cluster_health {
   std::vector<health_finding> problems;
   /// What becomes a problem if it lasts. Ask again, and judge both samples.
   std::vector<health_finding> doubts;
-  /// No problems, but reasons for a lower `survives`.
+  /// No problems, but reasons for a lower `survives`, and options that do not count.
   std::vector<health_finding> notes;
   std::string uuid;  ///< empty: several clusters, or no member has named it
   /// Writes go on after any this many more members fail. Members in doubt do not count.

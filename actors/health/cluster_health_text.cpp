@@ -151,6 +151,10 @@ std::string_view name_of_issue(health_issue issue) {
       return "members_change";
     case health_issue::store_full:
       return "store_full";
+    case health_issue::voters_missing:
+      return "voters_missing";
+    case health_issue::options_unused:
+      return "options_unused";
     case health_issue::not_migrated:
       return "not_migrated";
   }

@@ -115,6 +115,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<snapshot_ready>,
     caf::reacts_to<features_wanted>,
     caf::reacts_to<quota_wanted>,
+    caf::reacts_to<balance_wanted>,
     caf::reacts_to<member_room>,
     caf::reacts_to<hashed_slice>,
     caf::reacts_to<peer_hashes>,
@@ -150,6 +151,7 @@ struct replica_refs {
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
+  X(balance_wanted) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/base/connection.hpp"
+#include "actors/base/member_status.hpp"
 #include "actors/messages/log_messages.hpp"
 #include "actors/messages/member_messages.hpp"
 #include "actors/messages/query_messages.hpp"
@@ -87,6 +88,10 @@ struct features_wanted {
 struct quota_wanted {
   std::uint64_t bytes = 0;
 };
+/// The same for the goal of balancing.
+struct balance_wanted {
+  balance_goal goal;
+};
 /// How much more data a member can take. The node passes its own on to the others.
 struct member_room {
   node_id member;
@@ -149,6 +154,7 @@ struct roster {
   pending_features pending = {};
   std::uint64_t quota_bytes = 0;           ///< that is certain; 0: none
   member_kind kind = member_kind::active;  ///< of this member
+  balance_status balance = {};
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// A newcomer cannot be taken in.

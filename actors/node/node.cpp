@@ -345,6 +345,7 @@ node_actor::behavior_type node(
       [=](const quota_wanted& q) {
         after_ticks(self, [&] { self->state.members->wanted.want_quota(q.bytes); });
       },
+      [=](const balance_wanted& in) { after_ticks(self, [&] { want_balance(self, in); }); },
       [=](const member_room& own) { share_room(self, own); },
       [=](const view_request&) {
         after_ticks(self, [] {});

@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/rules/member_lists.hpp"
+#include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/kinds.hpp"
 
 #include "net/wire.pb.h"
@@ -11,7 +12,6 @@
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 
 namespace atomix::actors {
 namespace {
@@ -60,6 +60,21 @@ std::set<node_id> find_absent(const node_state& s) {
   return absent;
 }
 
+void look_for_stalls(node_self self) {
+  auto& s = self->state;
+  const stalled_members::sample now{now_ms(self), s.core->view(), s.core->peers()};
+  for (const node_id id : s.members->stalled.look(now, s.core->members())) {
+    if (!now.followers.at(id).active || !s.core->members().voters.contains(id)) continue;
+    s.parts.log(
+        severity::warning,
+        absl::StrCat(
+            s.parts.name_of(id),
+            " answers, but has taken no entries for ",
+            s.parts.members.replace_after_ms,
+            " ms. It loses its vote as soon as a spare has caught up. Check its disk."));
+  }
+}
+
 }  // namespace
 
 void change_kind(node_self self, const kind_change& order) {
@@ -67,8 +82,14 @@ void change_kind(node_self self, const kind_change& order) {
   s.requests.add(order, s.core->view().now);
 }
 
+void want_balance(node_self self, const balance_wanted& order) {
+  self->state.members->wanted.want_goal(order.goal);
+}
+
 void retire(node_self self, const retirement& order) {
   auto& s = self->state;
+  if (!goal_in_force(s.members->peers, s.members->reserve.newest(*s.core)).is_on())
+    return order.done();
   s.requests.begin_retirement(order);
   s.members->peers.begin_stop();
   s.standing.look_again();
@@ -90,7 +111,14 @@ void review_members(node_self self) {
   auto& s = self->state;
   if (s.told.update_absent(find_absent(s)))
     self->send(s.actors.gateway, absent_members{s.told.absent()});
-  const bool has_work = s.parts.members.balance.is_on() || !s.core->members().spares.empty();
+  const bool may_balance =
+      s.parts.members.balance.is_on() || s.told.last_roster().balance.quorum_hint != 0;
+  if (may_balance && s.core->view().role == raft::role_name::leader) {
+    look_for_stalls(self);
+  } else {
+    s.members->stalled.forget_all();
+  }
+  const bool has_work = may_balance || !s.core->members().spares.empty();
   if (!has_work || !s.core->may_reconfigure()) return;
   s.standing.look_again_after(
       self->clock().now(), std::chrono::milliseconds{s.parts.members.election_timeout_ms});
@@ -114,22 +142,6 @@ void on_members_told(node_self self, const peer_said& in) {
   auto c = raft::decode_configuration(said->configuration());
   if (c.ok() && s.members->reserve.hear_configuration(index_t{said->index()}, *std::move(c)))
     s.standing.look_again();
-}
-
-void warn_of_other_balance(node_self self, const peer_hello& said) {
-  const auto& s = self->state;
-  const balance_goal& own = s.parts.members.balance;
-  if (said.balance == own || s.members->peers.is_connected(said.id)) return;
-  s.parts.log(
-      severity::warning,
-      absl::StrFormat(
-          "%s has --quorum-hint %d and --backup-count %d, and this member %d and %d. Those of the "
-          "leader count, so give all members the same.",
-          escaped(said.name),
-          said.balance.quorum_hint,
-          said.balance.backup_count,
-          own.quorum_hint,
-          own.backup_count));
 }
 
 }  // namespace atomix::actors

@@ -7,6 +7,7 @@
 namespace atomix::actors {
 
 void change_kind(node_self self, const kind_change& order);
+void want_balance(node_self self, const balance_wanted& order);
 void retire(node_self self, const retirement& order);
 /// Takes the next step for both, and answers those that are over.
 void follow_kinds(node_self self);
@@ -17,7 +18,5 @@ void review_members(node_self self);
 /// Sends the configuration to the reserves, if this node leads.
 void tell_reserves(node_self self);
 void on_members_told(node_self self, const peer_said& in);
-
-void warn_of_other_balance(node_self self, const peer_hello& said);
 
 }  // namespace atomix::actors

@@ -5,6 +5,7 @@
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/members/admission.hpp"
+#include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/reports.hpp"
 #include "actors/rules/replica_start.hpp"
 
@@ -54,6 +55,25 @@ void announce_features(node_self self, const roster& now) {
       absl::StrCat("the cluster now uses '", added, "'. Programs without that cannot be members."));
 }
 
+void announce_balance(node_self self, const balance_status& now) {
+  const auto& s = self->state;
+  const balance_status& before = s.told.last_roster().balance;
+  if (!now.unused_options.empty() && now.unused_options != before.unused_options)
+    s.parts.log(severity::warning, now.unused_options + ".");
+  const bool is_same =
+      now.quorum_hint == before.quorum_hint && now.backup_count == before.backup_count;
+  if (is_same || !is_leader(self)) return;
+  s.parts.log(
+      severity::info,
+      now.quorum_hint == 0 ? "balancing is off."
+                           : absl::StrCat(
+                                 "the goal of balancing is ",
+                                 now.quorum_hint,
+                                 " active and ",
+                                 now.backup_count,
+                                 " passive."));
+}
+
 void tell(node_self self) {
   auto& s = self->state;
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
@@ -72,6 +92,8 @@ void tell(node_self self) {
   now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
   if (now.kind == member_kind::reserve) now.cluster = s.members->reserve.newest(*s.core).cluster;
   now.pending = find_pending_features(*s.members, *s.core);
+  now.balance = report_goal(s.members->peers, s.members->reserve.newest(*s.core));
+  announce_balance(self, now.balance);
   announce_features(self, now);
   announce_upgrade(self, now.pending);
   const bool has_other_members = now.members != s.told.last_roster().members;
@@ -216,7 +238,6 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
     if (!welcome.ok() && !absl::IsUnavailable(welcome)) return;
   }
   s.parts.view->names[peer] = said.name;
-  warn_of_other_balance(self, said);
   const bool is_confirmed = s.members->peers.own().former_addresses.contains(said.address);
   s.members->peers.greeted(std::move(said));
   s.comparison.start_over();

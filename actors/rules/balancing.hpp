@@ -10,6 +10,8 @@ namespace atomix::actors {
 
 /// See `replica_options`.
 struct balance_goal {
+  static constexpr std::uint64_t count_max = 1000;
+
   std::uint64_t quorum_hint = 0;  ///< 0: balancing is off
   std::uint64_t backup_count = 0;
 
@@ -19,7 +21,7 @@ struct balance_goal {
 
 /// As the leader sees a member, from worst to best.
 enum class fitness : std::uint8_t {
-  gone,  ///< silent for too long, stopping, or to be removed
+  gone,  ///< silent or without new entries for too long, stopping, or to be removed
   silent,
   running,
   caught_up,

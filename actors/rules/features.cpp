@@ -36,6 +36,7 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
       feature_reports_room,
       feature_grants_reads,
       feature_kinds,
+      feature_balance_goal,
       feature_deletion_notices,
       feature_format_2,
       feature_keep_alives,

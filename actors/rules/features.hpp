@@ -31,6 +31,7 @@ inline constexpr const char* feature_snapshots = "snapshots";
 inline constexpr const char* feature_successors = "learners replace voters";
 inline constexpr const char* feature_deletion_notices = "notices of deletions";
 inline constexpr const char* feature_kinds = "kinds of members";
+inline constexpr const char* feature_balance_goal = "goal of balancing";
 
 /// Types of resources are features, too.
 [[nodiscard]] std::string feature_of_type(const std::string& type);

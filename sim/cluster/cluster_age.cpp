@@ -28,6 +28,7 @@ std::set<std::string> newest_features() {
       actors::feature_of_version("tasks", 2),
       actors::feature_of_version("queue", 1),
       actors::feature_of_version("lock", 1),
+      actors::feature_balance_goal,
       actors::feature_deletion_notices,
       actors::feature_keep_alives,
       actors::feature_kinds,

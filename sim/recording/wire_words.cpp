@@ -102,6 +102,8 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "finishes the upgrade";
     case wire::Request::kSetKind:
       return "sets the kind of " + r.set_kind().name();
+    case wire::Request::kSetBalance:
+      return "sets the goal of balancing";
     case wire::Request::kSetQuota:
       return "sets the quota";
     case wire::Request::kRemoveMember:
@@ -163,6 +165,8 @@ std::string response_words(const wire::Response& r) {
       return "upgrade finished" + failed(r.upgrade_finished().code());
     case wire::Response::kKindSet:
       return "kind set" + failed(r.kind_set().code());
+    case wire::Response::kBalanceSet:
+      return "goal of balancing set" + failed(r.balance_set().code());
     case wire::Response::kQuotaSet:
       return "quota set" + failed(r.quota_set().code());
     case wire::Response::kMemberRemoved:

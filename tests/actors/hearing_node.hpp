@@ -60,6 +60,7 @@ inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard)
       [](const snapshot_ready&) {},
       [](const features_wanted&) {},
       [](const quota_wanted&) {},
+      [](const balance_wanted&) {},
       [](const kind_change&) {},
       [](const retirement&) {},
       [](const peer_said&) {},

@@ -54,6 +54,7 @@ inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uin
       [](const actors::snapshot_ready&) {},
       [](const actors::features_wanted&) {},
       [](const actors::quota_wanted&) {},
+      [](const actors::balance_wanted&) {},
       [](const actors::kind_change&) {},
       [](const actors::retirement&) {},
       [](const actors::peer_said&) {},

@@ -31,6 +31,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "access password set": ("a", None, "''", LONG), "access password remove": ("a", 3, "''"), "access password list": ("", 1),
     "access clear": ("", 1), "access list": ("", 1), "leader transfer": ("", 1),
     "member list": ("", 1), "member remove": ("a", 1, "''"), "member set": ("a passive", 1, "a idle", "'' passive"),
+    "balance show": ("", 1), "balance set": ("3 1", 1, "", "1001", "3 many"),
     "upgrade status": ("", 1), "upgrade finish": ("", 1), "quota show": ("", 1), "quota set": ("1GiB", 1, "0", "1KiB"),
     "value get": ("v", 3, "''", "v --timeout 0", "v --cluster-name caf\udce9"), "value set": ("v x", 1, "v", "v --file large"),
     "value cas": ("v x y", 3), "value get-and-set": ("v x", 1), "value unset": ("v", 1), "value delete": ("v", 1),

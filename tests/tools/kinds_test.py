@@ -56,6 +56,34 @@ class Kinds(unittest.TestCase):
         cluster.kill(cluster.leader())
         self.assertEqual(cluster.call("counter", "increment", "c").stdout, "1\n")
 
+    def test_the_goal_is_the_clusters_and_not_one_members(self):
+        cluster = self.enterContext(Cluster(3, ["--quorum-hint", "3"]))
+
+        def goal():
+            return list(json.loads(cluster.output("balance", "show", "-o", "json"))[0].values())
+
+        await_health(cluster)
+        cluster.kill("n1")
+        cluster.flags = ["--quorum-hint", "1"]
+        cluster.start("n1")
+        wait_until(lambda: cluster.call("leader", "transfer", "n1").returncode == 0, "n1 leads")
+        await_health(cluster)
+        self.assertIn("disagree (n1: --quorum-hint 1", cluster.call("status").stderr)
+        self.assertEqual((goal(), set(kinds(cluster).values())), ([3, 0, "options"], {"active"}))
+
+        cluster.output("balance", "set", 2, 1)
+        self.assertEqual(goal(), [2, 1, "command"])
+        wait_until(lambda: sorted(kinds(cluster).values()) == ["active", "active", "passive"], "a passive member")
+        self.assertIn("are ignored (n1: --quorum-hint 1", cluster.call("status").stderr)
+
+        cluster.output("balance", "set", 5)
+        wait_until(lambda: "2 of 5 voters are missing: only n1, n2, n3 vote" in cluster.call("status").stderr, "3 voters")
+        self.assertEqual(cluster.call("status").returncode, 1)
+        self.assertIn("needs voters", cluster.call("balance", "set", 0, 1).stderr)
+        cluster.output("balance", "set", 0)
+        cluster.output("member", "set", "n3", "passive")
+        await_health(cluster)
+
     def test_members_in_memory_keep_the_data_through_restarts_in_turn(self):
         cluster = self.enterContext(InMemory())
         cluster.call("value", "set", "v", "hello")

@@ -46,7 +46,8 @@ void add_kind_and_storage(CLI::App& command, replica_options& o) {
       .add_option(
           "--quorum-hint",
           o.quorum_hint,
-          "Keep so many voters, and replace dead ones by spares; 0: no balancing")
+          "Keep so many voters, and replace dead ones by spares; 0: no balancing. Counts when all "
+          "members have the same")
       ->capture_default_str();
   command
       .add_option(
@@ -58,7 +59,7 @@ void add_kind_and_storage(CLI::App& command, replica_options& o) {
       command,
       "--replace-after",
       o.replace_after,
-      "With --quorum-hint: replace a member that was silent for so long");
+      "With balancing: replace a voter that was silent, or took no entries, for so long");
   add_choice<storage_kind>(
       command,
       "--storage",

@@ -3,6 +3,7 @@
 
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
+#include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/kinds.hpp"
 
 #include "raft/base/planted.hpp"
@@ -105,7 +106,7 @@ member_kind kind_of_newcomer(
     const raft::configuration& c,
     const std::set<node_id>& replaced) {
   if (!replaced.empty()) return c.kind_of(*replaced.begin());
-  const bool is_balanced = peers.own().balance.is_on() && c.features.contains(feature_kinds);
+  const bool is_balanced = goal_in_force(peers, c).is_on() && c.features.contains(feature_kinds);
   return is_balanced ? member_kind::reserve : g.is_new->kind;
 }
 

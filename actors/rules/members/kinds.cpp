@@ -3,6 +3,7 @@
 
 #include "actors/base/escaped_text.hpp"
 #include "actors/rules/member_lists.hpp"
+#include "actors/rules/members/goal.hpp"
 
 #include "raft/core/configuration.hpp"
 
@@ -27,22 +28,34 @@ std::set<node_id> unfit_to_vote(const connected_members& peers, const raft::conf
   return has_disks ? in_memory : std::set<node_id>{};
 }
 
+/// The best that a member can be, by the entries that it takes.
+fitness fitness_by_entries(const stalled_members& stalled, node_id id, member_kind kind) {
+  // Reserves are only compared with each other: one that has stalled is the last choice.
+  if (kind == member_kind::reserve || !stalled.is_stalled_too_long(id))
+    return stalled.is_stalled(id) ? fitness::running : fitness::caught_up;
+  // A passive member may be fetching a large snapshot. Its successor would need as long.
+  return kind == member_kind::active ? fitness::gone : fitness::silent;
+}
+
 std::map<node_id, fitness> fitness_of_all(const membership& known, const raft::core& core) {
   const membership_setup& own = known.peers.own();
   std::map<node_id, fitness> all;
   auto followers = core.peers();
   const bool leads = core.view().role == raft::role_name::leader;
-  for (const auto& [id, facts] : known.reserve.newest(core).members) {
+  const raft::configuration& c = known.reserve.newest(core);
+  for (const auto& [id, facts] : c.members) {
     const raft::peer_status& peer = followers[id];
-    fitness& state = all[id] = peer.has_caught_up ? fitness::caught_up : fitness::running;
+    const member_kind kind = c.kind_of(id);
+    const bool lacks_nothing = peer.has_caught_up || kind == member_kind::reserve;
+    fitness& state = all[id] = lacks_nothing ? fitness::caught_up : fitness::running;
     if (!known.peers.is_connected(id) || (leads && !peer.active)) state = fitness::silent;
+    state = std::min(state, fitness_by_entries(known.stalled, id, kind));
     if (id == own.self) state = fitness::leading;
     if (known.peers.is_stopping(id) || known.removals.contains(facts.name)
         || peer.silent_ms >= own.replace_after_ms)
       state = fitness::gone;
   }
   // A voter in memory is replaced too, but after those that are missing.
-  const raft::configuration& c = known.reserve.newest(core);
   const bool all_run =
       std::ranges::all_of(c.voters, [&all](node_id id) { return all[id] >= fitness::running; });
   for (const node_id id : unfit_to_vote(known.peers, c)) {
@@ -66,7 +79,7 @@ absl::Status use_kinds(const connected_members& peers, raft::configuration& c) {
 
 bool can_be_relieved(const membership& known, const raft::core& core, node_id member) {
   const raft::configuration& c = known.reserve.newest(core);
-  if (!known.peers.own().balance.is_on() || !c.voters.contains(member)) return false;
+  if (!goal_in_force(known.peers, c).is_on() || !c.voters.contains(member)) return false;
   return std::ranges::any_of(fitness_of_all(known, core), [&c](const auto& each) {
     return c.spares.contains(each.first) && each.second >= fitness::running;
   });
@@ -74,11 +87,11 @@ bool can_be_relieved(const membership& known, const raft::core& core, node_id me
 
 std::optional<raft::configuration> next_balance(
     const membership& known, const raft::core& core, raft::configuration c) {
-  const membership_setup& own = known.peers.own();
-  if (!own.balance.is_on() || !use_kinds(known.peers, c).ok()) return std::nullopt;
+  const balance_goal goal = goal_in_force(known.peers, c);
+  if (!goal.is_on() || !use_kinds(known.peers, c).ok()) return std::nullopt;
   for (const node_id id : unfit_to_vote(known.peers, c))
     if (c.spares.contains(id)) c.spares[id] = member_kind::passive;
-  auto next = rebalance(c, own.balance, fitness_of_all(known, core));
+  auto next = rebalance(c, goal, fitness_of_all(known, core));
   if (next && core.can_carry(*next)) return next;
   return c == core.members() ? std::nullopt : std::optional{c};
 }
@@ -93,10 +106,10 @@ absl::StatusOr<raft::configuration> with_kind(
   }
   const node_id id = *called.begin();
   if (c.kind_of(id) == kind) return c;
-  if (known.peers.own().balance.is_on()) {
+  if (goal_in_force(known.peers, c).is_on()) {
     return absl::FailedPreconditionError(
-        "the leader sets the kinds itself, because it runs with --quorum-hint. Change that option "
-        "or --backup-count instead");
+        "the leader sets the kinds itself, by the goal of --quorum-hint and --backup-count. Change "
+        "that goal instead, or turn it off, with: atomix balance set");
   }
   if (std::ranges::any_of(
           c.successors, [id](const auto& s) { return s.first == id || s.second == id; }))

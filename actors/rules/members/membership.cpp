@@ -5,6 +5,7 @@
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/members/admission.hpp"
 #include "actors/rules/members/founding.hpp"
+#include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/kinds.hpp"
 #include "actors/rules/members/reports.hpp"
 #include "actors/rules/space_rules.hpp"
@@ -78,8 +79,8 @@ std::optional<raft::input> next_change(const membership& known, const raft::core
   if (!core.may_reconfigure()) return std::nullopt;
   raft::configuration next = core.members();
   if (format_1::is_in_use(next)) {
-    const bool is_asked =
-        known.wanted.has_features() || !known.removals.all().empty() || own.balance.is_on();
+    const bool is_asked = known.wanted.has_features() || !known.removals.all().empty()
+                          || goal_in_force(known.peers, next).is_on();
     if (!is_asked && !known.peers.has_newcomer(next)) return std::nullopt;
     const auto is_leaving = [&](const std::string& name) {
       return is_wanted_without(known, name);
@@ -93,6 +94,7 @@ std::optional<raft::input> next_change(const membership& known, const raft::core
   if (!known.wanted.is_empty() || planted(bug::features_come_unasked))
     known.wanted.apply(find_pending_features(known, core), next);
   refresh_facts(known.peers, next);
+  record_options(known.peers, next);
   drop_needless_successors(known.peers, core, next);
   if (auto without = next_removal(known, core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : known.peers.hellos()) {

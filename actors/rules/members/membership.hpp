@@ -3,12 +3,13 @@
 /// and from the log. The node carries it out. Only a leader changes a cluster that exists.
 ///
 /// The classes below hold the state. The rules are functions that read it: here, and in
-/// founding.hpp, admission.hpp, kinds.hpp and reports.hpp.
+/// founding.hpp, admission.hpp, goal.hpp, kinds.hpp and reports.hpp.
 #pragma once
 
 #include "actors/rules/members/connected_members.hpp"
 #include "actors/rules/members/leaving_members.hpp"
 #include "actors/rules/members/reserve_state.hpp"
+#include "actors/rules/members/stalled_members.hpp"
 #include "actors/rules/members/waiting_newcomers.hpp"
 #include "actors/rules/members/wanted_settings.hpp"
 
@@ -22,7 +23,10 @@
 namespace atomix::actors {
 
 struct membership {
-  explicit membership(const membership_setup& own) : peers(own), reserve(own.reserve_at) {}
+  explicit membership(const membership_setup& own)
+      : peers(own),
+        reserve(own.reserve_at),
+        stalled(own.election_timeout_ms, own.replace_after_ms) {}
 
   /// `peer` has no connection to this member any more.
   void left(node_id peer) {
@@ -32,6 +36,7 @@ struct membership {
 
   connected_members peers;
   reserve_state reserve;
+  stalled_members stalled;
   waiting_newcomers newcomers;
   leaving_members removals;
   wanted_settings wanted;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The features and the quota that clients have asked this leader for. Pure.
+/// \file The features, quota and goal of balancing that clients have asked this leader for. Pure.
 #pragma once
 
+#include "actors/rules/balancing.hpp"
 #include "actors/rules/features.hpp"
 
 #include "raft/core/entry.hpp"
@@ -20,6 +21,7 @@ class wanted_settings {
     features_.insert(features.begin(), features.end());
   }
   void want_quota(std::uint64_t bytes) { quota_ = bytes; }
+  void want_goal(const balance_goal& goal) { goal_ = goal; }
   void forget_all() { *this = {}; }
   /// Forgets what `c` has, and features that a member lacks.
   void review(const raft::configuration& c, const pending_features& pending);
@@ -27,11 +29,12 @@ class wanted_settings {
   void apply(const pending_features& pending, raft::configuration& c) const;
 
   [[nodiscard]] bool has_features() const { return !features_.empty(); }
-  [[nodiscard]] bool is_empty() const { return features_.empty() && !quota_; }
+  [[nodiscard]] bool is_empty() const { return features_.empty() && !quota_ && !goal_; }
 
  private:
   std::set<std::string> features_;
   std::optional<std::uint64_t> quota_;
+  std::optional<balance_goal> goal_;
 };
 
 }  // namespace atomix::actors
