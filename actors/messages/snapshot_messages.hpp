@@ -166,6 +166,8 @@ struct snapshot_view {
   std::uint64_t log_bytes = 0;
   bool is_busy = false;  ///< a snapshot is being taken or fetched
   bool log_lacks_room = false;
+  std::optional<std::uint64_t> free_bytes = {};
+  std::uint64_t unfit_bytes = 0;  ///< of a snapshot for which the disk has no room
 };
 
 }  // namespace atomix::actors

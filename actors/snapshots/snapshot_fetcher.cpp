@@ -249,6 +249,7 @@ bool snapshot_fetcher::on_fetched(const snapshot_fetched& done) {
           "."));
   if (download_->use == snapshot_use::install) installed_ = done.last.index;
   failures_ = 0;
+  unfit_bytes_ = 0;
   download_.reset();
   return true;
 }
@@ -266,6 +267,8 @@ void snapshot_fetcher::fail(const absl::Status& why) {
     ask_for_newest();  // carries the report, as the next attempt does
   } else {
     sometimes(probe::snapshot_not_written);
+    if (absl::IsResourceExhausted(why) && download_->use == snapshot_use::install)
+      unfit_bytes_ = download_->window->file_bytes();
     sentence = absl::StrCat(what, " could not be written: ", cause, ". It is fetched again.");
   }
   port_.log(severity::warning, sentence);

@@ -36,6 +36,8 @@ class snapshot_fetcher {
     return download_ && (download_->has_progress || download_->is_storing);
   }
   [[nodiscard]] bool is_receiving() const { return download_ && download_->window; }
+  /// The size of a snapshot to install that the disk had no room for since the last call; else 0.
+  [[nodiscard]] std::uint64_t take_unfit_bytes() { return std::exchange(unfit_bytes_, 0); }
 
  private:
   using time_point = snapshot_window::time_point;
@@ -74,6 +76,7 @@ class snapshot_fetcher {
   index_t installed_;      // the last one that was fetched for `install`
   unsigned failures_ = 0;  // in a row
   time_point retry_at_;
+  std::uint64_t unfit_bytes_ = 0;
   // The last snapshot that arrived damaged, until its sender has answered the report.
   node_id damaged_from_;
   index_t damaged_;

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_keeper.hpp"
 
-#include "actors/base/on_disk.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/snapshots/keeper_space.hpp"
+#include "actors/snapshots/keeper_writing.hpp"
 
 #include "raft/base/planted.hpp"
 #include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/strip.h>
 
 #include <algorithm>
 #include <utility>
@@ -103,6 +102,7 @@ void adopt(
   } else if (last.index == s.parts.newest.index) {
     s.parts.newest_bytes = bytes;
   }
+  s.unfit_bytes = 0;
   const bool is_wanted = s.trim_wanted && *s.trim_wanted <= last.index;
   const bool trims = (s.space.is_disk_short() || is_wanted) && last == s.parts.newest;
   if (trims) s.trim_wanted.reset();
@@ -133,60 +133,9 @@ void on_due(snapshots_self self, const snapshot_due& due) {
   if (!ask_others(self, due)) request_snapshot(self, index_t{});
 }
 
-void on_unsavable(snapshots_self self, const std::string& type) {
-  auto& s = self->state;
-  s.is_unsavable = true;
-  s.space.on_snapshot(false, self->clock().now());
-  s.sender->on_failure(absl::StrCat("resources of type '", type, "' do not describe their state"));
-  if (!s.unsavable_types.insert(type).second) return;
-  s.world.log(
-      severity::warning,
-      absl::StrCat(
-          "no snapshots are taken, and the log keeps growing: resources of type '",
-          type,
-          "' do not describe their state. Add a member function state() to their machine (see "
-          "resources/state/state.hpp)."));
-}
-
-void write_next(snapshots_self self, std::shared_ptr<snapshot_writing> file) {
-  on_disk(
-      *self->state.world.disk,
-      disk_lane::snapshots,
-      snapshots_actor{self},
-      [file = std::move(file)] { return snapshot_written{file, file->write_next()}; });
-}
-
-void on_encoded(snapshots_self self, encoded_snapshot& state) {
-  auto& s = self->state;
-  // A repeated request may be answered twice. Two writers would share one file.
-  if (s.taking != stage::encoding) return;
-  s.taking = state.unsavable_type.empty() ? stage::writing : stage::idle;
-  if (s.taking == stage::idle) return on_unsavable(self, state.unsavable_type);
-  const bool durable = s.parts.durable && !planted(bug::log_cut_too_early);
-  write_next(
-      self,
-      std::make_shared<snapshot_writing>(
-          *s.world.files, s.parts.directory, std::move(state), durable));
-}
-
-void on_write_failed(snapshots_self self, const absl::Status& why) {
-  const std::string cause{absl::StripSuffix(why.message(), ".")};
-  self->state.sender->on_failure(absl::StrCat("a snapshot could not be written: ", cause));
-  sometimes(probe::snapshot_not_written);
-  self->state.world.log(
-      severity::warning,
-      absl::StrCat(
-          "a snapshot could not be written: ",
-          cause,
-          ". The log is kept; it is tried again once that has grown."));
-}
-
 void on_written(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
-  if (done.is_complete.ok() && !*done.is_complete) return write_next(self, done.what);
-  if (done.is_complete.ok() || !planted(bug::failed_snapshot_is_last)) s.taking = stage::idle;
-  s.space.on_snapshot(done.is_complete.ok(), self->clock().now());
-  if (!done.is_complete.ok()) return on_write_failed(self, done.is_complete.status());
+  if (!continue_writing(self, done)) return;
   sometimes(probe::snapshot_taken);
   self->state.world.log(
       severity::info,
@@ -271,7 +220,9 @@ snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
       s.parts.newest_bytes,
       s.parts.log->bytes(),
       is_busy,
-      s.is_disk_full || s.parts.log->lacks_room()};
+      s.is_disk_full || s.parts.log->lacks_room(),
+      s.free_bytes,
+      s.free_bytes.value_or(s.unfit_bytes) < s.unfit_bytes ? s.unfit_bytes : 0};
 }
 
 }  // namespace
@@ -319,7 +270,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       },
       [=](const roster& now) { on_roster(self, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
-      [=](const state_encoded& in) { on_encoded(self, *in.state); },
+      [=](const state_encoded& in) { begin_writing(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
       [=](const snapshot_wanted& w) {
         self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);

@@ -129,14 +129,19 @@ bool snapshot_sender::begin_upload(const part_wanted& what) {
     refuse(what.by, "too many clients save a snapshot: try again later");
     return false;
   }
-  const bool is_usable = !newest_.index.is_none() && !is_checking_ && !is_newest_damaged();
-  if (!is_usable || newest_.index < what.at_least) {
+  const bool is_usable = !newest_.index.is_none() && !is_checking_ && !is_newest_damaged()
+                         && newest_.index >= what.at_least;
+  const bool may_copy = !is_usable && to.is_client && !what.cuts_log;
+  const auto copy = may_copy && copied_.index >= what.at_least ? copy_.lock() : nullptr;
+  if (!is_usable && copy == nullptr) {
     await_snapshot(what);
     return false;
   }
   upload& up = uploads_[to];
-  if (up.last != newest_ || up.is_complete || up.is_damaged) up = {};
-  up.last = newest_;
+  const raft::entry_id last = is_usable ? newest_ : copied_;
+  if (up.last != last || up.copy != copy || up.is_complete || up.is_damaged) up = {};
+  up.last = last;
+  up.copy = copy;
   up.name =
       to.is_client ? absl::StrCat("client ", what.remote) : port_.name_of(to.id, "another member");
   up.can_report = what.bytes_max != 0;
@@ -184,8 +189,8 @@ void snapshot_sender::read(const part_wanted& what, upload& up) {
   // Answers without data go through the disk worker too: receivers rely on the order.
   port_.run(
       disk_lane::background,
-      [files = directory_.files, file = up.file, bytes, part, asker = what.by] {
-        return fill_part(*files, *file, bytes, part, asker);
+      [disk = directory_.files, copy = up.copy, file = up.file, bytes, part, asker = what.by] {
+        return fill_part(copy != nullptr ? *copy : *disk, *file, bytes, part, asker);
       });
 }
 
@@ -280,6 +285,24 @@ void snapshot_sender::on_failure(const std::string& why) {
   take_again_at_ = port_.now() + pause_after_failure;
   for (const part_wanted& what : std::exchange(waiting_, {}))
     refuse(what.by, why);
+}
+
+bool snapshot_sender::wants_copy() const {
+  const auto is_sending_copy = [](const auto& each) {
+    return each.second.copy != nullptr && !each.second.is_complete;
+  };
+  return !std::ranges::all_of(waiting_, &part_wanted::cuts_log)
+         && std::ranges::none_of(uploads_, is_sending_copy);
+}
+
+void snapshot_sender::on_copy(
+    raft::entry_id last, const std::shared_ptr<raft::file_system>& files) {
+  std::erase_if(uploads_, [](const auto& each) {
+    return each.second.copy != nullptr && each.second.is_complete;
+  });
+  copied_ = last;
+  copy_ = files;
+  answer_waiting();
 }
 
 void snapshot_sender::answer_waiting() {

@@ -34,6 +34,11 @@ class snapshot_sender {
   void on_snapshot(index_t placed, raft::entry_id newest);
   /// No snapshot could be taken.
   void on_failure(const std::string& why);
+  /// Whether a backup waits that may be sent from memory. One copy at a time is being sent.
+  [[nodiscard]] bool wants_copy() const;
+  /// The snapshot `last` is in `files` instead of on the disk, and only clients get it. It is freed
+  /// when they have gone.
+  void on_copy(raft::entry_id last, const std::shared_ptr<raft::file_system>& files);
   /// If it was the last waiting client, returns the index that the next snapshot must reach.
   [[nodiscard]] std::optional<index_t> forget_client(net::connection_id connection);
   void close_idle_files();
@@ -53,12 +58,13 @@ class snapshot_sender {
 
   struct upload {
     raft::entry_id last;
-    std::string name;                        // of the receiver, for the log
-    std::shared_ptr<transferred_file> file;  // null: closed
-    net::connection_id connection;           // of a client that uses only this one
-    unsigned age = 0;                        // in snapshots that were taken meanwhile
-    unsigned age_at_rest = 0;                // the same, since it was last seen running
-    bool can_report = false;                 // older programs do not report damage
+    std::string name;                         // of the receiver, for the log
+    std::shared_ptr<transferred_file> file;   // null: closed
+    std::shared_ptr<raft::file_system> copy;  // null: the file is on the disk
+    net::connection_id connection;            // of a client that uses only this one
+    unsigned age = 0;                         // in snapshots that were taken meanwhile
+    unsigned age_at_rest = 0;                 // the same, since it was last seen running
+    bool can_report = false;                  // older programs do not report damage
     bool has_begun = false;
     bool is_complete = false;
     bool is_damaged = false;
@@ -80,6 +86,8 @@ class snapshot_sender {
   snapshot_directory directory_;
   std::size_t part_bytes_;
   raft::entry_id newest_;
+  raft::entry_id copied_;
+  std::weak_ptr<raft::file_system> copy_;  // has that snapshot
   std::map<receiver, upload> uploads_;
   std::map<receiver, unsigned> reading_;  // requests that wait for the disk
   std::vector<part_wanted> waiting_;      // clients, for a snapshot that is being taken or checked

@@ -158,8 +158,16 @@ class Sources(WithCluster):
     def test_members_that_cannot_write_are_passed_over(self):
         self.start(members=3)
         followers = [name for name in self.cluster.names if name != self.cluster.leader()]
+        plain = types.SimpleNamespace(wrap_socket=lambda connection, **_: connection)
         for name in followers:
             os.mkdir(self.path(name, "taken.snapshot.new"))  # where a snapshot is written first
+            # A backup that stalls after its first bytes keeps the member's one copy in memory.
+            stalled = RawClient(self.cluster.ports[name], plain)
+            self.addCleanup(stalled.close)
+            stalled.send(CLIENT_HELLO, {})
+            stalled.request({11: {3: 1, 5: 16}})
+            self.assertIn(b"ATOMIXSN", stalled.receive(RESPONSES))
+        self.succeed("value", "set", "v", "newer than these copies")
         done = self.succeed("snapshot", "save", self.file)
         for name in followers:
             self.assertIn(f"No backup from {name}: a snapshot could not be written", done.stderr)

@@ -5,6 +5,8 @@
 #include "actors/snapshots/snapshot_sender.hpp"
 #include "sim/disk/disk.hpp"
 
+#include "raft/storage/memory_file_system.hpp"
+
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -93,6 +95,38 @@ TEST_F(snapshot_transfer, the_sender_requests_a_snapshot_if_its_own_is_too_old) 
   fetch(index_t{6});
   EXPECT_EQ(requested, index_t{6});
   EXPECT_FALSE(fetcher.is_receiving());
+}
+
+TEST_F(snapshot_transfer, a_copy_in_memory_is_for_backups_and_ends_with_them) {
+  part_wanted backup;
+  backup.by = {node_id{7}, net::connection_id{1}};
+  backup.at_least = index_t{9};
+  backup.bytes_max = 100;
+  backup.cuts_log = true;
+  sender.answer(backup);
+  EXPECT_FALSE(sender.wants_copy());
+  backup.by = {node_id{8}, net::connection_id{2}};
+  backup.cuts_log = false;
+  sender.answer(backup);
+  ASSERT_TRUE(sender.wants_copy());
+
+  std::shared_ptr<raft::file_system> copy = raft::memory_file_system();
+  const std::weak_ptr<raft::file_system> memory = copy;
+  encoded_snapshot state;
+  state.start.id = {term_t{1}, index_t{9}};
+  state.parts.emplace_back(1, std::string(1000, 'y'));
+  ASSERT_TRUE(*snapshot_writing(*copy, source.path, state, true).write_next());
+  sender.on_copy(state.start.id, std::exchange(copy, nullptr));
+  EXPECT_EQ(events.size(), 1U);  // the first part, for the backup alone
+  EXPECT_FALSE(memory.expired());
+
+  backup.by = {node_id{9}, net::connection_id{3}};
+  backup.at_least = index_t{10};
+  sender.answer(backup);
+  EXPECT_FALSE(sender.wants_copy());
+  static_cast<void>(sender.forget_client(net::connection_id{2}));
+  EXPECT_TRUE(memory.expired());
+  EXPECT_TRUE(sender.wants_copy());
 }
 
 TEST_F(snapshot_transfer, a_damaged_file_is_discarded_reported_and_replaced) {
