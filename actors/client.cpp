@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
+#include "actors/base/member_question.hpp"
 #include "actors/client_options.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/owner_calls.hpp"
@@ -54,7 +55,26 @@ struct client::parts {
   void close() {
     if (origin.is_inherited() || closed.exchange(true)) return;
     const auto done = begin_close();
-    if (may_block()) (void)done.get_for(close_timeout);
+    if (!may_block()) return;
+    (void)done.get_for(close_timeout);
+    release_closed_session();
+  }
+  // Not as soon as the client hears of it: its user may still work with what the session holds.
+  void release_closed_session() const {
+    const actors::closed_session last = session->last_closed();
+    if (last.id.is_none()) return;
+    wire::Request what;
+    what.mutable_end_session()->set_session(last.id.value());
+    what.mutable_end_session()->set_is_own(true);
+    const promise<void> answered;
+    std::shared_ptr<void> question;
+    runtime->call([&](caf::actor_system&, const actors::world& world) {
+      question = actors::ask_member(*world.network, last.leader, what, [answered](const auto&) {
+        answered.set(absl::OkStatus());
+      });
+    });
+    (void)answered.get_future().get_for(std::chrono::seconds{1});
+    runtime->call([&](caf::actor_system&, const actors::world&) { question.reset(); });
   }
   static void end(std::unique_ptr<parts> p) {
     // Its threads and its session are the parent's.
@@ -69,6 +89,7 @@ struct client::parts {
     auto closing = p->begin_close();
     host.run_detached([closing = std::move(closing), last = std::shared_ptr{std::move(p)}] {
       (void)closing.get_for(close_timeout);
+      last->release_closed_session();
       last->queues.finish();
     });
   }
@@ -158,6 +179,9 @@ session_state client::state() const {
 absl::Status client::last_refusal() const {
   return parts_->session->last_refusal();
 }
+session_id client::closed_by_administrator() const {
+  return parts_->session->last_closed().id;
+}
 void client::on_state_change(state_listener listener) const {
   actors::notify_of_states(parts_->session, std::move(listener));
 }
@@ -177,6 +201,11 @@ future<std::vector<resource_name>> client::resources() const {
 future<std::vector<resource_name>> client::resources_after(
     const std::string& after, std::size_t count, const std::string& prefix) const {
   return actors::resources_after(*parts_->session, after, count, prefix);
+}
+
+future<std::vector<labelled_session>> client::labels_at(
+    const std::string& name, const std::vector<session_id>& sessions) const {
+  return actors::labels_at(*parts_->session, name, sessions);
 }
 
 future<bool> client::exists(const std::string& name) const {

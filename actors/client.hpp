@@ -4,6 +4,7 @@
 
 #include "actors/base/cluster_view.hpp"
 #include "actors/base/member_status.hpp"
+#include "actors/base/session_label.hpp"
 
 #include "net/tls_options.hpp"
 #include "resources/handle/future.hpp"
@@ -55,6 +56,9 @@ struct client_options {
   /// also without a leader. Where it cannot, the leader does. Empty: always the leader.
   /// If no session opens within a second and that member answers, `connect` returns without one.
   std::string read_from = {};
+  /// What operators, and readers of a resource that this client uses, see next to its sessions. At
+  /// most 200 bytes. Empty: "program@host:pid".
+  std::string label = {};
 };
 
 /// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
@@ -153,6 +157,21 @@ class client {
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
+  /// Asks the server, which must lead, for all sessions, oldest first. `timeout` is for each
+  /// thousand. Errors: permission_denied – this needs an administrator; unavailable – it does not
+  /// lead; unimplemented – it runs a version before 0.11.0.
+  [[nodiscard]] static absl::StatusOr<std::vector<session_info>> list_sessions(
+      const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
+
+  /// Asks the server, which must lead, to close a session of any client: nothing keeps it alive
+  /// from then on. What it holds is freed at its timeout, or when its client is closed.
+  /// Errors: not_found – there is no such session; others as `list_sessions`. May be repeated.
+  [[nodiscard]] static absl::Status close_session(
+      const std::string& server,
+      session_id which,
+      std::chrono::milliseconds timeout,
+      const tls_options& tls = {});
+
   /// Asks the server, which must lead, to keep `quorum_hint` voters and `backup_count` passive
   /// members; 0 and 0 turn balancing off. From then on the members' options of these names are
   /// ignored. Returns when the goal is committed; the kinds of the members follow.
@@ -200,6 +219,11 @@ class client {
   /// 0: all. For lists that are too large for one answer; each call is a moment of its own.
   [[nodiscard]] future<std::vector<resource_name>> resources_after(
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
+  /// The labels of those `sessions` that use the resource `name`. Without `sessions`: of its holder
+  /// or leader, of the members of a group, or of the first six that hold it or wait at a barrier.
+  /// At most 10,000. Empty if this client may not read it, or the leader is older than 0.11.0.
+  [[nodiscard]] future<std::vector<labelled_session>> labels_at(
+      const std::string& name, const std::vector<session_id>& sessions = {}) const;
 
   /// A live view of the cluster's members and its leader.
   [[nodiscard]] cluster_view cluster() const;
@@ -212,6 +236,10 @@ class client {
   /// permission_denied: it has no access rule. Calls that wait for the next session fail with this
   /// error.
   [[nodiscard]] absl::Status last_refusal() const;
+  /// The last session of this client that an administrator has closed; none if it has not heard of
+  /// one. Such a session counts as expired here. The cluster keeps what it holds until its timeout,
+  /// or until this client is closed.
+  [[nodiscard]] session_id closed_by_administrator() const;
   /// Calls `listener` with the state now, at once, and at each change; never behind a callback that
   /// works.
   void on_state_change(state_listener listener) const;

@@ -4,6 +4,7 @@
 #include "actors/base/refusal.hpp"
 #include "actors/base/status_reply.hpp"
 #include "actors/client.hpp"
+#include "actors/page_question.hpp"
 #include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
@@ -69,6 +70,51 @@ absl::StatusOr<member_status> client::overview_of(
   wire::Request what;
   what.mutable_status()->set_with_holders(true);
   return status_in(ask_for(server, std::move(what), timeout, tls));
+}
+
+absl::StatusOr<member_status> actors::overview_for_page(
+    const std::string& leader,
+    const std::optional<std::string>& reader,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  wire::Request what;
+  wire::StatusRequest& question = *what.mutable_status();
+  question.set_with_holders(true);
+  question.set_is_for_page(true);
+  question.set_is_restricted(reader.has_value());
+  question.set_reader(reader.value_or(""));
+  const auto answer = ask_for(leader, std::move(what), timeout, tls);
+  if (answer.ok() && !answer->status().is_for_page())
+    return absl::FailedPreconditionError("the leader does not answer for the reader of a page");
+  return status_in(answer);
+}
+
+absl::StatusOr<std::vector<session_info>> client::list_sessions(
+    const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
+  std::vector<session_info> all;
+  for (;;) {
+    wire::Request what;
+    what.mutable_list_sessions()->set_after(all.empty() ? 0 : all.back().id);
+    const auto answer = ask_for(server, std::move(what), timeout, tls);
+    if (!answer.ok()) return answer.status();
+    const wire::SessionList& part = answer->session_list();
+    if (part.code() != 0) return actors::status_from_wire(part.code(), part.error());
+    for (const wire::SessionInfo& each : part.sessions())
+      all.push_back(actors::read_session(each));
+    if (!part.has_more() || part.sessions().empty()) return all;
+  }
+}
+
+absl::Status client::close_session(
+    const std::string& server,
+    session_id which,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls) {
+  wire::Request what;
+  what.mutable_end_session()->set_session(which.value());
+  const auto answer = ask_for(server, std::move(what), timeout, tls);
+  if (!answer.ok() || answer->session_ended().code() == 0) return answer.status();
+  return actors::status_from_wire(answer->session_ended().code(), answer->session_ended().error());
 }
 
 absl::StatusOr<std::string> client::transfer_leadership(

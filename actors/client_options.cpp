@@ -44,6 +44,12 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
     }
     out.read_from = *member;
   }
+  if (options.label.size() > label_bytes_max) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            "a label has at most ", label_bytes_max, " bytes, not ", options.label.size()));
+  }
+  out.label = options.label.empty() ? default_label() : options.label;
   out.ends_if_rejected = true;
   out.ends_if_refused = options.end_if_refused;
   out.reopen = options.reopen_session;

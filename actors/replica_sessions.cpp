@@ -10,6 +10,7 @@ actors::session_options replica::parts::options_of_sessions() const {
   actors::session_options made;
   made.servers = servers;
   made.cluster = options.cluster;
+  made.label = default_label();
   made.timeout_ms = static_cast<std::uint64_t>(options.session_timeout.count());
   made.callbacks = queues.callbacks;
   made.notices = queues.notices;

@@ -7,6 +7,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 set(ATOMIX_PUBLIC_HEADERS
     actors/base/cluster_view.hpp
     actors/base/member_status.hpp
+    actors/base/session_label.hpp
     actors/base/version.hpp
     actors/client.hpp
     actors/history/observed.hpp

@@ -61,6 +61,7 @@ add_library(
   atomix_serving OBJECT
   admin/admin_server.cpp
   admin/background_health.cpp
+  admin/cluster_tables.cpp
   admin/metrics.cpp
   admin/overview.cpp
   admin/readiness.cpp

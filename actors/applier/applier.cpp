@@ -231,6 +231,7 @@ applier_view view_of_applier(const applier_state& s, const view_request& wanted)
   applier_view view = view_of(s.log, wanted);
   view.machine_exceptions = s.machine_exceptions;
   view.member_reads = s.member_reads;
+  view.reads = s.reads;
   return view;
 }
 

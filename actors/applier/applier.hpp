@@ -53,6 +53,7 @@ struct applier_state {
   bool has_tls = false;
   std::uint64_t machine_exceptions = 0;
   std::uint64_t member_reads = 0;
+  std::uint64_t reads = 0;
   index_t asked_for_commit;  // up to here, because a query waits
   std::shared_ptr<direct_reads::answering> direct;
   std::tuple<term_t, index_t, bool> published_access;  // term, last change of the rules, version 1

@@ -34,6 +34,7 @@ void add_answer(applier_self self, query_order& q, query_answer&& done, query_an
     done.result = {absl::StatusCode::kFailedPrecondition, "only the leader lets a query wait", {}};
     done.is_declined = true;
   }
+  if (!done.is_declined) ++s.reads;
   out.answers.push_back(std::move(done));
 }
 
@@ -82,6 +83,7 @@ std::shared_ptr<resources::machine_host> prepare_answer(
   if (const auto* const number = std::get_if<resource_number>(&plan))
     return s.log.table().slots().at(*number).host;
   answer.result = std::get<resources::query_result>(std::move(plan));
+  answer.lacks_labels = asks_for_holders(q);
   return nullptr;
 }
 
@@ -111,11 +113,14 @@ void answer_next(applier_self self, query_answers& out) {
 
 // With a thread for the machines, a query may be too slow for the actors to wait.
 bool answer_directly(applier_self self, const query_order& q, query_answer& answer) {
-  const auto& s = self->state;
+  auto& s = self->state;
   if (!s.phase.is_idle() || s.has_machine_thread || s.log.applied() < q.seen) return false;
   if (const auto host = prepare_answer(self, q, answer))
     answer.result = ask_machine(*host, q, s.log.reached().time);
-  return !answer.is_declined && !answer.result.has_thrown && answer.result.awaited == nullptr;
+  if (answer.is_declined || answer.result.has_thrown || answer.result.awaited != nullptr)
+    return false;
+  ++s.reads;
+  return true;
 }
 
 }  // namespace

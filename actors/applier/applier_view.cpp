@@ -14,8 +14,8 @@ namespace atomix::actors {
 namespace {
 
 std::string shortened(std::string_view label) {
-  constexpr std::size_t label_bytes_max = 200;
-  return std::string(label.substr(0, label_bytes_max));
+  constexpr std::size_t shown_bytes_max = 200;
+  return std::string(label.substr(0, shown_bytes_max));
 }
 
 std::string session_label(const log_applier& state, session_id session) {
@@ -41,6 +41,7 @@ std::optional<View> unless_thrown(
 void describe(const log_applier& state, const resources::holder_view& held, resource_holder& into) {
   const bool shows_name = !held.name.empty() || held.session.is_none();
   into.holder = shows_name ? shortened(held.name) : session_label(state, held.session);
+  into.session = held.session.value();
   into.token = held.token;
   into.count = held.count;
   for (const auto& m : held.members) {
@@ -64,11 +65,17 @@ void describe(
 }
 
 void add_resources(const log_applier& state, applier_view& view) {
-  std::map<std::string_view, std::size_t> count_by_type;
+  struct counts {
+    std::size_t listed = 0;
+    std::size_t total = 0;
+  };
+  std::map<std::string_view, counts> count_by_type;
   for (const auto& [number, slot] : state.table().slots()) {
     const std::string_view type = slot.host->type_name();
-    std::size_t& count = count_by_type[type];
-    if (count == resource_holder::reported_max || type == resources::access::system_name) continue;
+    if (type == resources::access::system_name) continue;
+    auto& [count, total] = count_by_type[type];
+    ++total;
+    if (count == resource_holder::reported_max) continue;
     if (const auto held = unless_thrown(*slot.host, &resources::machine_host::holder)) {
       ++count;
       view.holders.push_back({std::string(type), shortened(state.name_of(number)), ""});
@@ -77,17 +84,36 @@ void add_resources(const log_applier& state, applier_view& view) {
       ++count;
       view.summaries.push_back({std::string(type), shortened(state.name_of(number))});
       describe(state, *summary, view.summaries.back());
+      view.summarized.push_back(summary->sessions);
     }
   }
+  for (const auto& [type, each] : count_by_type)
+    view.resource_counts.emplace(type, each.total);
 }
 
 }  // namespace
+
+std::vector<resources::holder_view::member> holders_of(const resources::machine_host& host) {
+  std::vector<resources::holder_view::member> found;
+  if (const auto held = unless_thrown(host, &resources::machine_host::holder)) {
+    found = held->members;
+    if (found.empty()) found.push_back({.name = {}, .session = held->session});
+  } else if (const auto summary = unless_thrown(host, &resources::machine_host::summary)) {
+    for (const session_id session : summary->sessions)
+      found.push_back({.name = {}, .session = session});
+  }
+  return found;
+}
 
 applier_view view_of(const log_applier& state, const view_request& wanted) {
   applier_view view{state.applied(), state.sessions().size(), state.directory().size()};
   view.bytes_applied = state.bytes_applied();
   view.changed = state.changed();
   if (wanted.with_holders) add_resources(state, view);
+  for (const auto& s : state.sessions().after(wanted.sessions_after, wanted.sessions_max)) {
+    const std::string principal{session_token::principal_in(s.token)};
+    view.session_list.push_back({s.id, principal, s.timeout_ms, s.end, s.is_expiring});
+  }
   if (wanted.with_queues) view.queues = state.sessions().queues();
   if (const auto& left = state.table().unmigrated(); !left.empty())
     view.unmigrated = {left.size(), state.name_of(*left.begin())};

@@ -80,7 +80,7 @@ void log_applier::plan_run() {
     bytes_applied_ += raft::log_view::cost(entry);
     if (entry.kind == raft::entry_kind::term_start) tables_->sessions.grant_grace(at.time);
     for (const session_id expired : tables_->sessions.advance(by_last_time ? last_time : at.time))
-      end_session({expired, false}, at.index);
+      end_session({expired, false, true}, at.index);
     if (entry.kind == raft::entry_kind::term_start
         && at.index == reached_.members.restored_at.next())
       plan_restore(at.index);
@@ -142,7 +142,7 @@ void log_applier::plan_command(command_view c, clock_mark at) {
   budget_.add(kind_of_call(c.type, c.operation.view()), reached_.time.value());
   if (!sessions.keep_alive(c.session, c.replies_seen, c.events_seen, at.time)) {
     sometimes(probe::command_after_session_end);
-    return output_.gone.push_back({c.session, false});
+    return report_unusable(c.session);
   }
   const auto admitted = sessions.admit(c.session, c.sequence, at.index, at.time);
   if (admitted.verdict == resources::admission::duplicate)
@@ -183,7 +183,7 @@ void log_applier::plan_keep_alive(const log::KeepAlive& k, log_time now) {
   const session_id session{k.session()};
   if (!tables_->sessions.keep_alive(session, k.replies_seen(), k.events_seen(), now)) {
     sometimes(probe::keep_alive_after_session_end);
-    return output_.gone.push_back({session, false});
+    return report_unusable(session);
   }
   const auto* last = sessions().last_event(session);
   output_.kept.push_back({session, last == nullptr ? 0 : last->number, k.sent_ms()});
@@ -194,13 +194,18 @@ void log_applier::plan_close(const log::CloseSession& c, index_t index) {
   // A leader closes overdue sessions. For their clients they have expired.
   const bool by_client = !sessions().is_overdue(session);
   if (!c.let_expire() && tables_->sessions.close(session))
-    return end_session({session, by_client}, index);
+    return end_session({session, by_client, !by_client}, index);
   rules_.note_expiry(sessions(), session, index);
   if (c.let_expire() && tables_->sessions.let_expire(session)) sometimes(probe::session_let_go);
-  output_.gone.push_back({session, false});
+  report_unusable(session);
+}
+
+void log_applier::report_unusable(session_id session) {
+  output_.gone.push_back({.session = session, .is_expiring = sessions().contains(session)});
 }
 
 void log_applier::end_session(gone_session gone, index_t index) {
+  gone.has_expired = gone.has_expired && last_at_start_ < reached_.id;
   output_.gone.push_back(gone);
   const auto used = tables_->directory.end_session(gone.session);
   if (used.size() > 1) sometimes(probe::session_end_concerns_many);

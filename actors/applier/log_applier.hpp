@@ -128,6 +128,7 @@ class log_applier {
   void plan_keep_alive(const log::KeepAlive& k, log_time now);
   void plan_close(const log::CloseSession& c, index_t index);
   void end_session(gone_session gone, index_t index);
+  void report_unusable(session_id session);
   void plan_configuration(const raft::entry& entry);
   void use_configuration(const raft::configuration& c, index_t index);
   void upgrade(const std::string& type, resources::type_version to, index_t index);

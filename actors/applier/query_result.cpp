@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/query_result.hpp"
 
+#include "actors/applier/applier_view.hpp"
 #include "actors/base/parse.hpp"
 
 #include "resources/access/machine.hpp"
@@ -10,6 +11,7 @@
 #include "raft/base/check.hpp"
 #include "raft/base/limit.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -17,8 +19,31 @@
 namespace atomix::actors {
 namespace {
 
+void list_holders(
+    const log_applier& state,
+    resource_number number,
+    const log::CatalogPart& wanted,
+    log::Catalog& into) {
+  constexpr int holders_max = 10'000;
+  const auto add = [&into](session_id session, std::string_view member) {
+    if (into.holders_size() == holders_max) return;
+    log::Catalog::Holder& added = *into.add_holders();
+    added.set_session(session.value());
+    added.set_member(std::string{member});
+  };
+  // A reader of one resource learns nothing of the sessions that use only others.
+  for (const std::uint64_t id : wanted.sessions()) {
+    if (std::ranges::binary_search(state.directory().at(number).users, session_id{id}))
+      add(session_id{id}, {});
+  }
+  if (!wanted.sessions().empty()) return;
+  for (const auto& holder : holders_of(*state.table().slots().at(number).host))
+    add(holder.session, holder.name);
+}
+
 // All of them, a part, or the one that the query names.
-resources::query_result list_resources(const resources::directory& all, const query_order& q) {
+resources::query_result list_resources(const log_applier& state, const query_order& q) {
+  const resources::directory& all = state.directory();
   const auto& names = all.names();
   const log::CatalogPart part = parse<log::CatalogPart>(q.operation).value_or(log::CatalogPart{});
   auto first = part.after() < part.prefix() ? names.lower_bound(part.prefix())
@@ -34,6 +59,7 @@ resources::query_result list_resources(const resources::directory& all, const qu
     auto* r = catalog.add_resources();
     r->set_name(name);
     r->set_type(type);
+    if (part.with_holders() && !q.name.empty()) list_holders(state, i->second, part, catalog);
   }
   if (catalog.ByteSizeLong() <= bytes_limit(resources::answer_bytes_max))
     return {absl::StatusCode::kOk, {}, catalog.SerializeAsString()};
@@ -43,10 +69,15 @@ resources::query_result list_resources(const resources::directory& all, const qu
 
 }  // namespace
 
+bool asks_for_holders(const query_order& q) {
+  if (!q.type.empty() || q.name.empty() || q.operation == until_events_are_handled) return false;
+  return parse<log::CatalogPart>(q.operation).value_or(log::CatalogPart{}).with_holders();
+}
+
 query_plan plan_query(const log_applier& state, const query_order& q) {
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are answered between runs");
   if (q.type.empty() && q.operation == until_events_are_handled) return resources::query_result{};
-  if (q.type.empty()) return list_resources(state.directory(), q);
+  if (q.type.empty()) return list_resources(state, q);
   // The gateway has checked it against earlier rules.
   if (const absl::Status denied =
           state.rules().check_query(state.sessions(), q, state.planner().registry());

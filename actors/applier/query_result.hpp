@@ -15,5 +15,7 @@ using query_plan = std::variant<resource_number, resources::query_result>;
 /// Requires: nothing else uses the machine.
 [[nodiscard]] resources::query_result ask_machine(
     const resources::machine_host& host, const query_order& q, log_time now);
+/// The gateway adds labels to the answer of such a query.
+[[nodiscard]] bool asks_for_holders(const query_order& q);
 
 }  // namespace atomix::actors

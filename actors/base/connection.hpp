@@ -26,6 +26,13 @@ struct connection_opened {
 struct inbound {
   net::connection_id connection;
   std::vector<net::frame> frames;
+
+  [[nodiscard]] std::size_t bytes() const {
+    std::size_t sum = 0;
+    for (const net::frame& f : frames)
+      sum += net::frame_header_bytes + f.payload.size();
+    return sum;
+  }
 };
 struct connection_closed {
   net::connection_id connection;

@@ -67,6 +67,8 @@ struct resource_holder {
   std::uint64_t token = 0;                ///< fencing token, epoch or term
   std::uint64_t count = 0;                ///< waiting sessions, candidates, members
   std::vector<std::string> members = {};  ///< of a group
+  std::uint64_t session = 0;              ///< of the holder or leader; 0: none
+  std::string label = {};                 ///< of that session; only the leader knows it
 };
 
 /// A resource of another type, such as a semaphore or a queue.
@@ -80,6 +82,7 @@ struct resource_summary {
       name;                          ///< of the resource
   std::vector<figure> figures = {};  ///< empty if its type reports none
   std::string sessions = {};         ///< the first that hold it, or wait at a barrier
+  std::string labels = {};           ///< of these sessions; only the leader knows them
 };
 
 /// A feature that some members have, and that is not on.
@@ -107,6 +110,32 @@ struct full_stores {
   std::string first = {};   ///< its name
 };
 
+/// A session, as the leader knows it. The leader learns address and label from the client, so they
+/// are empty if that has not reached it.
+struct session_info {
+  /// Whether a client uses the session.
+  enum class standing : std::uint8_t {
+    connected,     ///< to the leader
+    disconnected,  ///< it expires, unless its client comes back
+    closed,        ///< by an administrator or the cluster: it expires in any case
+  };
+  std::uint64_t id = 0;                     ///< as `lock::state` shows it
+  standing state = standing::disconnected;  ///< see `standing`
+  std::uint64_t timeout_ms = 0;             ///< as its client has chosen
+  std::uint64_t left_ms = 0;                ///< until it expires without a further contact
+  std::string principal = {};               ///< empty without TLS
+  std::string address = {};                 ///< of the client's last connection
+  std::string label = {};                   ///< see `client_options::label`
+};
+
+/// Bytes of frames. What TLS adds is not counted, nor are the greetings that a member sends.
+struct traffic_counts {
+  std::uint64_t from_clients = 0,  ///< requests
+      to_clients = 0,              ///< replies, events and backups
+      from_peers = 0,              ///< other members
+      to_peers = 0;                ///< likewise
+};
+
 /// The goal by which the leader sets the kinds of the members.
 struct balance_status {
   std::uint64_t quorum_hint = 0;    ///< voters; 0: balancing is off
@@ -126,6 +155,12 @@ struct local_figures {
   std::int64_t ca_expires_s = 0;           ///< the same for the first authority to expire
   bool tls_reload_failed = false;          ///< changed TLS files could not be loaded
   std::uint64_t member_reads = 0;  ///< answered for clients that chose this member, and for itself
+  std::uint64_t reads = 0;         ///< all queries that it has answered
+  latency_histogram read_waits = {};   ///< of atomic queries, for a majority to confirm the leader
+  traffic_counts traffic = {};         ///< since the process started
+  std::uint64_t sessions_expired = 0;  ///< while this member led
+  std::uint64_t refused_by_quota = 0,  ///< commands, while this member led
+      refused_by_disks = 0;            ///< the same for lack of room on the disks
 };
 
 /// Selects the optional parts of `replica::status`.
@@ -182,7 +217,16 @@ struct member_status {
   bool log_lacks_room = false;    ///< its disk is full
   /// Filled with `holders`: at most `resource_holder::reported_max` of each type.
   std::vector<resource_summary> summaries = {};
-  full_stores full = {};        ///< as far as the member has applied
+  full_stores full = {};           ///< as far as the member has applied
+  std::string cluster_alias = {};  ///< a second name for `cluster`; empty: none
+  /// On the disk of its data directory. None: it has none, or runs an older program.
+  std::optional<std::uint64_t> disk_free_bytes = {};
+  std::uint64_t unfit_snapshot_bytes = 0;  ///< of a snapshot for which that is too little; 0: none
+  /// Filled with `holders` by the leader, for administrators: the oldest, at most
+  /// `resource_holder::reported_max`.
+  std::vector<session_info> session_list = {};
+  /// Filled with `holders`, for administrators: how many resources there are of each type.
+  std::vector<resource_summary::figure> resource_counts = {};
   balance_status balance = {};  ///< as this member sees it; ask the leader
 };
 

@@ -20,11 +20,48 @@ latency_histogram latencies_in(const wire::Latencies& from) {
   return read;
 }
 
+void read_resources(const wire::StatusReply& r, member_status& s) {
+  for (const auto& h : r.holders()) {
+    s.holders.push_back(
+        {h.type(),
+         h.name(),
+         h.holder(),
+         h.token(),
+         h.count(),
+         {h.members().begin(), h.members().end()},
+         h.session(),
+         h.label()});
+  }
+  for (const auto& row : r.summaries()) {
+    s.summaries.push_back({row.type(), row.name(), {}, row.sessions(), row.labels()});
+    for (const auto& f : row.figures())
+      s.summaries.back().figures.push_back({f.name(), f.value()});
+  }
+  for (const auto& each : r.session_list())
+    s.session_list.push_back(read_session(each));
+  for (const auto& each : r.resource_counts())
+    s.resource_counts.push_back({each.name(), each.value()});
+}
+
 }  // namespace
+
+session_info read_session(const wire::SessionInfo& r) {
+  using standing = session_info::standing;
+  const auto state = std::min(r.state(), static_cast<std::uint32_t>(standing::closed));
+  return {
+      r.id(),
+      static_cast<standing>(state),
+      r.timeout_ms(),
+      r.left_ms(),
+      r.principal(),
+      r.address(),
+      r.label()};
+}
 
 member_status read_status(const wire::StatusReply& r) {
   member_status s;
   s.cluster = r.cluster();
+  s.cluster_alias = r.cluster_alias();
   s.name = r.name();
   s.role = r.role();
   s.leader = name_of(r, r.leader());
@@ -52,20 +89,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.snapshot_in_progress = r.snapshot_in_progress();
   s.activity = {
       r.leader_for_ms(), r.leader_changes(), latencies_in(r.writes()), latencies_in(r.syncs())};
-  for (const auto& h : r.holders()) {
-    s.holders.push_back(
-        {h.type(),
-         h.name(),
-         h.holder(),
-         h.token(),
-         h.count(),
-         {h.members().begin(), h.members().end()}});
-  }
-  for (const auto& row : r.summaries()) {
-    s.summaries.push_back({row.type(), row.name(), {}, row.sessions()});
-    for (const auto& f : row.figures())
-      s.summaries.back().figures.push_back({f.name(), f.value()});
-  }
+  read_resources(r, s);
   s.id = r.id();
   s.leader_id = r.leader();
   s.cluster_uuid = r.cluster_uuid();
@@ -85,6 +109,8 @@ member_status read_status(const wire::StatusReply& r) {
   s.balance = {goal.quorum_hint(), goal.backup_count(), goal.is_set(), goal.unused_options()};
   s.refuses_data = r.refuses_data();
   s.log_lacks_room = r.log_lacks_room();
+  if (r.knows_disk()) s.disk_free_bytes = r.disk_free_bytes();
+  s.unfit_snapshot_bytes = r.unfit_snapshot_bytes();
   return s;
 }
 

@@ -9,5 +9,6 @@
 namespace atomix::actors {
 
 [[nodiscard]] member_status read_status(const wire::StatusReply& r);
+[[nodiscard]] session_info read_session(const wire::SessionInfo& r);
 
 }  // namespace atomix::actors

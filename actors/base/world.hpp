@@ -3,6 +3,8 @@
 /// The clock, and the order in which actors run, come with the `caf::actor_system`.
 #pragma once
 
+#include "actors/base/member_status.hpp"
+
 #include "net/transport.hpp"
 
 #include <concepts>
@@ -79,6 +81,8 @@ struct world {
   std::shared_ptr<alarm_clock> timer = nullptr;
   /// In milliseconds since 1970 (UTC). It may jump. Null for a client.
   std::function<std::uint64_t()> time_of_day_ms = nullptr;
+  /// Of the replica. Copies of the world share it.
+  std::shared_ptr<traffic_counts> traffic = std::make_shared<traffic_counts>();
 };
 
 }  // namespace atomix::actors

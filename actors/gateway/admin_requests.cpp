@@ -2,6 +2,7 @@
 #include "actors/gateway/admin_requests.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/gateway/session_requests.hpp"
 
 #include "raft/base/planted.hpp"
 
@@ -154,6 +155,8 @@ absl::Status administer(
   auto verdict = s.access.authorize_administration(
       caller.empty() ? client.principal : caller, s.roster, s.elected.term);
   if (!verdict.ok()) return verdict;
+  if (r.has_end_session())
+    return close_as_administrator(self, client, session_id{r.end_session().session()});
   if (r.has_transfer_leadership()) {
     transfer_leadership(self, client.id, r.transfer_leadership().to());
   } else if (r.has_remove_member()) {
@@ -165,6 +168,10 @@ absl::Status administer(
     set_balance(self, client.id, {r.set_balance().quorum_hint(), r.set_balance().backup_count()});
   } else if (r.has_set_quota()) {
     set_quota(self, client.id, r.set_quota().bytes());
+  } else if (r.has_list_sessions()) {
+    const bool fits = client.status_requests < statuses_max;
+    if (auto ok = check_limit(fits, "questions for the sessions"); !ok.ok()) return ok;
+    list_sessions(self, client.id, session_id{r.list_sessions().after()});
   } else if (r.has_finish_upgrade()) {
     finish_upgrade(self, client.id, {});
   } else {

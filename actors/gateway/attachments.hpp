@@ -112,6 +112,10 @@ class attachments {
   /// Null unless the session is attached to this connection.
   [[nodiscard]] attachment* find(session_id session, net::connection_id connection);
   [[nodiscard]] std::map<session_id, net::connection_id> connected() const;
+  [[nodiscard]] bool is_connected(session_id session) const {
+    const auto found = by_session_.find(session);
+    return found != by_session_.end() && !found->second.connection().is_none();
+  }
 
   struct removed {
     net::connection_id connection;  ///< none: the session had no connection

@@ -3,6 +3,7 @@
 
 #include "actors/base/escaped_text.hpp"
 #include "actors/gateway/command_flow.hpp"
+#include "actors/gateway/session_requests.hpp"
 #include "actors/rules/refused_command.hpp"
 #include "actors/rules/session_token.hpp"
 
@@ -19,7 +20,7 @@ namespace {
 
 // The client loses the session at once. What the session holds is released after its timeout.
 void expire_session(gateway_self self, session_id session, const std::string& why) {
-  self->state.world.log(severity::warning, absl::StrCat("session ", session.value(), why));
+  self->state.world.log(severity::warning, self->state.faces.describe(session) + why);
   log::Entry entry;
   entry.mutable_close_session()->set_session(session.value());
   entry.mutable_close_session()->set_let_expire(true);
@@ -69,13 +70,14 @@ void expire_denied_reader(gateway_self self, const event_for& e, const std::stri
           " ends: '", escaped(principal), "' may not use '", escaped(resource), "' any more."));
 }
 
-// Many large answers at once would close the connection, and delay the session's keep-alives. The
-// client repeats a query that gets no answer.
+// Many large answers at once would close the connection. The client repeats a query that gets no
+// answer.
 bool must_be_asked_again(const gateway_state& s, const query_answer& a) {
   constexpr std::size_t small_bytes = 16U << 10U;
   constexpr std::size_t unsent_bytes_max = 24U << 20U;
   return a.result.result.size() > small_bytes
-         && s.world.network->unsent_bytes(a.connection) > unsent_bytes_max;
+         && s.world.network->unsent_bytes(a.connection) + s.responses.waiting_bytes(a.connection)
+                > unsent_bytes_max;
 }
 
 void deliver_event(gateway_self self, event_for& e) {
@@ -121,6 +123,7 @@ void deliver_session_changes(gateway_self self, const applied_output& out) {
   for (const opened_session& o : out.opened) {
     const net::connection_id connection = s.openings.take(o.token);
     if (connection.is_none()) continue;
+    s.faces.note(o.session, s.clients.at(connection).face);
     auto* opened = respond(self, connection).mutable_session_opened();
     opened->set_token(session_token::parse(o.token).chosen);
     opened->set_session(o.session.value());
@@ -131,13 +134,18 @@ void deliver_session_changes(gateway_self self, const applied_output& out) {
     if (a == nullptr) continue;
     a->keep_alive_answered();
     if (a->connection().is_none()) continue;
-    auto* kept = respond(self, a->connection()).mutable_session_kept();
+    s.faces.note(k.session, s.clients.at(a->connection()).face);
+    auto* kept = respond_ahead(self, a->connection()).mutable_session_kept();
     kept->set_session(k.session.value());
-    kept->set_last_event(k.last_event);
+    // The client would take events that this has overtaken for lost.
+    if (s.responses.waiting_bytes(a->connection()) == 0) kept->set_last_event(k.last_event);
     kept->set_sent_ms(k.sent_ms);
   }
   for (const gone_session& g : out.gone) {
     auto [connection, held] = s.sessions.remove(g.session);
+    if (g.is_expiring && !connection.is_none())
+      s.faces.note(g.session, s.clients.at(connection).face);
+    record_end(self, g);
     if (connection.is_none()) continue;
     // The events that these replies waited for have ended with the session.
     for (session_reply& r : held)
@@ -145,6 +153,7 @@ void deliver_session_changes(gateway_self self, const applied_output& out) {
     auto* gone = respond(self, connection).mutable_session_gone();
     gone->set_session(g.session.value());
     gone->set_closed(g.closed);
+    gone->set_by_administrator(s.faces.is_closed(g.session));
   }
 }
 
@@ -181,11 +190,13 @@ void on_applied(gateway_self self, applied_output& out) {
 }
 
 void on_answers(gateway_self self, query_answers& in) {
+  add_labels(self->state, in);
   for (const query_answer& a : in.answers) {
     // After a leader change the answer could overtake events that it already reflects.
     if (!self->state.reads.complete(a.connection, a.id)) continue;
     if (must_be_asked_again(self->state, a)) continue;
-    responses_to(self, a.connection)
+    self->state.this_turn.gather();
+    self->state.responses.for_answer(a.connection, a.result.result.size() + a.result.error.size())
         .add(
             net::query_reply{
                 .id = a.id,

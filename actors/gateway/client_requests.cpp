@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/client_requests.hpp"
 
-#include "actors/base/escaped_text.hpp"
+#include "actors/base/cluster_names.hpp"
 #include "actors/base/parse.hpp"
+#include "actors/base/session_label.hpp"
 #include "actors/gateway/admin_requests.hpp"
 #include "actors/gateway/client_limits.hpp"
 #include "actors/gateway/client_queries.hpp"
 #include "actors/gateway/command_flow.hpp"
+#include "actors/gateway/session_requests.hpp"
 #include "actors/gateway/status_requests.hpp"
 #include "actors/rules/refused_command.hpp"
 
@@ -33,15 +35,8 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   const auto& s = self->state;
   const auto hello = parse<wire::ClientHello>(f);
   if (!hello) return absl::InvalidArgumentError("malformed hello");
-  if (!hello->cluster().empty() && hello->cluster() != s.setup.cluster) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(
-            "this is cluster '",
-            s.setup.cluster,
-            "', not '",
-            escaped(hello->cluster()),
-            "': check the client's servers and cluster name"));
-  }
+  const cluster_names own{s.setup.cluster, s.setup.cluster_alias};
+  if (auto ok = check_wanted_cluster(own, hello->cluster()); !ok.ok()) return ok;
   const std::string& uuid = s.roster.cluster;
   if (!hello->cluster_uuid().empty() && !uuid.empty() && hello->cluster_uuid() != uuid) {
     return absl::FailedPreconditionError(
@@ -49,6 +44,9 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
             s.setup.name, " belongs to another cluster now, which does not know this session"));
   }
   client.has_hello = true;
+  client.face = std::make_shared<const client_face>(
+      client_face{hello->label().substr(0, label_bytes_max), client.principal, client.remote});
+  client.takes_parts = hello->takes_parts();
   client.hears_denials = hello->hears_denials();
   client.calls_for_others = hello->calls_for_others();
   send_hello(self, client.id);
@@ -70,9 +68,13 @@ absl::Status open_session(
 absl::Status attach(gateway_self self, const client_connection& client, const wire::Attach& r) {
   auto& s = self->state;
   const session_id session{r.session()};
+  // Not earlier: a client ignores what comes on a connection that it keeps as a spare.
+  if (client.takes_parts) s.responses.begin_pacing(client.id);
   // Only its owner learns that a session exists.
   if (!s.access.guard().owns({client.principal, session})) {
-    respond(self, client.id).mutable_session_gone()->set_session(r.session());
+    auto* gone = respond(self, client.id).mutable_session_gone();
+    gone->set_session(r.session());
+    gone->set_by_administrator(s.faces.is_closed_for(session, client.principal));
     return absl::OkStatus();
   }
   const absl::StatusOr<bool> is_attached = s.sessions.attach(client.id, r);
@@ -183,7 +185,7 @@ absl::Status close_session(
 }
 
 absl::Status ping(gateway_self self, const client_connection& client, const wire::Ping& r) {
-  auto* pong = respond(self, client.id).mutable_pong();
+  auto* pong = respond_ahead(self, client.id).mutable_pong();
   pong->set_id(r.id());
   write_leadership(self->state.announced, *pong->mutable_leadership());
   return absl::OkStatus();
@@ -226,7 +228,12 @@ absl::Status handle_request(
     case wire::Request::kSetQuota:
     case wire::Request::kSetKind:
     case wire::Request::kSetBalance:
+    case wire::Request::kListSessions:
       return administer(self, client, r);
+    case wire::Request::kEndSession:
+      if (!r.end_session().is_own()) return administer(self, client, r);
+      release_closed_session(self, client, session_id{r.end_session().session()});
+      return absl::OkStatus();
     case wire::Request::kCommand:  // see above
     case wire::Request::kQuery:
     case wire::Request::BODY_NOT_SET:
@@ -235,24 +242,37 @@ absl::Status handle_request(
   return absl::UnimplementedError("a request of a newer version");
 }
 
+// `count`: the requests that have come in the same read.
+absl::Status handle_frame(
+    gateway_self self, client_connection& client, const net::frame& f, std::size_t& count) {
+  if (f.type == net::frame_type::client_hello) return accept_hello(self, client, f);
+  const bool is_expected = f.type == net::frame_type::requests && client.has_hello;
+  net::request_reader requests{f.payload.view()};
+  while (is_expected && requests.next()) {
+    if (auto ok = check_limit(++count <= requests_max, "requests"); !ok.ok()) return ok;
+    if (auto ok = handle_request(self, client, requests); !ok.ok()) return ok;
+  }
+  if (is_expected && !requests.is_malformed()) return absl::OkStatus();
+  return absl::InvalidArgumentError("malformed requests");
+}
+
+absl::Status handle_part(
+    gateway_self self, client_connection& client, const net::frame& part, std::size_t& count) {
+  std::vector<net::frame> whole;
+  absl::Status ok = self->state.responses.receive(client.id, part, self->state.now_ms, whole);
+  for (const net::frame& f : whole)
+    if (ok.ok()) ok = handle_frame(self, client, f, count);
+  return ok;
+}
+
 }  // namespace
 
 absl::Status handle_frames(
     gateway_self self, client_connection& client, const std::vector<net::frame>& frames) {
   std::size_t count = 0;
   for (const net::frame& f : frames) {
-    if (f.type == net::frame_type::client_hello) {
-      if (auto ok = accept_hello(self, client, f); !ok.ok()) return ok;
-      continue;
-    }
-    const bool is_expected = f.type == net::frame_type::requests && client.has_hello;
-    net::request_reader requests{f.payload.view()};
-    while (is_expected && requests.next()) {
-      if (auto ok = check_limit(++count <= requests_max, "requests"); !ok.ok()) return ok;
-      if (auto ok = handle_request(self, client, requests); !ok.ok()) return ok;
-    }
-    if (!is_expected || requests.is_malformed())
-      return absl::InvalidArgumentError("malformed requests");
+    const auto handle = net::paced_connection::is_for_it(f) ? handle_part : handle_frame;
+    if (auto ok = handle(self, client, f, count); !ok.ok()) return ok;
   }
   return absl::OkStatus();
 }
@@ -263,6 +283,7 @@ void send_hello(gateway_self self, net::connection_id to) {
   hello.set_cluster(s.setup.cluster);
   hello.set_cluster_uuid(s.roster.cluster);
   hello.set_serves_reads(true);
+  hello.set_takes_parts(true);
   hello.set_id(s.roster.mine.id.value());
   write_leadership(s.announced, *hello.mutable_leadership());
   for (const known_member& m : s.roster.members) {

@@ -83,6 +83,8 @@ void propose_waiting(gateway_self self, session_id session, attachment& a) {
     const bool is_paced = a.has_proposed() && a.work_in_flight() + cost > work_in_flight_max;
     if (is_paced && !planted(bug::commands_not_paced)) return;
     shared_bytes entry = fits ? *next : replacement_of(*next, facts);
+    if (!fits && !facts.reduced)
+      ++(facts.space == fit::above_quota ? s.refused_by_quota : s.refused_by_disks);
     s.space.spend(space_budget::bytes_in_log(entry.size()));
     a.mark_proposed({facts.kind, cost}, space_budget::bytes_in_log(entry.size()));
     if (s.proposal.received == caf::actor_clock::time_point{})

@@ -8,6 +8,7 @@
 #include "actors/gateway/client_replies.hpp"
 #include "actors/gateway/client_requests.hpp"
 #include "actors/gateway/command_flow.hpp"
+#include "actors/gateway/session_requests.hpp"
 #include "actors/gateway/status_requests.hpp"
 
 #include "raft/base/probe.hpp"
@@ -20,19 +21,28 @@ namespace {
 void on_opened(gateway_self self, const connection_opened& c) {
   self->state.clients.try_emplace(
       c.connection, client_connection{c.connection, c.remote, c.principal});
-  self->state.responses.connect(c.connection);
+  self->state.responses.connect(
+      *self->state.world.network, c.connection, self->state.setup.frame_bytes_max);
 }
 
 void on_inbound(gateway_self self, const inbound& in) {
   const auto client = self->state.clients.find(in.connection);
   if (client == self->state.clients.end()) return;
+  self->state.world.traffic->from_clients += in.bytes();
   if (const absl::Status why = handle_frames(self, client->second, in.frames); !why.ok())
     refuse_client(self, in.connection, why);
+  while (const auto first = self->state.responses.first_of_too_many()) {
+    refuse_client(
+        self,
+        *first,
+        absl::ResourceExhaustedError(
+            "requests that have arrived in part fill the memory, and this one began first"));
+  }
 }
 
 void on_granted(gateway_self self, const read_granted& granted) {
   for (const raft::read_grant& grant : granted.grants) {
-    if (auto queries = self->state.reads.finish_read(grant.id, grant.index))
+    if (auto queries = self->state.reads.finish_read(grant.id, grant.index, self->clock().now()))
       self->send(self->state.actors.applier, query_orders{grant.index, std::move(*queries)});
   }
 }
@@ -51,6 +61,7 @@ void on_leadership(gateway_self self, leadership now) {
   s.keep_alives = {};
   s.proposal = {};
   s.reads.clear();
+  forget_faces(self);
   for (const auto& [id, client] : s.clients)
     if (client.has_hello) redirect(self, id);
   s.features.release();
@@ -127,7 +138,9 @@ void on_keep_alives_due(gateway_self self) {
 
 void on_snapshot_part(gateway_self self, client_frame& part) {
   const auto& s = self->state;
-  if (s.clients.contains(part.client)) s.world.network->send(part.client, std::move(part.bytes));
+  if (!s.clients.contains(part.client)) return;
+  s.world.traffic->to_clients += part.bytes.size();
+  s.world.network->send(part.client, std::move(part.bytes));
 }
 
 }  // namespace

@@ -23,6 +23,11 @@ wire::Response& respond(gateway_self self, net::connection_id to) {
   return responses_to(self, to).add();
 }
 
+wire::Response& respond_ahead(gateway_self self, net::connection_id to) {
+  self->state.this_turn.gather();
+  return self->state.responses.ahead(to).add();
+}
+
 void propose(gateway_self self, std::string&& entry) {
   propose(self, shared_bytes{std::move(entry)});
 }
@@ -49,13 +54,14 @@ void flush(gateway_self self) {
     if (count > 1) sometimes(probe::commands_proposed_together);
     self->send(s.actors.node, std::exchange(s.proposal, {}));
   }
-  const std::optional<std::uint64_t> read = s.reads.start_read(s.now_ms);
+  const std::optional<std::uint64_t> read = s.reads.start_read(
+      s.now_ms, s.reads.awaits_index() ? self->clock().now() : read_queue::time_point{});
   if (read && planted(bug::leadership_checked_early)) {
     self->send(s.actors.applier, query_orders{index_t{}, *s.reads.finish_read(*read)});
   } else if (read) {
     self->send(s.actors.node, read_request{*read});
   }
-  s.responses.send(*s.world.network, s.setup.frame_bytes_max);
+  s.world.traffic->to_clients += s.responses.send(s.now_ms);
 }
 
 // It must have a certificate with which it could also greet as that member, and read all data.

@@ -10,6 +10,7 @@
 #include "actors/gateway/keep_alive_batch.hpp"
 #include "actors/gateway/read_queue.hpp"
 #include "actors/gateway/responses.hpp"
+#include "actors/gateway/session_faces.hpp"
 #include "actors/gateway/session_openings.hpp"
 #include "actors/gateway/space_budget.hpp"
 #include "actors/messages/interfaces.hpp"
@@ -23,8 +24,16 @@ struct client_connection {
   bool has_hello = false;
   bool hears_denials = false;
   bool calls_for_others = false;
-  mutable std::optional<bool> is_member = {};  ///< remembered until the members change
-  unsigned status_requests = 0;                ///< without an answer
+  bool takes_parts = false;
+  mutable std::optional<bool> is_member = {};    ///< remembered until the members change
+  unsigned status_requests = 0;                  ///< without an answer
+  std::shared_ptr<const client_face> face = {};  ///< from the hello on
+};
+
+/// An administrator waits until a session is closed.
+struct session_closing {
+  net::connection_id connection;
+  std::shared_ptr<const client_face> by;
 };
 
 struct gateway_state {
@@ -43,9 +52,14 @@ struct gateway_state {
   feature_gate features;
   session_openings openings;
   attachments sessions;
+  session_faces faces;
+  std::multimap<session_id, session_closing> closings;
+  expiry_counter expiries;
   call_costs costs;
   space_budget space;
   std::set<session_id> waiting_for_room;
+  std::uint64_t refused_by_quota = 0;
+  std::uint64_t refused_by_disks = 0;
   std::uint64_t now_ms = 0;  ///< when the present message began
   keep_alive_batch keep_alives;
   read_queue reads;
@@ -70,6 +84,8 @@ using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
 
 /// A response to fill in. It is sent when the turn ends. Requires: the connection is open.
 [[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
+/// The same for a small response that does not wait behind large ones.
+[[nodiscard]] wire::Response& respond_ahead(gateway_self self, net::connection_id to);
 /// For the replies to calls, which are written in place.
 [[nodiscard]] net::response_writer& responses_to(gateway_self self, net::connection_id to);
 /// Proposes a log entry when the turn ends.

@@ -53,22 +53,31 @@ bool read_queue::complete(net::connection_id connection, std::uint64_t id) {
   return true;
 }
 
-std::optional<std::uint64_t> read_queue::start_read(std::uint64_t now_ms) {
+std::optional<std::uint64_t> read_queue::start_read(std::uint64_t now_ms, time_point now) {
   if (!std::exchange(renews_, false) && next_.empty()) return std::nullopt;
   constexpr std::size_t expected_max = 256;
   const std::size_t expected = std::min(2 * next_.size(), expected_max);
-  reads_[++last_read_] = {now_ms, std::exchange(next_, {})};
+  reads_[++last_read_] = {now_ms, std::exchange(next_, {}), now};
   next_.reserve(expected);
   return last_read_;
 }
 
-std::optional<std::vector<query_order>> read_queue::finish_read(std::uint64_t id, index_t granted) {
+std::optional<std::vector<query_order>> read_queue::finish_read(
+    std::uint64_t id, index_t granted, time_point now) {
   const auto done = reads_.extract(id);
   if (done.empty()) return std::nullopt;
-  auto& [asked_ms, queries] = done.mapped();
-  lease_ = {asked_ms, granted};
-  while (!reads_.empty() && reads_.begin()->first < id)
-    std::ranges::move(reads_.extract(reads_.begin()).mapped().queries, std::back_inserter(queries));
+  const auto count_waits = [&](const read& each) {
+    const auto waited = (std::max(now, each.asked) - each.asked) / std::chrono::microseconds{1};
+    waits_.add(static_cast<std::uint64_t>(waited), each.queries.size());
+  };
+  count_waits(done.mapped());
+  std::vector<query_order>& queries = done.mapped().queries;
+  lease_ = {done.mapped().asked_ms, granted};
+  while (!reads_.empty() && reads_.begin()->first < id) {
+    const auto earlier = reads_.extract(reads_.begin());
+    count_waits(earlier.mapped());
+    std::ranges::move(earlier.mapped().queries, std::back_inserter(queries));
+  }
   return std::move(queries);
 }
 

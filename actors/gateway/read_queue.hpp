@@ -6,6 +6,7 @@
 #include "actors/messages/messages.hpp"
 #include "actors/rules/replica_setup.hpp"
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <vector>
@@ -31,6 +32,8 @@ class read_lease {
 
 class read_queue {
  public:
+  using time_point = std::chrono::steady_clock::time_point;
+
   /// Counts a query of `size` bytes until it is answered. False: it is in flight already; clients
   /// repeat a query if the answer takes long. Errors: it exceeds a limit.
   [[nodiscard]] absl::StatusOr<bool> admit(
@@ -42,11 +45,14 @@ class read_queue {
   /// The query waits for the next read. Requires: it was admitted.
   void await_index(query_order&& query) { next_.push_back(std::move(query)); }
   /// The id of a new read for the queries that have come since the last one, if there are any.
-  [[nodiscard]] std::optional<std::uint64_t> start_read(std::uint64_t now_ms = 0);
+  [[nodiscard]] std::optional<std::uint64_t> start_read(
+      std::uint64_t now_ms = 0, time_point now = {});
   /// The queries that waited for this read, or for earlier ones whose grant was lost. None: the
   /// read was dropped.
   [[nodiscard]] std::optional<std::vector<query_order>> finish_read(
-      std::uint64_t id, index_t granted = {});
+      std::uint64_t id, index_t granted = {}, time_point now = {});
+  /// How long queries have waited for their read.
+  [[nodiscard]] const latency_histogram& waits() const { return waits_; }
   /// Of the last read that was granted.
   [[nodiscard]] const read_lease& lease() const { return lease_; }
   /// If that is due, the next read starts also without queries: then true.
@@ -67,12 +73,14 @@ class read_queue {
   struct read {
     std::uint64_t asked_ms = 0;
     std::vector<query_order> queries;
+    time_point asked;
   };
 
   std::map<net::connection_id, in_flight> by_connection_;
   std::vector<query_order> next_;
   std::map<std::uint64_t, read> reads_;
   read_lease lease_;
+  latency_histogram waits_;
   bool renews_ = false;
   std::uint64_t next_renewal_ms_ = 0;
   std::uint64_t last_read_ = 0;

@@ -1,30 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The responses of one turn: one write for each connection.
+/// \file The responses of one turn: one write for each connection. On a slow link they wait here,
+/// and leave in parts.
 #pragma once
 
 #include "net/batch_writer.hpp"
+#include "net/paced_connection.hpp"
 #include "net/transport.hpp"
+#include "net/unfinished_frames.hpp"
 
 #include "raft/base/shared_bytes.hpp"
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace atomix::actors {
 
 class responses {
  public:
-  void connect(net::connection_id connection) { batches_.try_emplace(connection); }
+  /// `frame_bytes_max`: where batches are cut. `network` outlives the connection.
+  void connect(net::transport& network, net::connection_id connection, std::size_t frame_bytes_max);
+  /// The client takes parts.
+  void begin_pacing(net::connection_id connection) { find(connection).line.begin_pacing(); }
   /// Drops what was not sent yet.
-  void disconnect(net::connection_id connection) { batches_.erase(connection); }
-  /// Where the caller adds a response.
-  [[nodiscard]] net::response_writer& to(net::connection_id connection) {
-    return output_of(connection).batch;
-  }
+  void disconnect(net::connection_id connection);
+
+  /// Where the caller adds a response that keeps its place among the others.
+  [[nodiscard]] net::response_writer& to(net::connection_id connection);
+  /// The same for the answer to a query. A small one overtakes other answers, and nothing else.
+  [[nodiscard]] net::response_writer& for_answer(net::connection_id connection, std::size_t bytes);
+  /// The same for a small response that overtakes all that wait for the link.
+  [[nodiscard]] net::response_writer& ahead(net::connection_id connection);
   /// Adds `event` with this content. A large one is not copied: it may go to many connections.
   void add_event(net::connection_id connection, wire::Event event, const shared_bytes& content);
-  void send(net::transport& network, std::size_t frame_bytes_max);
+  /// Returns the bytes of its frames.
+  std::size_t send(std::uint64_t now_ms);
+
+  /// Of earlier turns.
+  [[nodiscard]] std::size_t waiting_bytes(net::connection_id connection) const;
+  /// As `net::paced_connection::receive`.
+  [[nodiscard]] absl::Status receive(
+      net::connection_id from,
+      const net::frame& in,
+      std::uint64_t now,
+      std::vector<net::frame>& out);
+  /// If requests that have arrived in part fill too much memory: whose began first.
+  [[nodiscard]] std::optional<net::connection_id> first_of_too_many() const {
+    return unfinished_.first_of_too_many();
+  }
 
  private:
   struct large_event {
@@ -33,14 +58,21 @@ class responses {
     shared_bytes content;
   };
   struct output {
-    std::vector<large_event> large;
-    net::response_writer batch;  // behind them
+    net::paced_connection line;
+    std::size_t frame_bytes_max;
+    std::vector<large_event> large = {};
+    net::response_writer batch = {};  // behind them
+    net::response_writer ahead = {};
+    std::size_t answer_bytes_ahead = 0;
+    bool has_only_answers = true;  // in `large`, in `batch`, and waiting in `line`
   };
 
+  [[nodiscard]] output& find(net::connection_id connection);
   [[nodiscard]] output& output_of(net::connection_id connection);
 
   std::map<net::connection_id, output> batches_;
   std::vector<net::connection_id> waiting_;  // in the order of their first responses
+  net::unfinished_frames unfinished_{256U << 20U};
 };
 
 }  // namespace atomix::actors

@@ -5,6 +5,7 @@
 #include "actors/base/version.hpp"
 #include "actors/gateway/client_limits.hpp"
 #include "actors/gateway/command_flow.hpp"
+#include "actors/gateway/session_requests.hpp"
 
 #include <set>
 #include <utility>
@@ -29,6 +30,37 @@ void set_summary(wire::Summary& out, const resource_summary& from) {
   }
 }
 
+// In the order of the column with the sessions. Empty if none is known.
+std::string labels_of(const session_faces& faces, const std::vector<session_id>& sessions) {
+  std::string text;
+  bool is_known = false;
+  for (std::size_t i = 0; i < sessions.size(); ++i) {
+    if (i == resources::summary_view::sessions_max) return is_known ? text + "; ..." : "";
+    const std::string& label = faces.of(sessions[i]).label;
+    is_known = is_known || !label.empty();
+    text += (i == 0 ? "" : "; ") + (label.empty() ? "-" : label);
+  }
+  return is_known ? text : "";
+}
+
+// A page without TLS has no reader, and so is no administrator once there are rules.
+void add_for_administrator(
+    const gateway_state& s,
+    const status_scope& scope,
+    const applier_view& applier,
+    wire::StatusReply& out) {
+  if (!s.access.knows_rules(s.roster, s.elected.term)) return;
+  if (!s.access.guard().rules.is_administrator(scope.reader.value_or(""))) return;
+  for (const auto& [type, count] : applier.resource_counts) {
+    wire::Summary::Figure& row = *out.add_resource_counts();
+    row.set_name(type);
+    row.set_value(count);
+  }
+  if (!s.leads()) return;
+  for (const session_view& each : applier.session_list)
+    write_session(s, each, log_time{out.log_time_ms()}, *out.add_session_list());
+}
+
 void add_holders(
     const gateway_state& s,
     const status_scope& scope,
@@ -44,11 +76,17 @@ void add_holders(
     row.set_token(h.token);
     row.set_count(h.count);
     row.mutable_members()->Add(h.members.begin(), h.members.end());
+    row.set_session(h.session);
+    row.set_label(s.faces.of(session_id{h.session}).label);
   }
-  for (const resource_summary& each : applier.summaries) {
-    if (!scope.reader || s.access.guard().rules.may_read(*scope.reader, each.name))
-      set_summary(*out.add_summaries(), each);
+  for (std::size_t i = 0; i < applier.summaries.size(); ++i) {
+    const resource_summary& each = applier.summaries[i];
+    if (scope.reader && !s.access.guard().rules.may_read(*scope.reader, each.name)) continue;
+    wire::Summary& row = *out.add_summaries();
+    set_summary(row, each);
+    row.set_labels(labels_of(s.faces, applier.summarized.at(i)));
   }
+  add_for_administrator(s, scope, applier, out);
 }
 
 void write_balance(const balance_status& from, wire::BalanceStatus& out) {
@@ -100,6 +138,12 @@ local_figures local_figures_of(
     statuses.note(client.status_requests);
   local_figures found{s.clients.size(), s.access.denied(), {}};
   found.member_reads = applier.member_reads;
+  found.reads = applier.reads;
+  found.read_waits = s.reads.waits();
+  found.traffic = *s.world.traffic;
+  found.sessions_expired = s.expiries.total();
+  found.refused_by_quota = s.refused_by_quota;
+  found.refused_by_disks = s.refused_by_disks;
   for (const std::vector<queue_level>& more :
        {s.sessions.session_queues(s.setup.connection),
         s.reads.queues(s.setup.connection),
@@ -111,6 +155,17 @@ local_figures local_figures_of(
   return found;
 }
 
+void set_space(const snapshot_view& snapshot, wire::StatusReply& out) {
+  out.set_log_bytes(snapshot.log_bytes);
+  out.set_snapshot(snapshot.newest.index.value());
+  out.set_snapshot_bytes(snapshot.bytes);
+  out.set_snapshot_in_progress(snapshot.is_busy);
+  out.set_log_lacks_room(snapshot.log_lacks_room);
+  out.set_knows_disk(snapshot.free_bytes.has_value());
+  out.set_disk_free_bytes(snapshot.free_bytes.value_or(0));
+  out.set_unfit_snapshot_bytes(snapshot.unfit_bytes);
+}
+
 wire::StatusReply status_of(
     const gateway_state& s,
     const node_view& node,
@@ -119,6 +174,7 @@ wire::StatusReply status_of(
   const raft::status& raft = node.status;
   wire::StatusReply out;
   out.set_cluster(s.setup.cluster);
+  out.set_cluster_alias(s.setup.cluster_alias);
   out.set_id(s.roster.mine.id.value());
   out.set_name(s.setup.name);
   const bool is_spare =
@@ -135,10 +191,7 @@ wire::StatusReply status_of(
   out.set_sessions(applier.sessions);
   out.set_resources(applier.resources);
   out.set_machine_exceptions(applier.machine_exceptions);
-  out.set_log_bytes(snapshot.log_bytes);
-  out.set_snapshot(snapshot.newest.index.value());
-  out.set_snapshot_bytes(snapshot.bytes);
-  out.set_snapshot_in_progress(snapshot.is_busy);
+  set_space(snapshot, out);
   out.set_leader_for_ms(node.activity.leader_for_ms);
   out.set_leader_changes(node.activity.leader_changes);
   set_latencies(*out.mutable_writes(), node.activity.writes);
@@ -153,7 +206,6 @@ wire::StatusReply status_of(
   out.set_quota_bytes(s.roster.quota_bytes);
   write_balance(s.roster.balance, *out.mutable_balance());
   out.set_refuses_data(why_data_is_refused(s));
-  out.set_log_lacks_room(snapshot.log_lacks_room);
   add_pending_features(s.roster.pending, out);
   for (const known_member& m : s.roster.members) {
     auto* member = out.add_members();
@@ -182,6 +234,9 @@ void answer_round(
   for (const status_wanted& wanted : round) {
     reply.clear_holders();
     reply.clear_summaries();
+    reply.clear_session_list();
+    reply.clear_resource_counts();
+    reply.set_is_for_page(wanted.is_for_page);
     set_faulty_resources(s, wanted.scope, node, applier, reply);
     if (wanted.scope.with_holders && (wanted.done || served.insert(wanted.connection).second))
       add_holders(s, wanted.scope, applier, reply);
@@ -214,6 +269,7 @@ void start_round(gateway_self self) {
     details.with_holders |= wanted.scope.with_holders;
     details.with_queues |= wanted.done != nullptr;
   }
+  if (details.with_holders && s.leads()) details.sessions_max = resource_holder::reported_max;
   const auto ask_keeper = [=](const node_view& node, const applier_view& applier) {
     ask_for_view(self, self->state.actors.snapshots, {}, [=](const snapshot_view& snapshot) {
       answer_round(self, round, node, applier, snapshot);
@@ -240,7 +296,11 @@ absl::Status request_status(
   const bool fits = client.status_requests < statuses_max;
   if (auto ok = check_limit(fits, "questions for the status"); !ok.ok()) return ok;
   ++client.status_requests;
-  request_status(self, {{r.with_holders(), client.principal}, client.id});
+  status_wanted wanted{{r.with_holders(), client.principal}, client.id};
+  wanted.is_for_page = r.is_for_page() && may_name_callers(self->state, client);
+  if (wanted.is_for_page)
+    wanted.scope.reader = r.is_restricted() ? std::optional{r.reader()} : std::nullopt;
+  request_status(self, std::move(wanted));
   return absl::OkStatus();
 }
 

@@ -174,7 +174,13 @@ class judge {
 
   // First, because it is the cause of whatever else the member shows.
   bool has_room(const server& s) {
-    if (!s.status->log_lacks_room) return true;
+    const member_status& own = *s.status;
+    const bool needs_snapshot = own.last < leader_.snapshot;
+    if (own.unfit_snapshot_bytes != 0 && (needs_snapshot || !own.log_lacks_room)) {
+      found_.problems.push_back(small_disk(s));
+      return !needs_snapshot;
+    }
+    if (!own.log_lacks_room) return true;
     found_.problems.push_back(
         about(s, health_issue::no_space, "has a full disk, and cannot keep up. Free space there."));
     return false;

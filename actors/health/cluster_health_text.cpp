@@ -78,6 +78,19 @@ health_finding lack_of_link(const server& s, const server& unheard) {
           "certificates between them."));
 }
 
+health_finding small_disk(const server& s) {
+  constexpr std::uint64_t mebibyte = 1U << 20U;
+  return about(
+      s,
+      health_issue::no_space,
+      absl::StrCat(
+          "has a disk that is too small for the snapshot: that needs ",
+          (s.status->unfit_snapshot_bytes + mebibyte - 1) / mebibyte,
+          " MiB, and ",
+          s.status->disk_free_bytes.value_or(0) / mebibyte,
+          " MiB are free. Free space there, or give it a larger disk."));
+}
+
 health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal) {
   return about(
       s,

@@ -21,6 +21,7 @@ struct server {
     const member_status::peer& entry, const member_answers& given);
 [[nodiscard]] health_finding lack_of_leader(const std::vector<server>& servers);
 [[nodiscard]] health_finding lack_of_link(const server& s, const server& unheard);
+[[nodiscard]] health_finding small_disk(const server& s);
 [[nodiscard]] health_finding stuck_log(const server& s, std::uint64_t reached, std::uint64_t goal);
 [[nodiscard]] health_finding stuck_commit(const server& s);
 [[nodiscard]] health_finding stuck_state(const server& s);

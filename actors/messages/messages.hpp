@@ -182,6 +182,8 @@ struct resumed_session {
 struct gone_session {
   session_id session;
   bool closed = false;
+  bool has_expired = false;  ///< at this entry, which is not replayed
+  bool is_expiring = false;  ///< it keeps what it holds until its timeout
 };
 struct session_reply {
   session_id session;

@@ -51,6 +51,7 @@ struct query_answer {
   resources::query_result result;
   std::uint64_t last_event = 0;  ///< these two as in `wire::QueryReply`
   bool is_declined = false;
+  bool lacks_labels = false;  ///< the result is a `log::Catalog` with holders
 };
 struct query_answers {
   std::vector<query_answer> answers;

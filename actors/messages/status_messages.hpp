@@ -20,11 +20,22 @@ struct status_wanted {
   status_scope scope;
   net::connection_id connection;                      ///< none: `done` hears it
   std::function<void(member_status)> done = nullptr;  ///< on the actors' thread
+  bool is_for_page = false;                           ///< see `wire::StatusRequest`
 };
 
 struct view_request {
   bool with_holders = false;
   bool with_queues = false;
+  std::size_t sessions_max = 0;    ///< so many are listed,
+  session_id sessions_after = {};  ///< behind this one
+};
+/// What the log says of a session.
+struct session_view {
+  session_id id;
+  std::string principal;
+  std::uint64_t timeout_ms = 0;
+  log_time end;
+  bool is_expiring = false;
 };
 struct node_view {
   raft::status status;
@@ -47,6 +58,11 @@ struct applier_view {
   std::uint64_t member_reads = 0;
   std::vector<resource_summary> summaries = {};
   full_stores full = {};
+  std::vector<std::vector<session_id>> summarized = {};  ///< the sessions of each summary
+  std::map<std::string, std::uint64_t, std::less<>> resource_counts =
+      {};  ///< by type; with holders
+  std::vector<session_view> session_list = {};
+  std::uint64_t reads = 0;
 };
 
 }  // namespace atomix::actors

@@ -43,7 +43,7 @@ void on_server_hello(peers_self self, net::connection_id connection, const net::
   for (const wire::Member& m : hello->members())
     members.push_back({node_id{m.id()}, m.name(), m.address()});
   perform(self, self->state.links.on_answer(connection, id, self->clock().now()));
-  self->state.links.on_members(connection, id, std::move(members));
+  if (!hello->only_confirms()) self->state.links.on_members(connection, id, std::move(members));
 }
 
 void on_refusal(peers_self self, net::connection_id connection, const net::frame& f) {
@@ -85,6 +85,7 @@ void on_inbound(peers_self self, inbound& in) {
   auto& s = self->state;
   // This member must know its own number before it answers.
   if (s.roster.mine.id.is_none()) return s.before_roster.push_back(std::move(in));
+  s.world.traffic->from_peers += in.bytes();
   std::vector<raft::message> messages;
   std::vector<net::frame> others;  // for the node, behind the entries that they refer to
   for (const net::frame& f : in.frames) {
@@ -169,7 +170,9 @@ void refuse_newcomer(peers_self self, const turn_away& t) {
 
 void send_frames(peers_self self, peer_frames& out) {
   const net::connection_id to = self->state.links.connection_to(out.to);
-  if (!to.is_none()) self->state.world.network->send(to, std::move(out.bytes));
+  if (to.is_none()) return;
+  self->state.world.traffic->to_peers += out.bytes.size();
+  self->state.world.network->send(to, std::move(out.bytes));
 }
 
 // Entries with equal ids are equal, and so are all before them.
@@ -206,8 +209,10 @@ void on_outbox(peers_self self, const outbox& out) {
       write->second += frame;
     }
   }
-  for (auto& [connection, bytes] : writes)
+  for (auto& [connection, bytes] : writes) {
+    s.world.traffic->to_peers += bytes.size();
     s.world.network->send(connection, std::move(bytes));
+  }
 }
 
 }  // namespace

@@ -45,7 +45,8 @@ leader_link::leader_link(
       mailbox_(mailbox),
       options_(mailbox.options()),
       search_(options_.servers, random),
-      ends_if_rejected_(options_.ends_if_rejected) {}
+      ends_if_rejected_(options_.ends_if_rejected),
+      spares_(network, random) {}
 
 void leader_link::enter(link_phase next, std::uint64_t now) {
   at_.phase = next;
@@ -55,19 +56,45 @@ void leader_link::enter(link_phase next, std::uint64_t now) {
 void leader_link::attach(std::uint64_t now) {
   ATOMIX_CHECK(at_.phase != link_phase::idle, "a session attaches through a connection");
   enter(link_phase::attached, now);
+  at_.is_spent = true;
+  spares_.close_all();
+  if (line_ && at_.takes_parts) line_->begin_pacing();
   mailbox_.cluster()->update(at_.members, at_.as_leader);
 }
 
-void leader_link::flush() {
-  if (out_.empty()) return;
-  if (!has_hello()) return out_.clear();
-  network_.send(at_.connection, out_.take_frames(options_.frame_bytes_max));
+net::request_writer& leader_link::ahead() {
+  return line_ && line_->waiting_bytes() != 0 ? ahead_ : out_;
+}
+
+void leader_link::flush(std::uint64_t now) {
+  const std::size_t cut = options_.frame_bytes_max;
+  if (line_ && has_hello()) {
+    if (!ahead_.empty()) line_->send_ahead(ahead_.take_frames(cut), now);
+    if (!out_.empty()) line_->send(out_.take_frames(cut), {}, now);
+  } else {
+    out_.clear();
+    ahead_.clear();
+  }
 }
 
 void leader_link::close() {
+  at_.is_spent = true;
+  leave();
+  spares_.close_all();
+}
+
+void leader_link::leave() {
+  using stage = spare_connection::stage;
   out_.clear();
-  if (at_.phase != link_phase::idle) network_.close(at_.connection);
-  at_ = {};
+  ahead_.clear();
+  line_.reset();
+  attempt left = std::exchange(at_, {});
+  if (left.phase == link_phase::idle) return;
+  if (left.is_spent) return network_.close(left.connection);
+  stage reached = stage::greeted;
+  if (left.phase == link_phase::dialling) reached = stage::dialling;
+  if (left.phase == link_phase::awaiting_hello) reached = stage::awaiting_hello;
+  spares_.keep({left.connection, std::move(left.server), reached, left.useless_ms});
 }
 
 void leader_link::suspend_session() {
@@ -76,16 +103,31 @@ void leader_link::suspend_session() {
 }
 
 void leader_link::dial(net::address server, std::uint64_t now) {
-  ATOMIX_CHECK(at_.phase == link_phase::idle, "a session has at most one connection");
-  enter(link_phase::dialling, now);
+  using stage = spare_connection::stage;
+  std::optional<spare_connection> spare = spares_.take(server, now);
+  if (!spare) {
+    const std::uint64_t useless_ms = spares_.deadline_ms(server, stage::dialling, now);
+    spare = {network_.dial(server, handler_), std::move(server), stage::dialling, useless_ms};
+  }
+  use(*spare, now);
+  if (spare->reached != stage::dialling) send_hello(spare->connection);
+}
+
+void leader_link::use(const spare_connection& spare, std::uint64_t now) {
+  ATOMIX_CHECK(at_.phase == link_phase::idle, "a session uses one connection at a time");
+  const bool is_open = spare.reached != spare_connection::stage::dialling;
+  enter(is_open ? link_phase::awaiting_hello : link_phase::dialling, now);
   dial_due_ms_ = no_deadline;
-  at_.server = std::move(server);
+  at_.connection = spare.connection;
+  at_.server = spare.server;
+  at_.useless_ms = spare.useless_ms;
+  at_.names_cluster = is_open && search_.has_session();
   at_.received_ms = now;
-  at_.connection = network_.dial(at_.server, handler_);
+  line_.emplace(network_, at_.connection, options_.frame_bytes_max);
 }
 
 void leader_link::move_to(net::address server, std::uint64_t now) {
-  close();
+  leave();
   suspend_session();
   dial(std::move(server), now);
 }
@@ -93,23 +135,63 @@ void leader_link::move_to(net::address server, std::uint64_t now) {
 void leader_link::abandon(std::string why, std::uint64_t now) {
   mailbox_.record_error(at_.server, std::move(why));
   dial_due_ms_ = now + search_.on_failure(at_.server);
-  close();
+  leave();
   suspend_session();
   if (now >= dial_due_ms_) dial(search_.next_server(now), now);
 }
 
-void leader_link::on_opened(std::uint64_t now) {
-  if (at_.phase != link_phase::dialling) return;
-  enter(link_phase::awaiting_hello, now);
+void leader_link::on_opened(net::connection_id connection, std::uint64_t now) {
+  constexpr auto reached = spare_connection::stage::awaiting_hello;
+  if (uses(connection) && at_.phase == link_phase::dialling) {
+    enter(link_phase::awaiting_hello, now);
+    at_.useless_ms = spares_.deadline_ms(at_.server, reached, now);
+    at_.names_cluster = search_.has_session();
+    send_hello(connection);
+  } else if (const auto spare = spares_.take(connection)) {
+    spares_.keep(
+        {connection, spare->server, reached, spares_.deadline_ms(spare->server, reached, now)});
+    send_hello(connection);
+  }
+}
+
+void leader_link::on_spare_frames(
+    net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now) {
+  const std::optional<spare_connection> spare = spares_.take(connection);
+  if (!spare) return;
+  const bool has_answer = std::ranges::any_of(frames, [](const net::frame& f) {
+    return f.type == net::frame_type::server_hello || f.type == net::frame_type::refusal;
+  });
+  if (!has_answer || spare->reached != spare_connection::stage::awaiting_hello)
+    return spares_.keep(*spare);
+  leave();
+  use(*spare, now);
+}
+
+void leader_link::on_spare_closed(net::connection_id connection, const absl::Status& why) {
+  const std::optional<spare_connection> spare = spares_.take(connection);
+  if (spare)
+    mailbox_.record_error(spare->server, escaped(std::string(why.message()), sentence_bytes_max));
+}
+
+absl::StatusOr<bool> leader_link::on_part(
+    const net::frame& in, std::uint64_t now, std::vector<net::frame>& out) {
+  if (!line_) return false;
+  const std::uint64_t before = line_->progress();
+  if (absl::Status ok = line_->receive(in, now, out); !ok.ok()) return ok;
+  return line_->progress() != before;
+}
+
+void leader_link::send_hello(net::connection_id connection) {
   wire::ClientHello hello;
+  hello.set_takes_parts(true);
   hello.set_cluster(options_.cluster);
   hello.set_hears_denials(true);
+  hello.set_label(options_.label);
   hello.set_calls_for_others(options_.calls_for_others);
-  at_.names_cluster = search_.has_session();
-  if (at_.names_cluster) hello.set_cluster_uuid(search_.cluster());
+  if (search_.has_session()) hello.set_cluster_uuid(search_.cluster());
   std::string bytes;
   net::append_message_frame(bytes, net::frame_type::client_hello, hello);
-  network_.send(at_.connection, std::move(bytes));
+  network_.send(connection, std::move(bytes));
 }
 
 // A server sends another hello when the members change.
@@ -123,6 +205,7 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   if (is_attached()) mailbox_.cluster()->update(at_.members, at_.as_leader);
   if (!is_first) return false;
   enter(link_phase::awaiting_leader, now);
+  at_.takes_parts = hello.takes_parts();
   search_.on_answer(at_.server);
   return on_leadership(hello.leadership(), now);
 }
@@ -133,7 +216,11 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   if (news == outdated || (news == unchanged && is_attached())) return false;
   at_.as_leader.term = reported.term();
   if (!at_.server_id.is_none() && at_.server_id == node_id{reported.leader()}) return true;
-  if (const auto* leader = search_.leader_address(now)) {
+  const net::address* const leader = search_.leader_address(now);
+  if (leader != nullptr && *leader == at_.server && has_hello()) {
+    at_.is_spent = true;  // the next dial looks the name up again
+    abandon("the leader's address " + leader->to_string() + " leads to another member", now);
+  } else if (leader != nullptr) {
     move_to(*leader, now);
   } else if (is_attached()) {
     // There is no leader that we can reach. This server may know one soon.
@@ -161,6 +248,7 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
     mailbox_.record_error(at_.server, text);
     return outcome::ended;
   }
+  at_.is_spent = true;
   abandon(std::string(why.message()), now);
   return is_refused ? outcome::refused : outcome::goes_on;
 }
@@ -168,6 +256,9 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
 void leader_link::on_session_expired(std::uint64_t now) {
   search_.on_session_expired();
   ends_if_rejected_ = false;
+  // A hello that is on its way names the cluster of the old session.
+  spares_.close_open_ones();
+  at_.is_spent = at_.phase >= link_phase::awaiting_hello;
   if (has_hello()) move_to(at_.server, now);
 }
 
@@ -176,6 +267,7 @@ void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
     dial(search_.next_server(now), now);
   } else if (now >= silence_deadline_ms()) {
     sometimes(probe::server_silent);
+    if (has_hello()) at_.is_spent = true;
     // A server that had only the short timeout may just be far away.
     if (at_.phase != link_phase::dialling || !search_.is_first_round())
       search_.suspect(at_.server, now);
@@ -186,7 +278,7 @@ void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
   } else if (now >= ping_due_ms(calls_since_ms)) {
     at_.last_ping_ms = now;
     if (at_.first_ping_ms <= at_.received_ms) at_.first_ping_ms = now;
-    out_.add().mutable_ping()->set_id(now);
+    ahead().add().mutable_ping()->set_id(now);
   }
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The one connection of a session. It moves from server to server, as `leader_search` says,
-/// until it reaches the leader.
+/// \file The connection of a session. It moves from server to server, as `leader_search` says,
+/// until it reaches the leader. Those that it leaves on the way are kept as spares until then.
 ///
 ///   idle -> dialling -> awaiting_hello -> awaiting_leader <-> attached
 ///     ^--------- closed, silent or redirected ---------------------'
@@ -8,8 +8,10 @@
 
 #include "actors/session/leader_search.hpp"
 #include "actors/session/session_mailbox.hpp"
+#include "actors/session/spare_connections.hpp"
 
 #include "net/batch_writer.hpp"
+#include "net/paced_connection.hpp"
 #include "net/transport.hpp"
 
 namespace atomix::actors {
@@ -28,16 +30,27 @@ class leader_link {
     return at_.phase != link_phase::idle && at_.connection == connection;
   }
   [[nodiscard]] bool is_attached() const { return at_.phase == link_phase::attached; }
+  [[nodiscard]] const net::address& server() const { return at_.server; }
   /// Its UUID; empty if that is unknown.
   [[nodiscard]] const std::string& cluster() const { return search_.cluster(); }
   /// Takes the connected server for the leader. The caller then opens or reattaches the session.
   void attach(std::uint64_t now);
   /// The requests of this turn. `flush` sends them, or drops them if no server has said hello.
   [[nodiscard]] net::request_writer& out() { return out_; }
-  void flush();
+  /// The same for a small request that does not wait behind large ones.
+  [[nodiscard]] net::request_writer& ahead();
+  void flush(std::uint64_t now);
   void close();
 
-  void on_opened(std::uint64_t now);
+  // These three ignore connections that are not this link's.
+  void on_opened(net::connection_id connection, std::uint64_t now);
+  /// Turns to a spare connection if these frames, which came on it, hold its server's first answer.
+  void on_spare_frames(
+      net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now);
+  void on_spare_closed(net::connection_id connection, const absl::Status& why);
+  /// As `net::paced_connection::receive`. True if a large message has made progress.
+  [[nodiscard]] absl::StatusOr<bool> on_part(
+      const net::frame& in, std::uint64_t now, std::vector<net::frame>& out);
   void on_received(std::uint64_t now) { at_.received_ms = now; }
   /// Both follow the leader. True if the connected server leads, and the session must attach.
   [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
@@ -73,6 +86,9 @@ class leader_link {
     cluster_tracker::member_map members;  // according to that server
     cluster_leader as_leader;
     bool names_cluster = false;  // our hello asked for the cluster of an open session
+    bool takes_parts = false;
+    bool is_spent = false;         // it has failed or carried a session, and cannot be a spare
+    std::uint64_t useless_ms = 0;  // as a spare
     std::uint64_t phase_since_ms = 0;
     std::uint64_t received_ms = 0;
     std::uint64_t last_ping_ms = 0;
@@ -83,6 +99,9 @@ class leader_link {
   void enter(link_phase next, std::uint64_t now);
   void suspend_session();
   void dial(net::address server, std::uint64_t now);
+  void use(const spare_connection& spare, std::uint64_t now);
+  void send_hello(net::connection_id connection);
+  void leave();
   void move_to(net::address server, std::uint64_t now);
   void abandon(std::string why, std::uint64_t now);
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
@@ -97,7 +116,10 @@ class leader_link {
   bool ends_if_rejected_;          // only until the first session expires
   std::uint64_t dial_due_ms_ = 0;  // `no_deadline` while there is a connection
   attempt at_;
+  std::optional<net::paced_connection> line_;  // unless the phase is idle
+  spare_connections spares_;
   net::request_writer out_;
+  net::request_writer ahead_;
 };
 
 }  // namespace atomix::actors

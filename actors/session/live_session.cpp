@@ -59,6 +59,8 @@ void live_session::reattach(std::uint64_t now) {
   request->set_attempt(++attach_attempts_);
   lease_.stop_waiting();
   send_keep_alive(now);  // asks, through the log, whether the session is still open
+  // In a frame of their own: the server heeds no keep-alive before it has the first one.
+  if (calls_.bytes() > mailbox_.options().frame_bytes_max / 64) link_.flush(now);
   calls_.resend_all(now, link_.out());
   if (is_closing()) send_close();  // last: calls before `close` take effect before it
 }
@@ -77,7 +79,7 @@ void live_session::send_keep_alive(std::uint64_t now) {
   keep_alive->set_replies_seen(calls_.last_completed());
   keep_alive->set_events_seen(order_.acknowledge());
   keep_alive->set_sent_ms(now);
-  auto* request = link_.out().add().mutable_keep_alive();
+  auto* request = link_.ahead().add().mutable_keep_alive();
   request->set_session(id_.value());
   request->set_entry(entry.SerializeAsString());
 }
@@ -106,6 +108,7 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
   } else if (is_ours(response.acknowledge())) {
     is_acknowledgement_awaited_ = true;
   } else if (is_ours(response.session_gone())) {
+    if (response.session_gone().by_administrator()) mailbox_.record_closed({id_, link_.server()});
     order_.deliver(calls_, mailbox_);  // what the cluster did before the end still counts
     return false;
   }

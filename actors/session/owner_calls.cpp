@@ -74,4 +74,25 @@ future<bool> resource_exists(invoker& session, const std::string& name) {
       });
 }
 
+future<std::vector<labelled_session>> labels_at(
+    invoker& session, const std::string& name, const std::vector<session_id>& sessions) {
+  const promise<std::vector<labelled_session>> p{session.callbacks()};
+  log::CatalogPart part;
+  part.set_with_holders(true);
+  part.set_limit(1);  // an empty name must not list all resources
+  for (const session_id each : sessions)
+    part.add_sessions(each.value());
+  const auto done = [p](absl::StatusOr<outcome> r) {
+    if (!r.ok()) return p.set(r.status());
+    const auto catalog = parse<log::Catalog>(r->result);
+    if (!catalog) return p.set(absl::InternalError("the server's list of holders is malformed"));
+    std::vector<labelled_session> found;
+    for (const auto& holder : catalog->holders())
+      found.push_back({session_id{holder.session()}, holder.member(), holder.label()});
+    p.set(std::move(found));
+  };
+  session.query({name, ""}, part.SerializeAsString(), consistency::sequential, done);
+  return p.get_future();
+}
+
 }  // namespace atomix::actors

@@ -170,6 +170,9 @@ class session_proxy final : public session {
   [[nodiscard]] std::string server_errors() const override {
     return is_inherited() ? std::string{} : mailbox_->server_errors();
   }
+  [[nodiscard]] closed_session last_closed() const override {
+    return is_inherited() ? closed_session{} : mailbox_->last_closed();
+  }
   [[nodiscard]] absl::Status last_refusal() const override {
     return is_inherited() ? absl::OkStatus() : mailbox_->last_refusal();
   }

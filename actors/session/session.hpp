@@ -42,6 +42,8 @@ class session : public invoker {
   [[nodiscard]] virtual std::string server_errors() const = 0;
   /// See `client::last_refusal`.
   [[nodiscard]] virtual absl::Status last_refusal() const = 0;
+  /// The last one that an administrator has closed.
+  [[nodiscard]] virtual closed_session last_closed() const { return {}; }
 };
 
 /// A session that is closed already: every call fails.

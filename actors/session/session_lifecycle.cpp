@@ -17,7 +17,8 @@
 namespace atomix::actors {
 namespace {
 
-std::string why_ended(session_state how, const absl::Status& refusal) {
+std::string why_ended(session_state how, const absl::Status& refusal, bool by_administrator) {
+  if (by_administrator) return "an administrator closed the session before the answer came";
   if (!refusal.ok())
     return "the session ended before the answer came: " + std::string(refusal.message());
   if (how == session_state::closed) return "the session was closed before the answer came";
@@ -54,27 +55,48 @@ session_lifecycle::~session_lifecycle() {
 }
 
 void session_lifecycle::on_opened(net::connection_id connection, std::uint64_t now) {
-  if (link_.uses(connection)) link_.on_opened(now);
+  link_.on_opened(connection, now);
   if (reads_.uses(connection)) reads_.on_opened();
 }
 
 void session_lifecycle::on_frames(
     net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now) {
   if (reads_.uses(connection) && !expire_if_overdue(now)) return reads_.on_frames(frames, now);
+  if (!link_.uses(connection)) link_.on_spare_frames(connection, frames, now);
   // After a long pause, replies may belong to a session that the cluster considers expired.
   if (!link_.uses(connection) || expire_if_overdue(now)) return;
   link_.on_received(now);
+  if (frames.empty() && live_) live_->on_progress(now);
   for (const auto& frame : frames) {
     if (!link_.uses(connection)) return;
-    if (frame.type == net::frame_type::responses) {
-      on_responses(connection, frame.payload.view(), now);
-    } else if (frame.type == net::frame_type::server_hello) {
-      const auto hello = parse<wire::ServerHello>(frame);
-      if (hello && link_.on_hello(*hello, now)) attach(now);
-    } else if (frame.type == net::frame_type::refusal) {
-      if (const auto refusal = parse<wire::Refusal>(frame))
-        on_closed(connection, status_from_wire(refusal->code(), refusal->message()), now);
+    if (net::paced_connection::is_for_it(frame)) {
+      on_part(connection, frame, now);
+    } else {
+      on_frame(connection, frame, now);
     }
+  }
+}
+
+void session_lifecycle::on_part(
+    net::connection_id connection, const net::frame& part, std::uint64_t now) {
+  std::vector<net::frame> whole;
+  const absl::StatusOr<bool> has_progress = link_.on_part(part, now, whole);
+  if (!has_progress.ok()) return on_closed(connection, has_progress.status(), now);
+  if (*has_progress && live_) live_->on_progress(now);
+  for (const net::frame& frame : whole)
+    if (link_.uses(connection)) on_frame(connection, frame, now);
+}
+
+void session_lifecycle::on_frame(
+    net::connection_id connection, const net::frame& frame, std::uint64_t now) {
+  if (frame.type == net::frame_type::responses) {
+    on_responses(connection, frame.payload.view(), now);
+  } else if (frame.type == net::frame_type::server_hello) {
+    const auto hello = parse<wire::ServerHello>(frame);
+    if (hello && link_.on_hello(*hello, now)) attach(now);
+  } else if (frame.type == net::frame_type::refusal) {
+    if (const auto refusal = parse<wire::Refusal>(frame))
+      on_closed(connection, status_from_wire(refusal->code(), refusal->message()), now);
   }
 }
 
@@ -107,7 +129,7 @@ bool session_lifecycle::on_response(wire::Response& r, std::uint64_t now) {
 void session_lifecycle::on_closed(
     net::connection_id connection, const absl::Status& why, std::uint64_t now) {
   if (reads_.uses(connection)) return reads_.on_failure(why, now);
-  if (!link_.uses(connection)) return;
+  if (!link_.uses(connection)) return link_.on_spare_closed(connection, why);
   const leader_link::outcome next = link_.on_closed(why, now);
   if (next == leader_link::outcome::ended) {
     if (live_) end_calls(session_state::expired);  // what it holds is lost, and not given up
@@ -160,14 +182,14 @@ void session_lifecycle::give_up(std::uint64_t now) {
   if (live_) expire(now);
 }
 
-std::optional<std::uint64_t> session_lifecycle::finish_turn() {
+std::optional<std::uint64_t> session_lifecycle::finish_turn(std::uint64_t now) {
   // After the deadline, calls that wait for room would go to the next session: they end with this.
   if (!live_ || live_->expiry_ms() != 0) {
     mailbox_.offer_room(
         reads_.count() + (live_ ? live_->call_count() : 0),
         reads_.bytes() + (live_ ? live_->calls().bytes() : 0));
   }
-  link_.flush();
+  link_.flush(now);
   const std::uint64_t link_ms = std::min(link_.deadline_ms(calls_since_ms()), reads_.deadline_ms());
   if (live_) return std::min(link_ms, live_->deadline_ms());
   if (mailbox_.is_over()) return std::nullopt;
@@ -256,7 +278,8 @@ void session_lifecycle::end_calls(session_state how) {
   const auto unsent = mailbox_.take_unsent();
   const absl::Status refusal = mailbox_.last_refusal();
   mailbox_.set_state(how, last ? last->id() : session_id{});
-  const absl::Status why = absl::AbortedError(why_ended(how, refusal));
+  const bool by_administrator = last && mailbox_.last_closed().id == last->id();
+  const absl::Status why = absl::AbortedError(why_ended(how, refusal, by_administrator));
   if (last) last->fail_unanswered(why);
   reads.fail(why);
   unsent.fail(why);

@@ -163,6 +163,16 @@ void session_mailbox::record_refusal(absl::Status why) {
   refusal_ = std::move(why);
 }
 
+closed_session session_mailbox::last_closed() const {
+  const std::lock_guard lock{mutex_};
+  return closed_;
+}
+
+void session_mailbox::record_closed(closed_session which) {
+  const std::lock_guard lock{mutex_};
+  closed_ = std::move(which);
+}
+
 std::vector<session_call> session_mailbox::take_calls() {
   const std::lock_guard lock{mutex_};
   is_woken_ = false;

@@ -66,6 +66,7 @@ class session_mailbox {
   [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const;
   [[nodiscard]] std::string server_errors() const;
   [[nodiscard]] absl::Status last_refusal() const;
+  [[nodiscard]] closed_session last_closed() const;
 
   // For the actor.
   /// A session has opened. Returns its deadline; null without a clock.
@@ -89,6 +90,7 @@ class session_mailbox {
   void record_error(const net::address& server, std::string why);
   /// It holds until the state is `connected` again.
   void record_refusal(absl::Status why);
+  void record_closed(closed_session which);
   /// Calls the `done` of each `close`. Requires: `is_over`.
   void confirm_close();
   [[nodiscard]] bool is_closing() const;
@@ -125,6 +127,7 @@ class session_mailbox {
   std::uint64_t state_version_ = 1;
   session_id id_;
   absl::Status refusal_;
+  closed_session closed_;
   std::map<net::address, std::string> server_errors_;  // the latest of each server
 };
 

@@ -7,6 +7,8 @@
 #include "net/address.hpp"
 #include "resources/handle/callback_queue.hpp"
 
+#include "raft/base/ids.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -47,6 +49,13 @@ struct session_options {
   bool calls_for_others = false;               ///< see `session::on_behalf_of`
   /// Its listeners never run beside the session's thread, even if that stalls.
   bool has_one_thread = false;
+  std::string label = {};  ///< see `client_options`; empty: none
+};
+
+/// A session that an administrator has closed, and the leader that said so.
+struct closed_session {
+  session_id id;  ///< none: there is no such session
+  net::address leader;
 };
 
 /// With `read_from`, a new client waits so long for a session before it reads without one.

@@ -209,10 +209,12 @@ std::optional<holder_view> machine::holder() const {
   if (members_.empty()) return std::nullopt;
   std::map<index_t, holder_view::member> by_age;
   for (const auto& [id, one] : members_)
-    by_age[one.joined] = {id, one.session.is_none()};
+    by_age[one.joined] = {id, one.session.is_none(), one.session};
   holder_view view{{}, leader_, term_.value(), members_.size()};
-  for (const auto& [joined, one] : by_age)
+  for (const auto& [joined, one] : by_age) {
     view.members.push_back(one);
+    if (one.name == leader_) view.session = one.session;
+  }
   return view;
 }
 

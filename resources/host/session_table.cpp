@@ -262,6 +262,15 @@ std::vector<session_id> session_table::below(session_id limit) const {
   return found;
 }
 
+std::vector<session_facts> session_table::after(session_id first, std::size_t count) const {
+  std::vector<session_facts> found;
+  for (auto i = sessions_.upper_bound(first); i != sessions_.end() && found.size() < count; ++i) {
+    const auto& [id, s] = *i;
+    found.push_back({id, s.token, s.timeout_ms, s.due, s.expiring});
+  }
+  return found;
+}
+
 bool session_table::contains(session_id id) const {
   return find(id) != nullptr;
 }

@@ -83,6 +83,15 @@ struct session_limits {
   [[nodiscard]] static session_limits from(const std::map<std::string, std::uint64_t>& named);
 };
 
+/// What an operator sees of a session.
+struct session_facts {
+  session_id id;
+  std::string_view token;  ///< valid until the table changes
+  std::uint64_t timeout_ms = 0;
+  log_time end;  ///< without a further contact
+  bool is_expiring = false;
+};
+
 class session_table {
  public:
   static constexpr std::uint64_t timeout_ms_min = 500;
@@ -153,6 +162,8 @@ class session_table {
   [[nodiscard]] bool contains(session_id id) const;
   /// All sessions with lower ids, in order.
   [[nodiscard]] std::vector<session_id> below(session_id limit) const;
+  /// At most `count` of those with higher ids, in order.
+  [[nodiscard]] std::vector<session_facts> after(session_id first, std::size_t count) const;
   /// It exists and is not expiring: more of its commands may come.
   [[nodiscard]] bool is_in_use(session_id id) const;
   [[nodiscard]] std::size_t size() const;

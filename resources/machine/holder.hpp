@@ -18,8 +18,9 @@ namespace atomix::resources {
 struct holder_view {
   /// One member of a group.
   struct member {
-    std::string_view name;  ///< its id in the group
-    bool is_away = false;   ///< its session has ended, and it stays
+    std::string_view name;    ///< its id in the group
+    bool is_away = false;     ///< its session has ended, and it stays
+    session_id session = {};  ///< none while it is away
   };
   session_id session;                ///< shown if there is no name
   std::string_view name;             ///< of the holder or leader

@@ -57,6 +57,7 @@ std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   m.actor_world.seed = m.box.chance().next();
   ++m.sessions;
   actors::session_options options = session_options(m.sessions == 1);
+  options.label = "client " + std::to_string(i);
   if (i < 64 && ((options_.member_readers >> i) & 1U) != 0)
     options.read_from = servers_[i % servers_.size()].address;
   auto session = actors::start_session(m.box.system(), m.actor_world, options);

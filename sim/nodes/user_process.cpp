@@ -142,6 +142,7 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
 void user_process::open_session(const actors::world& outside, actors::program_setup& setup) {
   actors::session_options options = parts_.cluster.all_clients().session_options(false);
   options.has_one_thread = true;  // as in `atomix::run`
+  options.label = setup.name;
   setup.session = actors::start_session(life_->host->system(), outside, options);
   const auto calls =
       std::make_shared<recording_invoker>(parts_.book, place_.caller, setup.session, true);

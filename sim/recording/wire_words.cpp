@@ -102,6 +102,10 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "finishes the upgrade";
     case wire::Request::kSetKind:
       return "sets the kind of " + r.set_kind().name();
+    case wire::Request::kListSessions:
+      return "lists the sessions";
+    case wire::Request::kEndSession:
+      return "ends session " + std::to_string(r.end_session().session());
     case wire::Request::kSetBalance:
       return "sets the goal of balancing";
     case wire::Request::kSetQuota:
@@ -165,6 +169,10 @@ std::string response_words(const wire::Response& r) {
       return "upgrade finished" + failed(r.upgrade_finished().code());
     case wire::Response::kKindSet:
       return "kind set" + failed(r.kind_set().code());
+    case wire::Response::kSessionList:
+      return "sessions" + failed(r.session_list().code());
+    case wire::Response::kSessionEnded:
+      return "session ended" + failed(r.session_ended().code());
     case wire::Response::kBalanceSet:
       return "goal of balancing set" + failed(r.balance_set().code());
     case wire::Response::kQuotaSet:
@@ -222,6 +230,10 @@ std::string frame_words(
       return "read index";
     case net::frame_type::room:
       return "room on its disk";
+    case net::frame_type::part:
+      return "part of a large message";
+    case net::frame_type::receipt:
+      return "receipt for a part";
     case net::frame_type::direct_request:
       return "message to another client";
     case net::frame_type::direct_reply:

@@ -20,6 +20,7 @@ from cluster import PATIENCE, PROGRAM, Cluster, call, environment, free_ports, w
 
 NOBODY = f"127.0.0.1:{free_ports(1)[0]}"
 LONG = "x" * 1025
+LABEL = r"atomix@\S+:\d+"
 RESTORE = f"f --data d --id a --address {NOBODY}"
 
 # verb: (right arguments, exit code without a cluster, wrong arguments ...). None: it is not called without a cluster.
@@ -33,6 +34,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "member list": ("", 1), "member remove": ("a", 1, "''"), "member set": ("a passive", 1, "a idle", "'' passive"),
     "balance show": ("", 1), "balance set": ("3 1", 1, "", "1001", "3 many"),
     "upgrade status": ("", 1), "upgrade finish": ("", 1), "quota show": ("", 1), "quota set": ("1GiB", 1, "0", "1KiB"),
+    "session list": ("", 1), "session close": ("7", 1, "0", "x"),
     "value get": ("v", 3, "''", "v --timeout 0", "v --cluster-name caf\udce9"), "value set": ("v x", 1, "v", "v --file large"),
     "value cas": ("v x y", 3), "value get-and-set": ("v x", 1), "value unset": ("v", 1), "value delete": ("v", 1),
     "value watch": ("v", 1),
@@ -43,7 +45,8 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "map put": ("m k v", 1), "map get-and-put": ("m k v", 1), "map put-if-absent": ("m k v", 3),
     "map replace": ("m k v", 3), "map remove": ("m k", 3), "map clear": ("m", 1), "map delete": ("m", 1),
     "map watch": ("m", 1),
-    "lock run": ("l -- true", 3, "l"), "lock acquire": ("l", 3), "lock state": ("l", 3), "lock check": ("l 1", 3, "l -1"),
+    "lock run": ("l -- true", 3, "l", f"l --label {LONG} -- true"),
+    "lock acquire": ("l", 3), "lock state": ("l", 3), "lock check": ("l 1", 3, "l -1"),
     "election run": ("e", 3), "election leader": ("e", 3), "election candidates": ("e", 1), "election watch": ("e", 1),
     "set add": ("s x", 3, f"{LONG} x"), "set remove": ("s x", 3), "set contains": ("s x", 3), "set size": ("s", 1),
     "set values": ("s", 1), "set clear": ("s", 1), "set delete": ("s", 1), "set watch": ("s", 1, LONG),
@@ -88,6 +91,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "recover": ("--data d", None, "--data d --above -1", "--data d --above 9007199254740992"), "log verify": ("d", None, "''"),
     "bench write": ("", None, "--time 0", "--size 4MiB", "--local 1 --tls require", "--tls require"),
     "bench read": ("", None), "bench mixed": ("", None), "bench type": ("map", None, "tree"), "bench store": ("", None),
+    "bench crowd": ("", None, "--clients 0", "--time 0"),
     "bench snapshot": ("", None), "bench embedded": ("", None, "--time 0"), "bench failover": ("", None, "--local 2"),
     "sim": ("", None, "--faults nonsense"), "check": ("f", None, "f"), "torture": ("", None, "--servers 100"),
 }
@@ -107,11 +111,12 @@ IN_TOP = {
     "set": (["add {} x"], [], "1"), "multimap": (["put {} k a", "put {} k b"], [], "1 +2"),
     "queue": (["offer {} abc"], [], "1 +3 +0"), "tasks": (["submit {} x"], [], "1 +0 +0 +0"),
     "store": (["put {} k v"], [], r"2 +1 +0 +\d+"), "topic": ([], ["subscribe {}"], "1"), "bus": ([], ["serve {} t -- cat"], "1"),
-    "lock": ([], [f"run {{}} {HOLD}"] * 2, r"session \d+ +\d+ +1"),
-    "election": ([], ["run {} --candidate me"], r"me +\d+ +1"), "group": ([], [f"join {{}} --member me {HOLD}"], "me +1 +me"),
-    "semaphore": (["set {} 2"], [f"run {{}} {HOLD}"] * 3, r"2 +2 +1 +session \d+; session \d+"),
-    "shared_lock": ([], [f"run {{}} {HOLD}"] * 2, r"0 +1 +1 +session \d+"),
-    "barrier": ([], ["meet {} 7"] * 6, r"1 +0 +7 +6 +(session \d+; ){5}\.\.\."),
+    "lock": ([], [f"run {{}} {HOLD}"] * 2, rf"session \d+ +\d+ +1 +{LABEL}"),
+    "election": ([], ["run {} --candidate me"], rf"me +\d+ +1 +{LABEL}"),
+    "group": ([], [f"join {{}} --member me {HOLD}"], f"me +1 +me +{LABEL}"),
+    "semaphore": (["set {} 2"], [f"run {{}} {HOLD}"] * 3, rf"2 +2 +1 +session \d+; session \d+ +{LABEL}; {LABEL}"),
+    "shared_lock": ([], [f"run {{}} {HOLD}"] * 2, rf"0 +1 +1 +session \d+ +{LABEL}"),
+    "barrier": ([], ["meet {} 7"] * 6, r"1 +0 +7 +6 +(session \d+; ){5}\.\.\. +" + LABEL + "; .*"),
 }
 
 

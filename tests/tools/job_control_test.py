@@ -188,7 +188,7 @@ class JobControl(unittest.TestCase):
         shell.run(self.run_under + "sleep 600 &")
         wait_until(self.is_held, "the lock is held")
         shell.type(self.run_under + "echo never\n")
-        wait_until(lambda: self.cluster.call("lock", "state", self.lock).stdout.split()[-1] == "1", "one waits")
+        wait_until(lambda: self.cluster.call("lock", "state", self.lock).stdout.split()[-2] == "1", "one waits")
         shell.type(CTRL_Z)
         self.assertIn("Stopped", shell.wait_for(PROMPT))
         shell.continue_job()

@@ -224,7 +224,7 @@ class LockAcquire(unittest.TestCase):
         first, second = self.acquire(), None
         first.line_with("held")
         second = self.acquire()
-        wait_until(lambda: self.cluster.call("lock", "state", "l").stdout.split()[-1] == "1", "one waits")
+        wait_until(lambda: self.cluster.call("lock", "state", "l").stdout.split()[-2] == "1", "one waits")
         second.close_input()
         first.close_input()
         self.assertEqual(first.wait(), 0)

@@ -110,13 +110,13 @@ class Verbs(unittest.TestCase):
 
     def test_election_passes_on_when_the_leader_is_gone(self):
         self.expect("election leader e", code=1)
-        first = self.cluster.process("election", "run", "e", "--candidate", "one")
+        first = self.cluster.process("election", "run", "e", "--candidate", "one", "--label", "first")
         self.addCleanup(first.end)
         epoch = int(first.line_with("elected epoch=").split("=")[1])
         second = self.cluster.process("election", "run", "e", "--candidate", "two", "--session-timeout", "1s")
         self.addCleanup(second.end)
         second.line_with("candidate 'two'")
-        self.expect("election leader e", f"one  {epoch}")
+        self.expect("election leader e", f"one  {epoch}  first")
         first.signal(signal.SIGTERM)
         self.assertEqual(first.wait(), 0)
         self.assertGreater(int(second.line_with("elected epoch=").split("=")[1]), epoch)

@@ -2,6 +2,7 @@
 #include "tools/admin/admin_server.hpp"
 
 #include "actors/base/version.hpp"
+#include "actors/page_question.hpp"
 #include "actors/replica_options.hpp"
 
 #include "net/address.hpp"
@@ -89,10 +90,12 @@ struct admin_server::parts {
   net::address address;
   bool is_on_loopback = false;
   std::shared_ptr<net::tls_credentials> tls;  // null: plain HTTP
-  std::mutex mutex;                           // for the next two
+  std::mutex mutex;                           // for the next three
+  std::function<std::string()> more_metrics;
   disk_forecast forecast;
   overview_builder overviews;
-  health_watch own_health, cluster_health;
+  readiness own_health;
+  health_watch cluster_health;
   background_health scraped_health{[this] { return ask_all(); }};
   std::unique_ptr<http::threaded_port> port;
 
@@ -108,6 +111,19 @@ struct admin_server::parts {
     return ask_other_members(*own, std::chrono::milliseconds{700}, options.tls);
   }
 
+  // Only the leader knows the clients of sessions. Without its answer, the page has no labels.
+  [[nodiscard]] member_status with_labels(
+      const member_status& own,
+      const member_answers& members,
+      const std::optional<std::string>& reader) const {
+    std::string endpoint;
+    const member_status* const leader = leader_in(members, &endpoint);
+    if (leader == nullptr || leader->id == own.id || !actors::is_same_cluster(own, *leader))
+      return own;
+    return actors::overview_for_page(endpoint, reader, std::chrono::milliseconds{700}, options.tls)
+        .value_or(own);
+  }
+
   // Empty if the request is allowed.
   [[nodiscard]] std::string refusal_of(const request_head& in, const std::string& principal) const {
     const std::string_view path = in.path();
@@ -120,7 +136,7 @@ struct admin_server::parts {
   }
 
   response serve_readiness(bool is_verbose) {
-    const auto checks = check_readiness([this] { return status(); }, options.tls, own_health);
+    const auto checks = own_health.check([this] { return status(); }, options.tls);
     std::string lines;
     bool is_ready = true;
     for (const auto& [name, failure] : checks) {
@@ -137,17 +153,20 @@ struct admin_server::parts {
     if (!own.ok()) return reply_text(503, std::string(own.status().message()));
     const auto health = own->role == "leader" ? scraped_health.latest() : std::nullopt;
     const std::lock_guard lock{mutex};
-    return reply(
-        metrics_text(*own, health, options.directory, forecast), http::exposition::content_type);
+    std::string text = metrics_text(*own, health, options.directory, forecast);
+    if (more_metrics) text += more_metrics();
+    return reply(std::move(text), http::exposition::content_type);
   }
 
   response serve_overview(const std::string& principal) {
-    const auto own = status({true, tls ? std::optional{principal} : std::nullopt});
+    const auto reader = tls ? std::optional{principal} : std::nullopt;
+    const auto own = status({true, reader});
     if (!own.ok()) return reply_text(503, std::string(own.status().message()));
     if (own->members.empty()) return reply_text(503, "this member has not joined a cluster yet");
     const examination found = cluster_health.examine([this] { return ask_all(); });
+    const auto labelled = with_labels(*own, found.answers, reader);
     const std::lock_guard lock{mutex};
-    return reply(overviews.next(found, *own).json(), "application/json; charset=utf-8");
+    return reply(overviews.next(found, labelled).json(), "application/json; charset=utf-8");
   }
 
   // What asks the member may block, and so is returned as work for a thread.
@@ -182,6 +201,11 @@ admin_server::~admin_server() {
 
 void admin_server::watch(const replica& member) {
   parts_->member = &member;
+}
+
+void admin_server::add_metrics(std::function<std::string()> source) {
+  const std::lock_guard lock{parts_->mutex};
+  parts_->more_metrics = std::move(source);
 }
 
 absl::StatusOr<std::string> admin_server::listen(const std::string& where) {

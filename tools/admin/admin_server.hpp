@@ -4,6 +4,7 @@
 
 #include "actors/replica.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -21,6 +22,8 @@ class admin_server {
   [[nodiscard]] absl::StatusOr<std::string> listen(const std::string& where);
   /// Until then the member counts as starting. Requires: it outlives this object.
   void watch(const replica& member);
+  /// `/metrics` ends with the text of `source`, which any thread may call.
+  void add_metrics(std::function<std::string()> source);
 
  private:
   struct parts;

@@ -54,8 +54,10 @@ void add_raft(exposition& out, const member_status& s) {
       "atomix_sync_duration_seconds", "Writing and syncing a batch of the log.", s.activity.syncs);
   if (!leads) return;
   out.metric("atomix_member_lag_entries", "Entries of the leader that a member lacks.");
-  for (const auto& m : s.members)
+  for (const auto& m : s.members) {
+    if (m.kind == member_kind::reserve) continue;  // it gets no entries
     out.is(actors::is_entry_of(m, s) ? 0 : s.last - std::min(s.last, m.match), labels_of(m, s));
+  }
   out.metric("atomix_member_up", "Whether the leader hears a member.");
   for (const auto& m : s.members)
     out.is(actors::is_entry_of(m, s) || m.active, labels_of(m, s));
@@ -77,6 +79,8 @@ void add_verdict(exposition& out, const actors::cluster_health& health) {
 
 void add_clients(exposition& out, const member_status& s) {
   out.metric("atomix_sessions", "Sessions of the cluster.").is(s.sessions);
+  out.metric("atomix_sessions_expired_total", "Sessions that expired while this member led.")
+      .is(s.local.sessions_expired);
   out.metric("atomix_resources", "Resources of the cluster.").is(s.resources);
   out.metric("atomix_client_connections", "Clients connected here.").is(s.local.connections);
   out.metric("atomix_denied_total", "Requests that access rules refused.").is(s.local.denied);
@@ -88,6 +92,19 @@ void add_clients(exposition& out, const member_status& s) {
   out.metric("atomix_queue_limit", "Limit of that queue.");
   for (const queue_level& q : s.local.queues)
     out.is(q.limit, label("queue", q.name));
+}
+
+void add_traffic(exposition& out, const local_figures& local) {
+  out.metric("atomix_reads_total", "Queries that this member has answered.").is(local.reads);
+  out.latencies(
+      "atomix_read_duration_seconds",
+      "How long atomic queries wait for a majority to confirm the leader.",
+      local.read_waits);
+  const traffic_counts& bytes = local.traffic;
+  out.metric("atomix_client_received_bytes_total", "From clients.").is(bytes.from_clients);
+  out.metric("atomix_client_sent_bytes_total", "To clients.").is(bytes.to_clients);
+  out.metric("atomix_peer_received_bytes_total", "From other members.").is(bytes.from_peers);
+  out.metric("atomix_peer_sent_bytes_total", "To other members.").is(bytes.to_peers);
 }
 
 void add_machines(exposition& out, const member_status& s) {
@@ -130,6 +147,9 @@ void add_limits(exposition& out, const member_status& s) {
   out.metric("atomix_quota_bytes", "Limit of the size of the state; 0: none.").is(s.quota_bytes);
   out.metric("atomix_refuses_data", "Whether this member leads, and refuses more data.")
       .is(!s.refuses_data.empty());
+  out.metric("atomix_refused_writes_total", "Commands that were refused for lack of space.");
+  out.is(s.local.refused_by_quota, label("reason", "quota"));
+  out.is(s.local.refused_by_disks, label("reason", "disk"));
   out.metric("atomix_full_stores", "Stores that have reached their quota, or nearly so.")
       .is(s.full.count);
   out.metric("atomix_log_lacks_room", "Whether the disk of this member is full.")
@@ -155,6 +175,7 @@ std::string metrics_text(
   add_raft(out, s);
   if (health) add_verdict(out, *health);
   add_clients(out, s);
+  add_traffic(out, s.local);
   add_machines(out, s);
   add_certificates(out, s.local);
   out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);

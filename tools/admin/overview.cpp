@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "tools/admin/cluster_tables.hpp"
 #include "tools/admin/resource_tables.hpp"
 
 namespace atomix::tools {
@@ -135,6 +136,7 @@ overview overview_builder::next(const examination& found, const member_status& r
   }
   absl::StrAppend(&view.summary, " Members up: ", up, " of ", rows.size(), ".");
   add_resource_tables(resources, view);
+  add_cluster_tables(members, resources, view);
   return view;
 }
 

@@ -46,13 +46,17 @@ const type_table* table_for(const std::string& type) {
 
 // The columns behind the name.
 record details_of(const resource_holder& h) {
-  if (h.type == "lock") return {{"holder", h.holder}, {"token", h.token}, {"waiting", h.count}};
+  const field label{"label", unless_empty(h.label)};
+  if (h.type == "lock")
+    return {{"holder", h.holder}, {"token", h.token}, {"waiting", h.count}, label};
   if (h.type == "election")
-    return {{"leader", h.holder}, {"epoch", h.token}, {"candidates", h.count}};
+    return {{"leader", h.holder}, {"epoch", h.token}, {"candidates", h.count}, label};
   const std::string members = absl::StrJoin(h.members, ", ");
-  if (h.type == "group") return {{"leader", h.holder}, {"size", h.count}, {"members", members}};
+  if (h.type == "group")
+    return {{"leader", h.holder}, {"size", h.count}, {"members", members}, label};
   record line{{"holder", h.holder}, {"token", h.token}, {"count", h.count}};
   if (!members.empty()) line.push_back({"members", members});
+  if (!h.label.empty()) line.push_back(label);
   return line;
 }
 
@@ -61,9 +65,12 @@ record details_of(const resource_summary& s) {
   for (const resource_summary::figure& f : s.figures)
     line.push_back({f.name, f.value});
   const type_table* const table = table_for(s.type);
-  if (table != nullptr && table->sessions_column != nullptr)
+  if (table != nullptr && table->sessions_column != nullptr) {
     line.push_back({table->sessions_column, unless_empty(s.sessions)});
+    line.push_back({"label", unless_empty(s.labels)});
+  }
   if (table == nullptr && !s.sessions.empty()) line.push_back({"sessions", s.sessions});
+  if (table == nullptr && !s.labels.empty()) line.push_back({"label", s.labels});
   return line;
 }
 

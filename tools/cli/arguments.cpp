@@ -85,10 +85,18 @@ void add_connect(CLI::App& app, call_arguments& into) {
   add_tls(app, into.tls);
 }
 
+void add_cluster_name(CLI::App& app, call_arguments& into) {
+  app.add_option(
+         "--cluster-name", into.cluster, "Name of the cluster; servers of others are refused")
+      ->type_name("NAME")
+      ->envname("ATOMIX_CLUSTER_NAME");
+}
+
 void add_request_options(CLI::App& app, call_arguments& into, const std::string& timeout_help) {
   add_connect(app, into);
   add_duration(app, "--timeout", into.timeout, timeout_help)->check(must_be::positive_duration());
   add_output(app, into.output);
+  add_cluster_name(app, into);
 }
 
 void add_consistency(CLI::App& app, consistency& into) {
@@ -135,10 +143,10 @@ CLI::App& add_question(
     CLI::App& noun, const std::string& name, const std::string& description, call_arguments& a) {
   CLI::App* verb = noun.add_subcommand(name, description);
   add_request_options(*verb, a);
-  verb->add_option(
-          "--cluster-name", a.cluster, "Name of the cluster; servers of others are refused")
-      ->type_name("NAME")
-      ->envname("ATOMIX_CLUSTER_NAME");
+  verb->add_option("--label", a.label, "Shown with this session; default: program@host:pid")
+      ->type_name("TEXT")
+      ->envname("ATOMIX_LABEL")
+      ->check(must_be::bytes(label_bytes_max));
   return *verb;
 }
 

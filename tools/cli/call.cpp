@@ -40,6 +40,8 @@ int use(
   const int code = body(*opened);
   if (const absl::Status refusal = opened->last_refusal(); !refusal.ok())
     say(absl::StrCat("The cluster refuses this client: ", refusal.message(), "."));
+  if (const session_id closed = opened->closed_by_administrator(); !closed.is_none())
+    say(absl::StrCat("An administrator has closed session ", closed.value(), " of this client."));
   return check_output(code, a.failed);
 }
 
@@ -51,6 +53,7 @@ absl::StatusOr<client> open_client(const call_arguments& a) {
   options.cluster = a.cluster;
   options.tls = a.tls;
   options.read_from = a.read_from;
+  options.label = a.label;
   options.connect_timeout = a.timeout;
   options.session_timeout = a.session_timeout;
   options.end_if_refused = true;

@@ -23,6 +23,12 @@ namespace atomix::tools {
 /// No call and no message is larger.
 inline constexpr std::size_t value_bytes_max = 4U << 20U;
 
+/// `default_label` at the first call.
+[[nodiscard]] inline const std::string& label_of_process() {
+  static const std::string label = default_label();
+  return label;
+}
+
 /// What every call takes.
 struct call_arguments {
   std::string servers = "127.0.0.1:7001";  ///< "host:port,..."
@@ -36,6 +42,8 @@ struct call_arguments {
   std::string name;          ///< of the resource
   int failed = exit_failed;  ///< exit code of a failed call; `exit_no_answer` where 1 means "no"
   std::string read_from;     ///< see `client_options`
+  /// Made before a command forks its keeper, so that it names the process that the user started.
+  std::string label = label_of_process();
 };
 
 /// Opens a session as the arguments say.
@@ -56,6 +64,11 @@ struct call_arguments {
     const signal_source& signals,
     const std::function<void(int)>& end,
     const std::function<int(const client&)>& body);
+
+/// The session has ended by no outage, but for a reason that `with_client` prints.
+[[nodiscard]] inline bool is_turned_away(const client& c) {
+  return !c.last_refusal().ok() || !c.closed_by_administrator().is_none();
+}
 
 /// For commands that ask members without a session: reads the TLS files into `a`, then returns the
 /// exit code of `body`; `a.failed` if the output cannot be written.

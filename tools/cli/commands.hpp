@@ -15,7 +15,7 @@ namespace atomix::tools {
 // clang-format off
 #define ATOMIX_FOR_EACH_COMMAND(X)                             \
   X(server) X(status) X(top) X(access) X(leader) X(member)     \
-  X(balance) X(upgrade) X(quota)                               \
+  X(balance) X(upgrade) X(quota) X(session)                    \
   ATOMIX_FOR_EACH_RESOURCE_TYPE(X)                             \
   X(resource) X(snapshot) X(recover) X(log) X(bench)
 // clang-format on

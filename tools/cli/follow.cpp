@@ -4,6 +4,7 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "tools/os/stop_signals.hpp"
 
@@ -18,6 +19,7 @@ struct feed {
   std::atomic<bool> deleted{false};
   std::atomic<bool> expired{false};  // and the next session will be opened
   promise<void> denied;
+  session_id closed;  // by an administrator: the last one that the main thread has reported
 };
 
 subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
@@ -46,9 +48,14 @@ std::optional<int> check_session(const client& c, feed& shared) {
   if (const auto denial = shared.denied.get_future(); denial.is_ready()) return fail(denial.get());
   const bool has_expired = shared.expired.exchange(false);
   const bool is_over = shared.over;
-  if (!c.last_refusal().ok()) return exit_failed;
+  if (!c.last_refusal().ok() || (is_over && is_turned_away(c))) return exit_failed;
   if (is_over) return fail("The session is over: the cluster was out of reach too long.");
-  if (has_expired) say("The cluster was out of reach too long; waiting for it.");
+  const session_id closed = c.closed_by_administrator();
+  if (has_expired && std::exchange(shared.closed, closed) != closed) {
+    say("An administrator has closed the session; opening the next one.");
+  } else if (has_expired) {
+    say("The cluster was out of reach too long; waiting for it.");
+  }
   return std::nullopt;
 }
 

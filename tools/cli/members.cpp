@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/members.hpp"
 
+#include "actors/base/cluster_names.hpp"
 #include "actors/config/quantities.hpp"
 
 #include <algorithm>
@@ -17,12 +18,13 @@ void ask(
     const std::vector<std::string>& endpoints,
     std::chrono::milliseconds patience,
     const tls_options& tls,
+    const std::string& cluster,
     member_answers& into) {
   std::map<std::string, std::future<absl::StatusOr<member_status>>> pending;
   for (const std::string& endpoint : endpoints) {
     if (into.contains(endpoint)) continue;
-    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience, &tls] {
-                      return client::status_of(endpoint, patience, tls);
+    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience, &tls, &cluster] {
+                      return ask_server(endpoint, patience, tls, cluster);
                     }));
   }
   for (auto& [endpoint, answer] : pending)
@@ -75,12 +77,15 @@ member_answers one_of_each(const member_answers& given) {
 // Others may know a member by an address that does not lead to it from here, as behind port
 // mapping. It is asked there only if it has not answered elsewhere.
 member_answers ask_listed_members(
-    member_answers given, std::chrono::milliseconds patience, const tls_options& tls) {
+    member_answers given,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster) {
   // A member that was away names the leader, and the leader names those that have joined since.
   constexpr int rounds = 3;
   for (int round = 0; round < rounds; ++round) {
     const std::set<std::string> missed = addresses_listed_in(given).missed;
-    ask({missed.begin(), missed.end()}, patience, tls, given);
+    ask({missed.begin(), missed.end()}, patience, tls, cluster, given);
   }
   return one_of_each(given);
 }
@@ -103,18 +108,33 @@ member_answers of_named_clusters(const member_answers& given, const std::string&
 
 }  // namespace
 
+absl::StatusOr<member_status> ask_server(
+    const std::string& endpoint,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster) {
+  auto answer = client::status_of(endpoint, patience, tls);
+  if (!answer.ok()) return answer;
+  const actors::cluster_names names{answer->cluster, answer->cluster_alias};
+  if (auto ok = actors::check_wanted_cluster(names, cluster); !ok.ok()) return ok;
+  return answer;
+}
+
 member_answers ask_members(
-    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
+    const std::string& servers,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster) {
   member_answers given;
-  ask(split_list(servers), patience, tls, given);
-  return ask_listed_members(std::move(given), patience, tls);
+  ask(split_list(servers), patience, tls, cluster, given);
+  return ask_listed_members(std::move(given), patience, tls, cluster);
 }
 
 member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
   const member_status::peer* const entry = actors::entry_of(own, own);
   const bool has_address = entry != nullptr && !entry->address.empty();
-  return ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls);
+  return ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls, {});
 }
 
 std::string name_at(const member_answers& given, const std::string& endpoint) {
@@ -153,8 +173,10 @@ field::datum lag_of(const member_status& member, const member_status* leader) {
 field::datum lag_of(const std::string& name, const member_status* leader) {
   if (leader == nullptr) return {};
   if (leader->name == name) return std::uint64_t{0};
-  for (const member_status::peer& peer : leader->members)
-    if (peer.name == name) return leader->last - std::min(leader->last, peer.match);
+  for (const member_status::peer& peer : leader->members) {
+    if (peer.name == name && peer.kind != member_kind::reserve)
+      return leader->last - std::min(leader->last, peer.match);
+  }
   return {};
 }
 
@@ -188,12 +210,15 @@ absl::StatusOr<member_answers> of_one_cluster(
 }
 
 absl::StatusOr<leading_member> find_leader(
-    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls) {
+    const std::string& servers,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster) {
   // A member that hangs must not delay the operator who wants to replace it.
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
   for (const std::chrono::milliseconds wait : {hurry, patience}) {
     std::string endpoint;
-    const auto answers = of_one_cluster(ask_members(servers, wait, tls), servers);
+    const auto answers = of_one_cluster(ask_members(servers, wait, tls, cluster), servers);
     if (!answers.ok()) return answers.status();
     const member_answers& given = *answers;
     if (const member_status* const leader = leader_in(given, &endpoint))

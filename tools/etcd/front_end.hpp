@@ -37,6 +37,11 @@ class front_end final : public http::service {
   /// Ends all streams and waits for locks, and refuses new calls. Other calls go on.
   void stop();
   [[nodiscard]] const call_list& calls() const { return calls_; }
+  void measure(port_figures& into) const {
+    into.calls = counts_;
+    into.watchers = feed_.watchers();
+    into.held_bytes = calls_.held_bytes;
+  }
 
  private:
   using server = std::function<void(call&)>;

@@ -3,6 +3,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <numeric>
+
 #include "tools/etcd/cluster_service.hpp"
 #include "tools/http/exposition.hpp"
 
@@ -11,6 +13,25 @@ namespace {
 
 using http::exposition;
 using http::label;
+
+constexpr std::array code_names{
+    "OK",
+    "Canceled",
+    "Unknown",
+    "InvalidArgument",
+    "DeadlineExceeded",
+    "NotFound",
+    "AlreadyExists",
+    "PermissionDenied",
+    "ResourceExhausted",
+    "FailedPrecondition",
+    "Aborted",
+    "OutOfRange",
+    "Unimplemented",
+    "Internal",
+    "Unavailable",
+    "DataLoss",
+    "Unauthenticated"};
 
 std::string labels_of(const std::string& path) {
   const std::size_t slash = path.rfind('/');
@@ -26,24 +47,6 @@ std::string labels_of(const std::string& path) {
 }
 
 void add_ends(exposition& out, const std::string& labels, const call_counts& counts) {
-  constexpr std::array code_names{
-      "OK",
-      "Canceled",
-      "Unknown",
-      "InvalidArgument",
-      "DeadlineExceeded",
-      "NotFound",
-      "AlreadyExists",
-      "PermissionDenied",
-      "ResourceExhausted",
-      "FailedPrecondition",
-      "Aborted",
-      "OutOfRange",
-      "Unimplemented",
-      "Internal",
-      "Unavailable",
-      "DataLoss",
-      "Unauthenticated"};
   for (std::size_t code = 0; code < counts.ended.size(); ++code) {
     const std::string code_label = label("grpc_code", code_names.at(code));
     out.is(counts.ended.at(code), absl::StrCat(code_label, ",", labels));
@@ -64,6 +67,11 @@ void add_calls(exposition& out, const counts_by_method& all) {
   }
   out.metric("etcd_server_proposals_failed_total", "Writes and transactions without an answer.")
       .is(failed);
+}
+
+// "KV/Range" of "/etcdserverpb.KV/Range".
+std::string method_label(const std::string& path) {
+  return label("method", path.substr(path.rfind('.') + 1));
 }
 
 void add_raft(exposition& out, const wire::StatusReply& own) {
@@ -136,6 +144,26 @@ class metrics_page final : public call_handler {
 };
 
 }  // namespace
+
+std::string admin_metrics(const port_figures& figures) {
+  exposition out;
+  out.metric("atomix_etcd_calls_total", "Calls at etcd's port that have ended, by their status.");
+  for (const auto& [path, counts] : figures.calls) {
+    for (std::size_t code = 0; code < counts.ended.size(); ++code) {
+      if (code != 0 && counts.ended.at(code) == 0) continue;
+      out.is(counts.ended.at(code), method_label(path) + "," + label("code", code_names.at(code)));
+    }
+  }
+  out.metric("atomix_etcd_open_calls", "Calls and streams in progress at etcd's port.");
+  for (const auto& [path, counts] : figures.calls) {
+    const auto ended = std::accumulate(counts.ended.begin(), counts.ended.end(), std::uint64_t{0});
+    out.is(counts.started - ended, method_label(path));
+  }
+  out.metric("atomix_etcd_watchers", "Watchers there that are up to date.").is(figures.watchers);
+  out.metric("atomix_etcd_held_bytes", "Memory of its requests and responses.")
+      .is(figures.held_bytes);
+  return out.text();
+}
 
 std::shared_ptr<call_handler> open_metrics(
     backend& cluster, const last_known& known, const counts_by_method& counts, call& c) {

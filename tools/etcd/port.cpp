@@ -19,6 +19,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <future>
+#include <mutex>
 
 #include "tools/etcd/front_end.hpp"
 #include "tools/http/listener.hpp"
@@ -188,8 +189,20 @@ class port::parts {
   }
 
   [[nodiscard]] const std::string& url() const { return url_; }
+  [[nodiscard]] std::function<std::string()> metrics() const {
+    return [figures = figures_] {
+      const std::lock_guard lock{figures->mutex};
+      return admin_metrics(figures->latest);
+    };
+  }
 
  private:
+  // The port's thread renews them at each tick, so a scrape never waits for that thread.
+  struct shared_figures {
+    std::mutex mutex;
+    port_figures latest;
+  };
+
   void open_sessions(
       caf::actor_system& system,
       const actors::world& world,
@@ -200,6 +213,7 @@ class port::parts {
     options.cluster = member_.cluster;
     options.timeout_ms = 7'000;
     options.calls_for_others = true;
+    options.label = "etcd-port@" + member_.name;
     for (const traffic kind :
          {traffic::writes, traffic::renewals, traffic::watches, traffic::reads}) {
       if (kind == traffic::reads) options.read_from = options.servers.front();
@@ -240,6 +254,10 @@ class port::parts {
     const auto now_ms = static_cast<std::uint64_t>(now.time_since_epoch() / 1ms);
     services_->tick(now_ms);
     listener_->tick(now_ms);
+    {
+      const std::lock_guard lock{figures_->mutex};
+      services_->measure(figures_->latest);
+    }
     timer_.expires_after(100ms);
     timer_.async_wait([this](const std::error_code&) { tick(); });
   }
@@ -257,6 +275,7 @@ class port::parts {
   const port_settings settings_;
   actors::runtime runtime_;
   std::string url_;
+  const std::shared_ptr<shared_figures> figures_ = std::make_shared<shared_figures>();
   std::list<asio::ip::tcp::acceptor> sockets_;
   asio::steady_timer timer_{runtime_.loop()};
   session_list sessions_;
@@ -295,6 +314,10 @@ port::~port() {  // NOLINT(bugprone-exception-escape): an exception ends the pro
 
 void port::serve(const std::vector<std::string>& servers) {
   parts_->serve(servers);
+}
+
+std::function<std::string()> port::metrics() const {
+  return parts_->metrics();
 }
 
 const std::string& port::url() const {

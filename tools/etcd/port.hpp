@@ -5,6 +5,7 @@
 
 #include "actors/replica.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,6 +28,8 @@ class port {
   void serve(const std::vector<std::string>& servers);
   /// Where clients reach it.
   [[nodiscard]] const std::string& url() const;
+  /// Its metrics for the admin port. Any thread may call the result, also when the port is gone.
+  [[nodiscard]] std::function<std::string()> metrics() const;
 
  private:
   class parts;

@@ -55,6 +55,7 @@ class watch_feed {
       const resources::key_range& keys,
       const kv::Changed& seen);
   void leave(ticket joined);
+  [[nodiscard]] std::size_t watchers() const { return followers_.size(); }
   /// All events up to this revision were handed out.
   [[nodiscard]] std::int64_t through() const { return through_; }
   /// The store that they came from: see `kv::Changes`.

@@ -11,6 +11,7 @@
 
 #include "tools/cli/bench_operation.hpp"
 #include "tools/os/stop_signals.hpp"
+#include "tools/resources/holder_labels.hpp"
 #include "tools/resources/resource_verbs.hpp"
 #include "tools/resources/verb_output.hpp"
 
@@ -49,11 +50,11 @@ void note_state(candidacy& shared, session_state now) {
 void report_outage(const client& c, candidacy& shared) {
   if (!shared.suspended.exchange(false)) return;
   static_cast<void>(shared.ended.get_future().get_for(std::chrono::milliseconds{300}));
-  if (c.last_refusal().ok()) say("The cluster is out of reach; the leadership may be lost soon.");
+  if (!is_turned_away(c)) say("The cluster is out of reach; the leadership may be lost soon.");
 }
 
 int report_loss(const client& c, const candidacy& shared) {
-  if (!c.last_refusal().ok()) return fail("The session is over, and with it the candidacy.");
+  if (is_turned_away(c)) return fail("The session is over, and with it the candidacy.");
   if (c.state() != session_state::connected)
     return fail("The session is over, and with it the candidacy: the cluster was out of reach.");
   if (const auto denial = shared.denied.get_future(); denial.is_ready())
@@ -104,22 +105,28 @@ int run(const arguments& a) {
   });
 }
 
-int print_leader(const election& e, const arguments& a) {
-  const auto leader = await(e.leader(a.level), a.timeout);
+int print_leader(const client& c, const arguments& a) {
+  const auto leader = await(c.get<election>(a.name).leader(a.level), a.timeout);
   if (!leader.ok()) return show(a, leader.status());
   if (!*leader) {
-    if (a.output == output_format::json) print_record(a.output, {{"candidate", {}}, {"epoch", {}}});
+    if (a.output == output_format::json)
+      print_record(a.output, {{"candidate", {}}, {"epoch", {}}, {"label", {}}});
     return exit_no;
   }
-  print_record(
-      a.output, {{"candidate", (*leader)->candidate}, {"epoch", (*leader)->epoch.value()}});
+  const auto& [session, epoch, candidate] = **leader;
+  const field label{"label", holder_labels{c, a, {session}}.of(session)};
+  print_record(a.output, {{"candidate", candidate}, {"epoch", epoch.value()}, label});
   return exit_ok;
 }
 
-int print_candidates(const election& e, const arguments& a) {
-  const auto all = await(e.candidates(a.level), a.timeout);
-  return show_table(a, all, {"candidate", "session"}, [](const election_candidate& one) {
-    return table_row{one.candidate, one.session.value()};
+int print_candidates(const client& c, const arguments& a) {
+  const auto all = await(c.get<election>(a.name).candidates(a.level), a.timeout);
+  if (!all.ok()) return show(a, all.status());
+  std::vector<session_id> sessions(all->size());
+  std::ranges::transform(*all, sessions.begin(), &election_candidate::session);
+  const holder_labels labels{c, a, sessions};
+  return show_table(a, all, {"candidate", "session", "label"}, [&](const election_candidate& one) {
+    return table_row{one.candidate, one.session.value(), labels.of(one.session)};
   });
 }
 
@@ -156,12 +163,12 @@ void add_to(CLI::App& app, int& exit_code) {
            "After this long without contact, the leadership is lost"),
        takes::no_as_answer},
       run);
-  verbs.add(
+  verbs.add_with_client(
       "leader",
-      "Print the leader and its epoch; exit code 1 if there is none",
+      "Print the leader, its epoch and its label; exit code 1 if there is none",
       {takes::level, takes::no_as_answer},
       print_leader);
-  verbs.add(
+  verbs.add_with_client(
       "candidates",
       "Print the leader and those who wait, in order",
       {takes::no_header, takes::level},

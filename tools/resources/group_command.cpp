@@ -8,6 +8,7 @@
 
 #include "tools/cli/bench_operation.hpp"
 #include "tools/jobs/held_command.hpp"
+#include "tools/resources/holder_labels.hpp"
 #include "tools/resources/resource_verbs.hpp"
 #include "tools/resources/verb_output.hpp"
 
@@ -69,19 +70,22 @@ int join(const arguments& a) {
       a, a.command, [&a](const client& c) { return std::make_unique<member_for_command>(c, a); });
 }
 
-int print_members(const group& g, const arguments& a) {
-  const auto all = await(g.members(a.level), a.timeout);
-  return show_table(a, all, {"member", "status", "data"}, [](const group_member& m) {
-    return table_row{m.id, std::string(m.is_away ? "away" : "here"), m.data};
+int print_members(const client& c, const arguments& a) {
+  const auto all = await(c.get<group>(a.name).members(a.level), a.timeout);
+  if (!all.ok()) return show(a, all.status());
+  const holder_labels labels{c, a};
+  return show_table(a, all, {"member", "status", "data", "label"}, [&](const group_member& m) {
+    return table_row{m.id, std::string(m.is_away ? "away" : "here"), m.data, labels.of(m.id)};
   });
 }
 
-int print_leader(const group& g, const arguments& a) {
-  const auto now = await(g.leader(a.level), a.timeout);
+int print_leader(const client& c, const arguments& a) {
+  const auto now = await(c.get<group>(a.name).leader(a.level), a.timeout);
   if (!now.ok()) return show(a, now.status());
   if (!now->leader) return exit_no;
-  print_table(
-      a.output, {"member", "term"}, {{{"member", *now->leader}, {"term", now->term.value()}}});
+  const field label{"label", holder_labels{c, a}.of(*now->leader)};
+  const record line{{"member", *now->leader}, {"term", now->term.value()}, label};
+  print_table(a.output, keys_of(line), {line});
   return exit_ok;
 }
 
@@ -160,12 +164,12 @@ void add_to(CLI::App& app, int& exit_code) {
        takes::command,
        takes::new_sessions},
       join);
-  verbs.add(
+  verbs.add_with_client(
       "members",
       "Print the members with their data, in the order of joining",
       {takes::level, takes::no_header},
       print_members);
-  verbs.add(
+  verbs.add_with_client(
       "leader",
       "Print the leader and its term; exit code 1 if there is no member",
       {takes::level, takes::no_header, takes::no_as_answer},

@@ -3,6 +3,7 @@
 #include "resources/lock/lock.hpp"
 
 #include "tools/cli/bench_operation.hpp"
+#include "tools/resources/holder_labels.hpp"
 #include "tools/resources/lock_run.hpp"
 #include "tools/resources/resource_verbs.hpp"
 
@@ -11,16 +12,17 @@ namespace {
 
 using arguments = lock_arguments;
 
-int print_state(const lock& l, const arguments& a) {
-  const auto state = await(l.state(a.level), a.timeout);
+int print_state(const client& c, const arguments& a) {
+  const auto state = await(c.get<lock>(a.name).state(a.level), a.timeout);
   if (!state.ok()) return show(a, state.status());
   const bool held = state->holder.value() != 0;
-  record line{{"holder", {}}, {"token", {}}, {"waiting", state->waiting}};
+  record line{{"holder", {}}, {"token", {}}, {"waiting", state->waiting}, {"label", {}}};
   if (held) {
     line[0].value = state->holder.value();
     line[1].value = state->token.value();
+    line[3].value = holder_labels{c, a, {state->holder}}.of(state->holder);
   }
-  print_table(a.output, {"holder", "token", "waiting"}, {line});
+  print_table(a.output, keys_of(line), {line});
   return held ? exit_ok : exit_no;
 }
 
@@ -49,9 +51,9 @@ void add_to(CLI::App& app, int& exit_code) {
       "it was not free within --wait, 75 if the lock was lost",
       {take_wait, take_timeout, takes::no_as_answer},
       lock_hold);
-  verbs.add(
+  verbs.add_with_client(
       "state",
-      "Print the holder's session and token, and how many wait; exit code 1 if free",
+      "Print the holder's session and token, how many wait, and its label; exit code 1 if free",
       {takes::no_header, takes::level, takes::no_as_answer},
       print_state);
   verbs.add(

@@ -51,7 +51,7 @@ int hold_lock(
     l.release(a.timeout);
     return exit_ok;
   }
-  if (!c.last_refusal().ok()) {
+  if (is_turned_away(c)) {
     say("The session is over and the lock lost.");
   } else if (l.loss().is_session_over()) {
     say("The session is over and the lock lost: the cluster was out of reach too long.");

@@ -138,6 +138,17 @@ class resource_verbs : public verb_list {
       return with_client(*a, [&](const client& c) { return call(c.get<Handle>(a->name), *a); });
     });
   }
+  /// The same for a verb that also needs the client.
+  void add_with_client(
+      const char* name,
+      const char* description,
+      const verb_options& options,
+      int (*call)(const client&, const Arguments&)) {
+    const auto a = std::make_shared<Arguments>();
+    add_verb(name, description, options, a, [a, call] {
+      return with_client(*a, [&](const client& c) { return call(c, *a); });
+    });
+  }
   /// `run` opens its own session, for example to handle signals.
   void add_program(
       const char* name,

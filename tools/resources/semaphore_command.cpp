@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "tools/cli/bench_operation.hpp"
+#include "tools/resources/holder_labels.hpp"
 #include "tools/resources/waiting_verbs.hpp"
 
 namespace atomix::tools::semaphore_command {
@@ -35,11 +36,12 @@ int run(const arguments& a) {
       a, [&a](const client& c) { return handle_for(c, a).try_acquire(patience_of(a), a.permits); });
 }
 
-int print_state(const semaphore& resource, const arguments& a) {
-  const auto s = await(resource.state(a.level), a.timeout);
+int print_state(const client& c, const arguments& a) {
+  const auto s = await(c.get<semaphore>(a.name).state(a.level), a.timeout);
   if (!s.ok()) return show(a, s.status());
-  const record line{{"permits", s->permits}, {"held", s->held}, {"waiting", s->waiting}};
-  print_table(a.output, {"permits", "held", "waiting"}, {line});
+  const field label{"label", s->held == 0 ? field::datum{} : holder_labels{c, a}.joined()};
+  const record line{{"permits", s->permits}, {"held", s->held}, {"waiting", s->waiting}, label};
+  print_table(a.output, keys_of(line), {line});
   return exit_ok;
 }
 
@@ -77,9 +79,9 @@ void add_to(CLI::App& app, int& exit_code) {
   of_run.push_back(takes::rule(check_total));
   verbs.add_program("run", help_of_run, of_run, run);
   add_check(verbs);
-  verbs.add(
+  verbs.add_with_client(
       "state",
-      "Print the permits, how many are held, and how many calls wait",
+      "Print the permits, how many are held, how many calls wait, and the labels of holders",
       {takes::no_header, takes::level},
       print_state);
   verbs.add_delete();

@@ -3,6 +3,7 @@
 #include "resources/shared_lock/shared_lock.hpp"
 
 #include "tools/cli/bench_operation.hpp"
+#include "tools/resources/holder_labels.hpp"
 #include "tools/resources/waiting_verbs.hpp"
 
 namespace atomix::tools::shared_lock_command {
@@ -19,12 +20,14 @@ int run(const arguments& a) {
   });
 }
 
-int print_state(const shared_lock& resource, const arguments& a) {
-  const auto s = await(resource.state(a.level), a.timeout);
+int print_state(const client& c, const arguments& a) {
+  const auto s = await(c.get<shared_lock>(a.name).state(a.level), a.timeout);
   if (!s.ok()) return show(a, s.status());
+  const bool is_held = s->has_writer || s->readers > 0;
+  const field label{"label", is_held ? holder_labels{c, a}.joined() : field::datum{}};
   const record line{
-      {"readers", s->readers}, {"has_writer", s->has_writer}, {"waiting", s->waiting}};
-  print_table(a.output, {"readers", "has_writer", "waiting"}, {line});
+      {"readers", s->readers}, {"has_writer", s->has_writer}, {"waiting", s->waiting}, label};
+  print_table(a.output, keys_of(line), {line});
   return exit_ok;
 }
 
@@ -40,7 +43,7 @@ void add_to(CLI::App& app, int& exit_code) {
           takes::option("--shared", &arguments::is_shared, "As a reader, not as the writer")),
       run);
   add_check(verbs);
-  verbs.add(
+  verbs.add_with_client(
       "state",
       "Print who holds the lock, and how many calls wait",
       {takes::no_header, takes::level},

@@ -126,6 +126,7 @@ int run_server(const server_settings& settings) {
   admin.watch(*member);
   if (*etcd_port != nullptr) {
     (*etcd_port)->serve(member->servers());
+    admin.add_metrics((*etcd_port)->metrics());
     log("info", "etcd's API is at " + (*etcd_port)->url());
   }
   log("info",

@@ -70,6 +70,21 @@ TEST(ClusterHealth, very_slow_disks_and_deleted_directories_are_problems) {
   EXPECT_EQ(in_short(judge_health(c.answers)), "slow_disk n2, directory_gone n3, survives 0");
 }
 
+TEST(ClusterHealth, a_disk_that_is_too_small_for_the_snapshot_is_named) {
+  answering_cluster c;
+  c.at(1).snapshot = 8;
+  c.at(3).unfit_snapshot_bytes = 20U << 20U;
+  c.at(3).disk_free_bytes = 13U << 20U;
+  EXPECT_EQ(at_once(c), "no_space n3, survives 1");  // it still takes entries
+  c.at(3).last = c.at(3).commit = c.at(3).applied = c.entry(3).match = 0;
+  c.at(3).log_lacks_room = true;  // while the draft fills the disk
+  EXPECT_EQ(if_it_lasts(c), "no_space n3, survives 0");
+  EXPECT_EQ(
+      judge_health(c.answers).problems.at(0).sentence,
+      "n3 at e3 has a disk that is too small for the snapshot: that needs 20 MiB, and 13 MiB are "
+      "free. Free space there, or give it a larger disk.");
+}
+
 TEST(ClusterHealth, AnIdleClusterNeedsOneSample) {
   for (const std::uint64_t size : {1U, 2U, 3U, 4U, 5U})
     EXPECT_EQ(at_once(answering_cluster{size}), absl::StrCat("survives ", (size - 1) / 2));

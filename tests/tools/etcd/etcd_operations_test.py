@@ -9,6 +9,7 @@ from pathlib import Path
 
 from cluster import PROGRAM, Process, call, free_ports, wait_until
 from etcd_cluster import EVERYTHING, EtcdCluster, Gateway, b64
+from secure_cluster import SecureCluster
 
 
 def samples_of(gateway):
@@ -60,6 +61,21 @@ class Operations(unittest.TestCase):
         gateway.post("kv/deleterange", EVERYTHING)
         wait_until(gateway.is_healthy, "the store has room")
         self.assertEqual((cluster.call("status").returncode, cluster.etcdctl("alarm", "list")), (0, ""))
+
+    def test_the_admin_port_counts_calls_and_watchers(self):
+        [port] = free_ports(1)
+        cluster = SecureCluster(self.addCleanup, members=1, mode=None, flags=[f"--etcd-listen={port}"])
+        gateway = Gateway(self.addCleanup, port)
+        wait_until(gateway.is_healthy, "it serves")
+        gateway.put("k", "v")
+        gateway.post("kv/put", {"key": b64("k"), "lease": 7})
+        watching = gateway.connect()
+        watching.request("POST", "/v3/watch", json.dumps({"create_request": {"key": b64("k")}}))
+        names = ('atomix_etcd_calls_total{method="KV/Put",code="OK"}', 'atomix_etcd_calls_total{method="KV/Put",code="NotFound"}',
+                 'atomix_etcd_open_calls{method="Watch/Watch"}', "atomix_etcd_watchers")
+        wait_until(lambda: list(map(cluster.metrics("n1").get, names)) == [1, 1, 1, 1], "all are counted")
+        watching.close()
+        wait_until(lambda: list(map(cluster.metrics("n1").get, names)) == [1, 1, 0, 0], "the watcher has gone")
 
     def test_metrics_follow_the_cluster(self):
         cluster = EtcdCluster(self.addCleanup)

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Which client each session belongs to. Only the leader knows that, from the clients that
+/// have reached it in its term: it is not in the log.
+#pragma once
+
+#include "raft/base/ids.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace atomix::actors {
+
+/// The sessions of a connection share one.
+struct client_face {
+  std::string label;
+  std::string principal;
+  std::string address;
+};
+
+class session_faces {
+ public:
+  /// Requires: the log has just shown that the session exists. So `remove` will follow.
+  void note(session_id session, const std::shared_ptr<const client_face>& face);
+  /// An administrator has closed it. Requires: as `note`.
+  void mark_closed(session_id session) { all_[session].is_closed = true; }
+  void remove(session_id session) { all_.erase(session); }
+
+  /// Empty if it is not known.
+  [[nodiscard]] const client_face& of(session_id session) const;
+  [[nodiscard]] bool is_closed(session_id session) const;
+  /// The same, and its client is known to have this principal.
+  [[nodiscard]] bool is_closed_for(session_id session, const std::string& principal) const;
+  /// For the log: "session 7 of 'web@a:12' (alice) at 10.0.0.1:4000".
+  [[nodiscard]] std::string describe(session_id session) const;
+
+ private:
+  struct entry {
+    std::shared_ptr<const client_face> face;
+    bool is_closed = false;
+  };
+
+  std::map<session_id, entry> all_;
+};
+
+/// Counts expired sessions, and limits how many of them the log names.
+class expiry_counter {
+ public:
+  /// False: too many were named lately.
+  [[nodiscard]] bool add(std::uint64_t now_ms);
+  [[nodiscard]] std::uint64_t total() const { return total_; }
+
+ private:
+  std::uint64_t total_ = 0;
+  std::uint64_t period_end_ms_ = 0;
+  std::uint64_t in_period_ = 0;
+};
+
+}  // namespace atomix::actors

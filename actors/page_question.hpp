@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A member asks the leader for what its web page shows: only the leader knows the labels.
+#pragma once
+
+#include "actors/client.hpp"
+
+#include <optional>
+#include <string>
+
+namespace atomix::actors {
+
+/// As `client::overview_of`, with the rights of `reader`: see `status_scope`.
+/// Errors: also failed_precondition – the leader is older, or does not take `tls` for a member's.
+[[nodiscard]] absl::StatusOr<member_status> overview_for_page(
+    const std::string& leader,
+    const std::optional<std::string>& reader,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls);
+
+}  // namespace atomix::actors

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The tables of an overview with the numbers of resources, sessions, space and versions.
+#pragma once
+
+#include "tools/admin/overview.hpp"
+
+namespace atomix::tools {
+
+/// Also a line of `atomix session list`.
+[[nodiscard]] record session_row(const session_info& session);
+
+/// `resources`: a status with holders.
+void add_cluster_tables(
+    const member_answers& members, const member_status& resources, overview& view);
+
+}  // namespace atomix::tools
