@@ -55,6 +55,7 @@ absl::StatusOr<encoded_snapshot> replay_log(
   const auto result = std::make_shared<replay_outcome>();
   const auto install_check_listener = check_listener_installer();
   runtime host{nullptr, raft::posix_file_system()};  // for its disk threads: no file is used
+  replica_refs all;  // The other actors stay null: messages to them are dropped.
   host.call([&](caf::actor_system& system, const world& real) {
     install_check_listener();
     world world = real;
@@ -62,8 +63,6 @@ absl::StatusOr<encoded_snapshot> replay_log(
       result->set(status_of_exception(thrown));
     };
     host.on_exception(world.on_exception);
-    // The other actors stay null: messages to them are dropped.
-    replica_refs all;
     all.snapshots = caf::actor_cast<snapshots_actor>(system.spawn(state_receiver, result));
     all.applier =
         system.spawn(applier, world, applier_parts{{}, machines, {}, std::move(snapshot)});
@@ -72,7 +71,12 @@ absl::StatusOr<encoded_snapshot> replay_log(
     caf::anon_send(all.applier, encode_state{entries.back().id.index});
     caf::anon_send(all.applier, committed_entries{std::move(entries)});
   });
-  return result->wait();
+  absl::StatusOr<encoded_snapshot> state = result->wait();
+  // The applier holds a reference to itself, so it would never end.
+  host.call([&all](caf::actor_system&, const world&) {
+    caf::anon_send_exit(std::exchange(all, {}).applier, caf::exit_reason::user_shutdown);
+  });
+  return state;
 }
 
 }  // namespace atomix::actors

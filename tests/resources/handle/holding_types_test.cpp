@@ -205,6 +205,8 @@ TEST_P(held_thing, is_not_believed_after_the_deadline_even_before_the_timer_ring
   EXPECT_FALSE(believes());
   EXPECT_FALSE(timed->deadline()->extend(2 * timed_session::until_ms));
   EXPECT_FALSE(believes());
+  timed->time().ring();
+  EXPECT_EQ(*losses, 1);
 }
 
 TEST_P(held_thing, is_reported_lost_by_the_timer_and_only_once) {

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <memory>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "tests/real_time.hpp"
@@ -91,7 +92,7 @@ TEST_F(loss_notifier_test, that_are_told_late_are_not_kept_when_something_else_i
   late->hold(1);
   late->lose();
   late->hold(2);
-  queue->waiting.front()();
+  std::exchange(queue->waiting, {}).front()();
   const listening one = late->listen([this](int what) { heard.push_back(what); });
   EXPECT_EQ(heard, numbers{});
 }

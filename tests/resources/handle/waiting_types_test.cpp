@@ -277,6 +277,8 @@ TEST_P(waiting_call, is_aborted_with_its_session) {
   ASSERT_TRUE(call.is_ready());
   EXPECT_TRUE(absl::IsAborted(call.status())) << call.status();
   EXPECT_EQ(certainty_of(call.status()), certainty::unknown);
+  open(1);
+  EXPECT_TRUE(absl::IsAborted(call.status())) << "it stays so";
 }
 
 TEST_P(waiting_call, is_aborted_by_a_deletion) {

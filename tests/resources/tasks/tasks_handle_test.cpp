@@ -178,6 +178,8 @@ TEST_F(tasks_handle, that_are_cancelled_tell_their_handler_and_their_submitter) 
   EXPECT_EQ(result.get().message(), "The task was cancelled.");
   EXPECT_FALSE(ok(here.cancel(number)));
   EXPECT_EQ(counts().assigned, 1U) << "the worker has the next one";
+  EXPECT_TRUE(ok(here.cancel(ok(here.list()).at(0).number)));
+  EXPECT_EQ(counts().assigned, 0U);
 }
 
 TEST_F(tasks_handle, that_exceed_their_time_limit_fail_whatever_they_report) {
