@@ -27,6 +27,9 @@ class detecting_stream final : public byte_stream {
   [[nodiscard]] bool has_output() const override {
     return !refusal_.empty() || inner_->has_output();
   }
+  [[nodiscard]] bool is_established() const override {
+    return is_decided_ && inner_->is_established();
+  }
   [[nodiscard]] const SSL* tls() const override { return inner_->tls(); }
 
  private:

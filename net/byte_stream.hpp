@@ -40,6 +40,9 @@ class byte_stream {
   [[nodiscard]] virtual const SSL* tls() const { return nullptr; }
 };
 
+/// A member offers this protocol (ALPN) in its TLS hello, so that it is greeted before clients.
+inline constexpr std::string_view member_protocol = "atomix-member";
+
 /// TLS as a client. The server's certificate must name `host`.
 [[nodiscard]] std::unique_ptr<byte_stream> tls_to(
     const tls_credentials& own, const std::string& host);

@@ -62,6 +62,8 @@ bool is_known(std::uint8_t type) {
     case frame_type::requests:
     case frame_type::responses:
     case frame_type::refusal:
+    case frame_type::part:
+    case frame_type::receipt:
     case frame_type::direct_request:
     case frame_type::direct_reply:
     case frame_type::user_message:

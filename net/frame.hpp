@@ -38,6 +38,8 @@ enum class frame_type : std::uint8_t {
   requests = 18,         ///< RequestBatch, client to server
   responses = 19,        ///< ResponseBatch, server to client
   refusal = 20,          ///< Refusal: why the sender closes the connection
+  part = 21,             ///< Part, between a client and a server that both take parts
+  receipt = 22,          ///< Receipt, for a part
   direct_request = 32,   ///< DirectRequest, from one client to another
   direct_reply = 33,     ///< DirectReply
   user_message = 34,     ///< any bytes, between users' programs

@@ -44,6 +44,10 @@ class tcp_transport final : public transport {
     const auto found = all_->find(connection);
     return found ? found->waiting_bytes() : 0;
   }
+  [[nodiscard]] std::chrono::milliseconds time_held_back(connection_id connection) const override {
+    const auto found = all_->find(connection);
+    return found ? found->time_held_back() : std::chrono::milliseconds{0};
+  }
   void close(connection_id connection) override {
     if (const auto found = all_->find(connection)) found->close();
   }

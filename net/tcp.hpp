@@ -45,6 +45,9 @@ struct tcp_options {
   /// Runs the writes of a turn when it ends. Null: they are posted to the loop, which costs one
   /// more look at the sockets.
   std::function<void(std::function<void()>)> at_end_of_turn = nullptr;
+  /// For the TLS handshake of a client, which may have to wait for a crowd of others. Members do
+  /// not, and have `connect_timeout`.
+  std::chrono::milliseconds handshake_timeout{60'000};
 };
 
 /// TCP over IPv4 and IPv6. Everything happens on the thread that runs `loop`, except that names are

@@ -73,6 +73,7 @@ absl::StatusOr<std::vector<std::string>> tls_credentials::use_for_member(
   }
   if (auto ok = check_chain(*identity_, options_); !ok.ok()) return ok;
   host_ = host;
+  is_of_member_ = true;
   std::vector<std::string> warnings = defects_for_member(identity_->chain, host);
   for (std::string& each : warnings) {
     each = absl::StrCat(

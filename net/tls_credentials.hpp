@@ -11,6 +11,7 @@
 #include <openssl/types.h>
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -41,6 +42,7 @@ class tls_credentials {
       const std::string& name, const std::string& host);
 
   [[nodiscard]] tls_mode mode() const { return options_.mode.value_or(tls_mode::require); }
+  [[nodiscard]] bool is_of_member() const { return is_of_member_; }
   [[nodiscard]] std::shared_ptr<const tls_identity> identity() const;
   [[nodiscard]] reloads last_reloads() const;
   /// Reads the files that have changed.
@@ -57,6 +59,7 @@ class tls_credentials {
   [[nodiscard]] absl::Status load_lists();
 
   tls_options options_;
+  std::atomic<bool> is_of_member_ = false;
   mutable std::mutex mutex_;  // guards what is below
   std::string host_;          // of a member; empty for a client
   std::shared_ptr<const tls_identity> identity_;

@@ -82,6 +82,20 @@ void verify_own_chain(tls_identity& own) {
   own.chain = verified_chain(*check);
 }
 
+// OpenSSL would build the chain anew for each handshake, and send the root too. The other side has
+// the root if it trusts it, and to parse a certificate costs it more than to check a signature.
+void fix_sent_chain(const tls_identity& own) {
+  SSL_CTX* const context = own.context.get();
+  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
+  STACK_OF(X509)* from_file = nullptr;
+  SSL_CTX_get0_chain_certs(context, static_cast<void*>(&from_file));
+  if (from_file != nullptr) return;
+  for (std::size_t i = 1; i < own.chain.size(); ++i) {
+    X509* const issuer = own.chain[i].get();
+    if (X509_self_signed(issuer, 0) != 1) SSL_CTX_add1_chain_cert(context, issuer);
+  }
+}
+
 bool depends_on_time(int verdict) {
   return verdict == X509_V_ERR_CERT_HAS_EXPIRED || verdict == X509_V_ERR_CERT_NOT_YET_VALID;
 }
@@ -101,6 +115,7 @@ absl::StatusOr<tls_identity> read_identity(const tls_options& files) {
   set_policy(made.context.get());
   if (auto s = read_files(made, files); !s.ok()) return s;
   verify_own_chain(made);
+  fix_sent_chain(made);
   if (!made.chain.empty()) made.name = name_in(made.chain.front());
   if (!made.name.empty()) return made;
   return unusable_file(

@@ -10,7 +10,9 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace atomix::net {
 namespace {
@@ -36,6 +38,11 @@ class tls_stream final : public byte_stream {
     if (!is_ip_address(*host)) {
       std::string name = *host;
       SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
+    }
+    if (own.is_of_member()) {
+      std::vector<unsigned char> offered(1 + member_protocol.size(), member_protocol.size());
+      std::ranges::copy(member_protocol, offered.begin() + 1);
+      SSL_set_alpn_protos(ssl_.get(), offered.data(), static_cast<unsigned>(offered.size()));
     }
     if (!has_failed_) SSL_connect(ssl_.get());
   }

@@ -12,6 +12,7 @@
 
 #include <absl/status/status.h>
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
@@ -45,8 +46,8 @@ class connection_handler {
   /// slowly; data_loss, unimplemented, invalid_argument – what the frame parser said;
   /// unauthenticated – TLS.
   virtual void closed(connection_id connection, const absl::Status& why) = 0;
-  /// A listener has no descriptor left for the next connection. It tries again by itself; `why`
-  /// says what to do. Told once until it accepts again.
+  /// A listener has no descriptor left for the next connection, or cannot keep up with the
+  /// handshakes. It goes on by itself; `why` says what to do. Told once until that has passed.
   virtual void cannot_accept(const absl::Status& why) { static_cast<void>(why); }
 };
 
@@ -78,6 +79,11 @@ class transport {
   }
   /// How much of what was sent still waits for the reader; 0 if that is not known.
   [[nodiscard]] virtual std::size_t unsent_bytes(connection_id /*connection*/) const { return 0; }
+  /// How long an accepted connection has waited for this side to do its part of the handshake.
+  [[nodiscard]] virtual std::chrono::milliseconds time_held_back(
+      connection_id /*connection*/) const {
+    return {};
+  }
   /// Closes after what was sent has left (or a second has passed); the handler hears no more of it.
   virtual void close(connection_id connection) = 0;
   /// No listener accepts a connection until `resume_accepting`: the operating system keeps those

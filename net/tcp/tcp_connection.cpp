@@ -100,24 +100,6 @@ void tcp_connection::open(tcp::socket socket) {
   flush();
 }
 
-void tcp_connection::begin_handshake() {
-  all_->options.tls->refresh();
-  stream_ = tls_to(*all_->options.tls, dialled_.host);
-  is_handshaking_ = true;
-  timer_.expires_after(all_->options.connect_timeout);
-  timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
-    const auto self = weak.lock();
-    if (self && !error && (self->is_handshaking_ || self->handler_ == nullptr))
-      self->finish(dial_error(asio::error::timed_out, self->remote_));
-  });
-}
-
-void tcp_connection::end_handshake() {
-  is_handshaking_ = false;
-  if (handler_ != nullptr) handler_->opened(id_, remote_);
-  flush();
-}
-
 // Not a refusal: the other side may have a new certificate for the next connection.
 void tcp_connection::close_if_revoked() {
   if (tls() == nullptr) return;
@@ -171,7 +153,7 @@ void tcp_connection::close() {
   if (gone_ || handler_ == nullptr) return;
   handler_ = nullptr;
   const bool nothing_to_send = waiting_bytes() == 0;
-  if (!doom_.ok() || (dialling_ && nothing_to_send)) return finish(doom_);
+  if (!doom_.ok() || ((dialling_ || is_handshaking_) && nothing_to_send)) return finish(doom_);
   finish_after(all_->options.linger);
   if (nothing_to_send) all_sent();
 }
@@ -194,7 +176,7 @@ void tcp_connection::wait_readable() {
         const auto self = weak.lock();
         if (!self || self->gone_) return;
         if (error) return self->finish(stream_error(error, self->remote_));
-        self->read();
+        self->needs_turn() ? self->await_turn() : self->read();
       });
 }
 

@@ -7,6 +7,7 @@
 #include "net/frame.hpp"
 #include "net/send_queue.hpp"
 #include "net/tcp.hpp"
+#include "net/tcp/handshake_turns.hpp"
 #include "net/tcp/tcp_dial.hpp"
 #include "net/unfinished_frames.hpp"
 
@@ -16,6 +17,7 @@
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -53,6 +55,7 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
   std::vector<char> read_buffer;  ///< in use during one read only
   std::string decode_buffer;      ///< likewise
   unfinished_frames unfinished;   ///< of accepted connections
+  const std::shared_ptr<handshake_turns> handshakes;
 
  private:
   void flush_all();
@@ -97,10 +100,14 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   void close_if_expired(std::int64_t now_s);
   [[nodiscard]] const SSL* tls() const { return stream_->tls(); }
   [[nodiscard]] std::size_t waiting_bytes() const;
+  [[nodiscard]] std::chrono::milliseconds time_held_back() const;
 
  private:
   void begin_handshake();
   void end_handshake();
+  [[nodiscard]] bool needs_turn() const;
+  void await_turn();
+  void take_turn();
   void end_after_read(const absl::Status& why);
   void wait_readable();
   void read();
@@ -128,6 +135,9 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   std::unique_ptr<byte_stream> stream_ = std::make_unique<byte_stream>();
   bool is_handshaking_ = false;  // dialled, and `opened` is not reported yet
   bool falls_back_ = false;      // the other side has no TLS
+  handshake_rank rank_ = handshake_rank::fresh;
+  std::optional<std::chrono::steady_clock::time_point> waits_since_;  // for a turn to shake hands
+  std::chrono::milliseconds waited_{0};                               // for earlier turns
   frame_parser parser_;
   bool is_accepted_ = false;
   bool has_frames_ = false;

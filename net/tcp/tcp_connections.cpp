@@ -19,6 +19,7 @@ tcp_connections::tcp_connections(asio::io_context& loop_, const tcp_options& opt
       options(options_),
       read_buffer(read_buffer_bytes),
       unfinished(options_.unfinished_bytes_max),
+      handshakes(std::make_shared<handshake_turns>(loop_, options_.at_end_of_turn)),
       reload_(loop_),
       reported_(options_.tls ? options_.tls->last_reloads() : tls_credentials::reloads{}) {}
 

@@ -45,24 +45,30 @@ void dial_attempt::start(std::chrono::milliseconds timeout) {
   });
 }
 
+// An outage of the DNS must not part those who knew each other. So a name that is known waits for
+// only a part of the time.
 void dial_attempt::look_up() {
-  timer_.expires_at(deadline_);
+  const auto now = std::chrono::steady_clock::now();
+  const bool is_known = !tcp_lookup::last_known(remote_.host).empty();
+  timer_.expires_at(is_known ? now + (deadline_ - now) / 4 : deadline_);
   timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
     const auto self = weak.lock();
-    if (error || !self || !self->endpoints_.empty()) return;
-    self->finish(lookup_error(asio::error::timed_out, self->remote_.to_string()));
+    if (self && !error) self->looked_up({asio::error::timed_out, {}});
   });
   lookup_ = std::make_unique<tcp_lookup>(
       remote_.host,
       socket_.get_executor(),
       [weak = weak_from_this()](const found_addresses& found) {
-        const auto self = weak.lock();
-        if (!self || !self->done_) return;
-        if (found.error) return self->finish(lookup_error(found.error, self->remote_.to_string()));
-        for (const auto& address : found.addresses)
-          self->endpoints_.emplace_back(address, self->remote_.port);
-        self->try_next();
+        if (const auto self = weak.lock()) self->looked_up(found);
       });
+}
+
+void dial_attempt::looked_up(const found_addresses& found) {
+  if (!done_ || !endpoints_.empty()) return;
+  for (const auto& address : found.error ? tcp_lookup::last_known(remote_.host) : found.addresses)
+    endpoints_.emplace_back(address, remote_.port);
+  if (endpoints_.empty()) return finish(lookup_error(found.error, remote_.to_string()));
+  try_next();
 }
 
 // What is left of the time is shared by the addresses left, so that a silent one does not use it

@@ -31,6 +31,7 @@ class dial_attempt : public std::enable_shared_from_this<dial_attempt> {
 
  private:
   void look_up();
+  void looked_up(const found_addresses& found);
   void try_next();
   void open_socket(const asio::ip::tcp& protocol);
   void tried(const std::error_code& result);

@@ -38,6 +38,14 @@ absl::Status dial_error(const std::error_code& error, const std::string& place) 
           "; check the address and the network."));
 }
 
+absl::Status handshake_timeout_error(const std::string& place) {
+  return absl::DeadlineExceededError(
+      absl::StrCat(
+          place,
+          " accepts connections but does not answer the TLS handshake: it is stopped or "
+          "overloaded."));
+}
+
 absl::Status lookup_error(const std::error_code& error, const std::string& place) {
   return absl::UnavailableError(
       absl::StrCat(

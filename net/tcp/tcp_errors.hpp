@@ -21,5 +21,6 @@ namespace atomix::net {
 [[nodiscard]] absl::Status listen_error(const std::error_code& error, const address& local);
 /// A listener cannot take the next connection, and perhaps none for a long time.
 [[nodiscard]] absl::Status accept_error(const std::error_code& error);
+[[nodiscard]] absl::Status handshake_timeout_error(const std::string& place);
 
 }  // namespace atomix::net

@@ -54,7 +54,8 @@ struct tcp_lookup::waiter {
   /// Those who wait, by the name that is being looked up.
   struct all {
     fork_mark made;
-    std::mutex mutex;  // guards `by_name` and each `loop`
+    std::mutex mutex;  // guards what is below, and each `loop`
+    std::map<std::string, std::vector<asio::ip::address>> known;
     std::map<std::string, std::vector<std::shared_ptr<waiter>>> by_name;
   };
   // Never destroyed: a thread may come back while the process ends. A forked child begins anew, as
@@ -70,6 +71,10 @@ struct tcp_lookup::waiter {
   static void tell(const std::string& host, const found_addresses& found) {
     auto& all = everybody();
     const std::lock_guard lock{all.mutex};
+    constexpr std::size_t known_max = 1024;
+    if (found.error == asio::error::host_not_found) all.known.erase(host);
+    if (!found.error && all.known.size() >= known_max) all.known.clear();
+    if (!found.error) all.known[host] = found.addresses;
     const auto waiting = all.by_name.extract(host);
     for (const auto& each : waiting.mapped()) {
       if (!each->loop) continue;
@@ -97,6 +102,13 @@ tcp_lookup::tcp_lookup(const std::string& host, const asio::any_io_executor& loo
   } else {
     waiter::tell(host, {std::make_error_code(std::errc::resource_unavailable_try_again), {}});
   }
+}
+
+std::vector<asio::ip::address> tcp_lookup::last_known(const std::string& host) {
+  auto& all = waiter::everybody();
+  const std::lock_guard lock{all.mutex};
+  const auto found = all.known.find(host);
+  return found == all.known.end() ? std::vector<asio::ip::address>{} : found->second;
 }
 
 tcp_lookup::~tcp_lookup() {

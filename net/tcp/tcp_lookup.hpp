@@ -44,6 +44,10 @@ class tcp_lookup {
   /// Takes the call back. Only on the thread of `loop`, and before its end.
   ~tcp_lookup();
 
+  /// The last answer that this process got for `host`. Empty if there was none, or if a name server
+  /// has said since that there is no such name.
+  [[nodiscard]] static std::vector<asio::ip::address> last_known(const std::string& host);
+
  private:
   struct waiter;
   std::shared_ptr<waiter> waiter_;

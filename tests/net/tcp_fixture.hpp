@@ -128,6 +128,7 @@ class Tcp : public testing::Test {  // NOLINT(readability-identifier-naming): a 
   }
   void expect_echo(const address& remote) {
     server.echo = net.get();
+    client.received_frames.clear();
     const auto id = dial(remote);
     net->send(id, framed("hello"));
     ASSERT_TRUE(run_until(

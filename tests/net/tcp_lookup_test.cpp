@@ -53,7 +53,10 @@ extern "C" int getaddrinfo(
   static const auto real = reinterpret_cast<resolver>(::dlsym(RTLD_NEXT, "getaddrinfo"));
   if (name == nullptr || !std::string_view{name}.ends_with(".test"))
     return real(name, service, hints, result);
-  return real(names().answer(name).c_str(), service, hints, result);
+  const std::string address = names().answer(name);
+  if (address == "no answer") return EAI_AGAIN;
+  if (address == "no such name") return EAI_NONAME;
+  return real(address.c_str(), service, hints, result);
 }
 
 namespace atomix::net {
@@ -137,6 +140,26 @@ TEST_F(TcpLookup, ANameIsLookedUpAgainAtEachDial) {
   expect_closed(dial({"moved.test", bound.port}), absl::StatusCode::kUnavailable, "refused");
   names().hosts["moved.test"] = "127.0.0.1";
   expect_echo({"moved.test", bound.port});
+}
+
+TEST_F(TcpLookup, TheLastAnswerCountsWhileNoNameServerAnswers) {
+  const auto bound = listen();
+  for (const char* const answer : {"127.0.0.1", "no answer"}) {
+    names().hosts["known.test"] = answer;
+    expect_echo({"known.test", bound.port});
+  }
+  for (const char* const answer : {"no such name", "no answer"}) {
+    names().hosts["known.test"] = answer;
+    expect_closed(dial({"known.test", bound.port}), absl::StatusCode::kUnavailable, "looked up");
+  }
+}
+
+TEST_F(TcpLookup, TheLastAnswerCountsWhileTheNameServerHangs) {
+  const auto bound = listen();
+  answer_slow_ones();
+  expect_echo({"slow.test", bound.port});
+  names().is_silent = true;
+  expect_echo({"slow.test", bound.port});
 }
 
 TEST_F(TcpLookup, KnowsNamesThatOnlyThisMachineCanUse) {

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Keeps small frames from waiting behind large ones on a slow link.
+///
+/// What a socket has taken cannot be overtaken, and it takes megabytes. So only a window of bytes
+/// is on its way; the other side sends receipts. The rest waits here and leaves in parts, between
+/// which urgent frames pass. The window grows until the link needs about a quarter of a second for
+/// it.
+#pragma once
+
+#include "net/transport.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::net {
+
+/// One end of a connection. Times are milliseconds on its owner's clock.
+class paced_connection {
+ public:
+  /// Sizes follow `usual_bytes_max`, the size at which batches are cut into frames. A frame that
+  /// arrives in parts may have `frame_bytes_limit`. `network` outlives this object.
+  paced_connection(
+      transport& network,
+      connection_id connection,
+      std::size_t usual_bytes_max,
+      std::size_t frame_bytes_limit = frame_bytes_max);
+
+  /// The other side takes parts. Until then all frames leave at once.
+  void begin_pacing() { is_pacing_ = true; }
+  /// These frames, which end with `tail`, arrive after all that were given to `send` before.
+  void send(std::string frames, shared_bytes tail, std::uint64_t now);
+  /// These frames overtake those that wait.
+  void send_ahead(std::string frames, std::uint64_t now);
+
+  /// Takes a frame of the type `part` or `receipt`, and appends the frames that it completes.
+  /// Errors: data_loss – a part is malformed or missing; the connection is of no more use.
+  [[nodiscard]] absl::Status receive(const frame& in, std::uint64_t now, std::vector<frame>& out);
+  [[nodiscard]] static bool is_for_it(const frame& in) {
+    return in.type == frame_type::part || in.type == frame_type::receipt;
+  }
+
+  [[nodiscard]] std::size_t waiting_bytes() const { return waiting_bytes_; }
+  /// Of a frame that has arrived in part.
+  [[nodiscard]] std::size_t unfinished_bytes() const { return parser_.unfinished_bytes(); }
+  /// Grows while parts travel, in either direction.
+  [[nodiscard]] std::uint64_t progress() const { return sent_in_parts_ + received_in_parts_; }
+  /// Whether frames that could also wait may be sent ahead.
+  [[nodiscard]] bool has_room_ahead() const { return sent_ - confirmed_ < 2 * window_; }
+
+ private:
+  void send_waiting(std::uint64_t now);
+  void send_part(shared_bytes data, std::uint64_t now);
+  [[nodiscard]] absl::Status on_part(std::string_view payload, std::vector<frame>& out);
+  [[nodiscard]] absl::Status on_receipt(std::string_view payload, std::uint64_t now);
+  void adapt_window(std::uint64_t arrived_bytes, std::uint64_t round_trip_ms);
+
+  transport* network_;
+  connection_id connection_;
+  std::uint64_t window_min_;
+  std::uint64_t window_;
+  bool is_pacing_ = false;
+  // Counts of bytes: confirmed_ <= asked_ <= sent_.
+  std::uint64_t sent_ = 0;
+  std::uint64_t asked_ = 0;  // to be confirmed
+  std::uint64_t confirmed_ = 0;
+  std::uint64_t sent_in_parts_ = 0;
+  std::uint64_t received_in_parts_ = 0;
+  std::uint64_t last_sent_ms_ = 0;
+  std::uint64_t shortest_trip_ms_ = std::numeric_limits<std::uint64_t>::max();
+  std::deque<shared_bytes> waiting_;  // none is empty
+  std::size_t waiting_bytes_ = 0;
+  frame_parser parser_;
+};
+
+}  // namespace atomix::net
