@@ -84,6 +84,9 @@ struct replica_options {
   /// This replica answers the `sequential` and `local` queries of its own handles. False: the
   /// leader does.
   bool own_reads = true;
+  /// A second name for `cluster` that clients may use. Members with another alias are refused. It
+  /// is not stored, so a running cluster can get one, member by member. Empty: none.
+  std::string cluster_alias = {};
 };
 
 /// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys

@@ -59,6 +59,7 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
       {"admin", ignored},
       {"backup-count", parsed_into(o.backup_count, parse_count)},
       {"cluster", parsed_into(o.members, split_list)},
+      {"cluster-alias", text_into(o.cluster_alias)},
       {"cluster-name", text_into(o.cluster)},
       {"data", text_into(o.directory)},
       {"election-timeout", parsed_into(o.election_timeout, parse_duration)},

@@ -126,7 +126,9 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
   if (auto ok = read_storage(options, setup); !ok.ok()) return ok;
   if (auto ok = read_kind(options, setup); !ok.ok()) return ok;
   if (auto ok = check_name("cluster", options.cluster); !ok.ok()) return ok;
+  if (auto ok = check_name("cluster", options.cluster_alias); !ok.ok()) return ok;
   setup.cluster = options.cluster;
+  setup.cluster_alias = options.cluster_alias;
   setup.name = options.name;
   for (const auto& text : options.members) {
     auto m = parse_member(text);

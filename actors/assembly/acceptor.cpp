@@ -49,7 +49,7 @@ void acceptor::refuse(net::connection_id id, const connection& c, const absl::St
 void acceptor::opened(net::connection_id id, const std::string& remote) {
   if (shut_) return world_.network->close(id);
   const auto until = hello_timer_.now() + limits_.hello_timeout;
-  connections_[id] = {side::unknown, remote, until};
+  connections_[id] = {side::unknown, remote, until, {}};
   awaiting_hello_.emplace(until, id);
   hello_timer_.set(until);
   if (awaiting_hello_.size() < limits_.awaiting_hello_max || paused_) return;
@@ -64,11 +64,22 @@ void acceptor::stop_awaiting_hello(net::connection_id id, const connection& c) {
   world_.network->resume_accepting();
 }
 
+// The time that a connection has waited for this side does not count.
+bool acceptor::excuse_delay(net::connection_id id, connection& c) {
+  const auto held_back = world_.network->time_held_back(id);
+  if (held_back <= c.excused) return false;
+  awaiting_hello_.erase({c.until, id});
+  c.until += held_back - std::exchange(c.excused, held_back);
+  awaiting_hello_.emplace(c.until, id);
+  return true;
+}
+
 void acceptor::refuse_silent() {
   const auto now = hello_timer_.now();
   while (!awaiting_hello_.empty() && awaiting_hello_.begin()->first <= now) {
     const net::connection_id silent = awaiting_hello_.begin()->second;
-    const connection& c = connections_.at(silent);
+    connection& c = connections_.at(silent);
+    if (excuse_delay(silent, c)) continue;
     stop_awaiting_hello(silent, c);
     refuse(
         silent,

@@ -56,11 +56,13 @@ class acceptor final : public net::connection_handler {
   struct connection {
     side kind = side::unknown;
     std::string remote;
-    timer::time_point until;  // while unknown
+    timer::time_point until;            // while unknown
+    std::chrono::milliseconds excused;  // has been added to that
   };
 
   void refuse(net::connection_id id, const connection& c, const absl::Status& why);
   void refuse_silent();
+  [[nodiscard]] bool excuse_delay(net::connection_id id, connection& c);
   void stop_awaiting_hello(net::connection_id id, const connection& c);
   void complain(const connection& c, const absl::Status& why) const;
   void introduce(net::connection_id id, connection& c, const net::frame& first);

@@ -6,6 +6,6 @@
 namespace atomix {
 
 /// The release of these headers, as "major.minor.patch".
-inline constexpr const char* version = "0.10.0";
+inline constexpr const char* version = "0.11.0";
 
 }  // namespace atomix

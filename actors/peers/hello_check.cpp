@@ -79,6 +79,23 @@ absl::Status check_hello(
           "): check the addresses, and the data directory of "));
 }
 
+absl::Status check_alias(
+    const roster& roster, const std::string& alias, const wire::PeerHello& raw) {
+  if (alias.empty() || raw.cluster_alias().empty() || raw.cluster_alias() == alias)
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat(
+          "node ",
+          escaped(raw.name()),
+          " has the cluster alias '",
+          escaped(raw.cluster_alias()),
+          "', ",
+          roster.mine.name,
+          " has '",
+          alias,
+          "': check the addresses, the DNS and --cluster-alias"));
+}
+
 bool shows_second_cluster(
     const roster& roster,
     const std::string& cluster_name,

@@ -21,6 +21,10 @@ namespace atomix::actors {
     const wire::PeerHello& raw,
     const peer_hello& hello);
 
+/// Refuses a caller with another alias. A side without one has not been restarted with it yet.
+[[nodiscard]] absl::Status check_alias(
+    const roster& roster, const std::string& alias, const wire::PeerHello& raw);
+
 /// Whether this member lost its disk and founded a second cluster by mistake: its cluster has never
 /// changed, and the caller's cluster has a member with this name at this address. If it founded the
 /// cluster with others, that must have been `just_now`.

@@ -65,6 +65,15 @@ void answer_caller(
   s.world.network->send(caller, std::move(bytes));
 }
 
+void confirm_hello(const peers_state& s, net::connection_id caller) {
+  wire::ServerHello hello;
+  hello.set_id(s.roster.mine.id.value());
+  hello.set_only_confirms(true);
+  std::string bytes;
+  net::append_message_frame(bytes, net::frame_type::server_hello, hello);
+  s.world.network->send(caller, std::move(bytes));
+}
+
 // A newcomer knows only one member, and must find the leader. A member that was away may not know
 // the leader, and the leader may not know its new address.
 void report_members(const peers_state& s, net::connection_id caller) {
@@ -97,10 +106,14 @@ void refuse_removed(peers_self self, net::connection_id connection, const peer_h
   refuse_caller(self, connection, absl::FailedPreconditionError(why), refusal_kind::removed);
 }
 
-void accept_caller(peers_self self, net::connection_id connection, peer_hello hello, node_id to) {
+void accept_caller(
+    peers_self self, net::connection_id connection, peer_hello hello, const wire::PeerHello& raw) {
   auto& s = self->state;
+  const node_id to{raw.to()};
   const bool knows_us = to.is_none() || to == s.roster.mine.id;
-  s.callers.accept(connection, {hello, knows_us, counts_as_member(s, connection, hello)});
+  const bool is_member = counts_as_member(s, connection, hello);
+  s.callers.accept(connection, {hello, knows_us, is_member, raw.confirms_hellos()});
+  if (raw.confirms_hellos()) confirm_hello(s, connection);
   if (!knows_us) answer_caller(s, connection, {});
   if (hello.is_new || hello.configured < s.roster.settled) report_members(s, connection);
   if (hello.is_new) probe_predecessors(s, hello);
@@ -114,11 +127,14 @@ void on_hello(peers_self self, net::connection_id connection, const net::frame& 
   auto& s = self->state;
   const auto raw = parse<wire::PeerHello>(f);
   if (!raw) return refuse_caller(self, connection, absl::InvalidArgumentError("malformed hello"));
+  if (auto ok = check_alias(s.roster, s.setup.cluster_alias, *raw); !ok.ok())
+    return refuse_caller(self, connection, ok);
   peer_hello hello = read_peer_hello(*raw);
   if (auto ok = check_identity(s, connection, hello); !ok.ok())
     return refuse_caller(self, connection, ok);
-  // This member has dialled itself: the addresses to join include its own.
-  if (hello.id == s.roster.mine.id && hello.address == s.roster.mine.address) return;
+  // This member has dialled itself. It closes the connection when it gets the answer.
+  if (hello.id == s.roster.mine.id && hello.address == s.roster.mine.address)
+    return confirm_hello(s, connection);
   stop_if_second_cluster(self, *raw, hello);
   if (auto ok = check_hello(s.roster, s.setup.cluster, *raw, hello); !ok.ok())
     return refuse_caller(self, connection, ok);
@@ -127,7 +143,7 @@ void on_hello(peers_self self, net::connection_id connection, const net::frame& 
   if (!conflict.ask.is_none()) answer_caller(s, conflict.ask, {});
   if (!conflict.evict.is_none()) refuse_caller(self, conflict.evict, conflict.why);
   if (conflict.refuse) return refuse_caller(self, connection, conflict.why, *conflict.refuse);
-  accept_caller(self, connection, std::move(hello), node_id{raw->to()});
+  accept_caller(self, connection, std::move(hello), *raw);
 }
 
 void on_caller_gone(peers_self self, net::connection_id connection) {

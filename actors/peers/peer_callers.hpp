@@ -15,6 +15,7 @@ struct peer_caller {
   peer_hello hello;
   bool knows_us = false;   ///< it has dialled this member, not a predecessor at the same address
   bool is_member = false;  ///< some list named it when it sent the hello
+  bool confirms_hellos = false;  ///< false for an older program
 };
 
 /// What to do, in this order, if a new caller and an accepted one cannot both stay.
@@ -37,6 +38,8 @@ class peer_callers {
   /// Null if there is none.
   [[nodiscard]] const peer_caller* find(net::connection_id connection) const;
   [[nodiscard]] bool is_connected(node_id peer) const;
+  /// Whether this node, or any if it is none, is connected and does not confirm hellos.
+  [[nodiscard]] bool has_older_program(node_id peer) const;
   [[nodiscard]] std::vector<net::connection_id> connections() const;
 
  private:

@@ -16,6 +16,12 @@
 #include <utility>
 
 namespace atomix::actors {
+namespace {
+
+/// A node answers a hello within this time. Also how often a link that is up is checked.
+constexpr std::chrono::seconds answer_time{3};
+
+}  // namespace
 
 bool peer_links::link::has(const net::address& at) const {
   return std::find(addresses.begin(), addresses.end(), at) != addresses.end();
@@ -80,10 +86,8 @@ peer_links::link* peer_links::link_to(const known_member& m) {
   link& l = found != nullptr ? *found : add(m.name, addresses.front());
   for (const net::address& at : addresses)
     if (!l.has(at)) l.addresses.push_back(at);
-  if (!m.id.is_none() && std::exchange(l.id, m.id) != m.id) {
-    l.has_wrong_node = false;
-    if (l.up_since) send_hello(l);  // a node ignores callers whose hello names another number
-  }
+  // A node ignores callers whose hello names another number.
+  if (!m.id.is_none() && std::exchange(l.id, m.id) != m.id && l.up_since) send_hello(l);
   if (found == nullptr) dial(l);
   return &l;
 }
@@ -149,8 +153,10 @@ void peer_links::send_hello(const link& l) const {
   wire::PeerHello hello;
   write(roster_.mine, hello);
   hello.set_cluster(setup_.cluster);
+  hello.set_cluster_alias(setup_.cluster_alias);
   hello.set_to(l.id.value());
   hello.set_to_name(l.name);
+  hello.set_confirms_hellos(true);
   std::string bytes;
   net::append_message_frame(bytes, net::frame_type::peer_hello, hello);
   world_.network->send(l.connection, std::move(bytes));
@@ -183,7 +189,8 @@ link_effects peer_links::on_opened(net::connection_id connection, time_point now
     return close(connection, ok, now);
   l->up_since = now;
   send_hello(*l);
-  return {};
+  l->due = now + answer_time;
+  return {{}, l->key, l->due};
 }
 
 link_effects peer_links::on_closed(
@@ -193,7 +200,8 @@ link_effects peer_links::on_closed(
   l->connection = {};
   const auto up_since = std::exchange(l->up_since, {});
   const auto refusal = std::exchange(l->refusal, {});
-  const bool was_reached = !std::exchange(l->has_wrong_node, false) && up_since;
+  const bool was_reached = up_since && check_other_end(*l).ok();
+  l->answered_by = {};
   if (was_reached && now - *up_since >= stable_time) {
     l->backoff.reset();
     l->last_warning.clear();
@@ -220,11 +228,32 @@ void peer_links::on_refusal(
 
 link_effects peer_links::on_answer(net::connection_id connection, node_id id, time_point now) {
   link* const l = find(connection);
-  if (l == nullptr || l->id.is_none() || l->id == id) return {};
-  if (l->addresses.size() == 1 || std::exchange(l->has_wrong_node, true)) return {};
+  if (l == nullptr || std::exchange(l->answered_by, id) == id) return {};
+  if (id == roster_.mine.id) {
+    // No mistake if the addresses to join include this member's own.
+    if (l->name.empty()) l->backoff.lengthen();
+    return close(connection, l->name.empty() ? absl::OkStatus() : check_other_end(*l), now);
+  }
+  if (!l->has_wrong_node()) return {};
   // The next address is tried after the node at this one has had time to dial back.
   l->due = now + stable_time;
   return {{}, l->key, l->due};
+}
+
+absl::Status peer_links::check_other_end(const link& l) const {
+  if (l.answered_by.is_none()) {
+    if (callers_.has_older_program(l.id)) return absl::OkStatus();
+    return absl::UnavailableError("the server there does not answer as a member");
+  }
+  if (l.answered_by == roster_.mine.id) {
+    return absl::UnavailableError(
+        "that address leads to this member itself: the DNS is out of date, or the address is "
+        "wrong");
+  }
+  // The node at the only address may be the successor, unless the member is alive elsewhere.
+  if (l.has_wrong_node() && (l.addresses.size() > 1 || callers_.is_connected(l.id)))
+    return absl::UnavailableError("a server with another data directory is there");
+  return absl::OkStatus();
 }
 
 void peer_links::on_members(
@@ -244,13 +273,11 @@ link_effects peer_links::on_timer(const std::string& key, time_point now) {
   // Timers cannot be cancelled, so this one may be outdated.
   if (i == links_.end() || now < i->second.due) return {};
   link& l = i->second;
-  if (l.connection.is_none()) {
-    dial(l);
-  } else if (l.has_wrong_node) {
-    const auto why = absl::UnavailableError("a server with another data directory is there");
-    return close(l.connection, why, now);
-  }
-  return {};
+  if (l.connection.is_none()) dial(l);
+  if (!l.up_since) return {};
+  if (const absl::Status why = check_other_end(l); !why.ok()) return close(l.connection, why, now);
+  l.due = now + answer_time;
+  return {{}, l.key, l.due};
 }
 
 }  // namespace atomix::actors

@@ -2,6 +2,9 @@
 /// \file The connections that a member dials: to which nodes, at which addresses, and when.
 ///
 ///   down --timer, or the node's hello--> dialling --opened--> up --closed--> down
+///
+/// A name may lead to an address that has changed hands. So a link that is up is closed unless the
+/// right node answers on it. The next dial looks the name up again.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -88,8 +91,8 @@ class peer_links {
     bool is_listed = false;              // false: known only from its hello
     net::connection_id connection = {};  // none while down
     std::optional<time_point> up_since = {};
-    bool has_wrong_node = false;  // another node answers on this connection
-    time_point due = {};          // of the newest timer
+    node_id answered_by = {};  // on this connection; none: nobody has answered
+    time_point due = {};       // of the newest timer
     std::optional<time_point> backoff_skipped = {};
     std::optional<std::string> refusal = {};
     std::string last_warning = {};
@@ -98,6 +101,9 @@ class peer_links {
       return addresses[attempt % addresses.size()];
     }
     [[nodiscard]] bool has(const net::address& at) const;
+    [[nodiscard]] bool has_wrong_node() const {
+      return !id.is_none() && !answered_by.is_none() && answered_by != id;
+    }
   };
 
   template <class Predicate>
@@ -108,6 +114,7 @@ class peer_links {
   void list_member(const known_member& m);
   void list_address(const net::address& at);
   [[nodiscard]] bool is_free(const link& l) const;
+  [[nodiscard]] absl::Status check_other_end(const link& l) const;
   void dial(link& l);
   void send_hello(const link& l) const;
   void warn(link& l, const std::string& why) const;

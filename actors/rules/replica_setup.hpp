@@ -83,6 +83,7 @@ struct replica_setup {
   member_kind kind = member_kind::active;
   bool is_in_memory = false;
   bool machine_thread = false;
+  std::string cluster_alias;  ///< a second name for `cluster`; empty: none
   /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
   /// unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;

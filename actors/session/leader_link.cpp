@@ -167,10 +167,14 @@ void leader_link::on_spare_frames(
   use(*spare, now);
 }
 
-void leader_link::on_spare_closed(net::connection_id connection, const absl::Status& why) {
+void leader_link::on_spare_closed(
+    net::connection_id connection, const absl::Status& why, std::uint64_t now) {
   const std::optional<spare_connection> spare = spares_.take(connection);
-  if (spare)
-    mailbox_.record_error(spare->server, escaped(std::string(why.message()), sentence_bytes_max));
+  if (!spare) return;
+  mailbox_.record_error(spare->server, escaped(std::string(why.message()), sentence_bytes_max));
+  if (!absl::IsUnauthenticated(why)) return;
+  leave();
+  use(*spare, now);
 }
 
 absl::StatusOr<bool> leader_link::on_part(

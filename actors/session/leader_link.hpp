@@ -47,7 +47,8 @@ class leader_link {
   /// Turns to a spare connection if these frames, which came on it, hold its server's first answer.
   void on_spare_frames(
       net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now);
-  void on_spare_closed(net::connection_id connection, const absl::Status& why);
+  /// Turns to the spare connection if TLS has failed on it: that may be a refusal.
+  void on_spare_closed(net::connection_id connection, const absl::Status& why, std::uint64_t now);
   /// As `net::paced_connection::receive`. True if a large message has made progress.
   [[nodiscard]] absl::StatusOr<bool> on_part(
       const net::frame& in, std::uint64_t now, std::vector<net::frame>& out);

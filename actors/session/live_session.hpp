@@ -42,6 +42,8 @@ class live_session {
   /// Sends a keep-alive if at least `count_min` handled events are not acknowledged.
   void acknowledge_events(std::uint64_t count_min, std::uint64_t now);
   /// Reattaches if answers are overdue, else sends a keep-alive if one is due.
+  /// A part of a large message has been sent or has arrived. Calls wait behind it.
+  void on_progress(std::uint64_t now) { calls_.restart_timers(now); }
   void resend_overdue(std::uint64_t now);
 
   /// At the end of the session, before anything else: its grants are no longer believed.

@@ -17,11 +17,18 @@ void member_link::flush() {
 
 void member_link::close() {
   if (const auto open = std::exchange(connection_, {})) network_.close(*open);
+  is_open_ = false;
   its_cluster_.reset();
   out_.clear();
 }
 
+void member_link::close_unless_dialling() {
+  out_.clear();
+  if (is_open_) close();
+}
+
 void member_link::on_opened() {
+  is_open_ = true;
   wire::ClientHello hello;
   hello.set_cluster(options_.cluster);
   std::string bytes;

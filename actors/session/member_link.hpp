@@ -22,6 +22,8 @@ class member_link {
   void add(const net::query_request& query);
   void flush();
   void close();
+  /// Drops the queries that were not sent, in both cases.
+  void close_unless_dialling();
 
   void on_opened();
   /// The encoded responses in the frame. `cluster` is the UUID of the session's cluster, or empty.
@@ -35,6 +37,7 @@ class member_link {
   net::connection_handler& handler_;
   const session_options& options_;
   std::optional<net::connection_id> connection_;
+  bool is_open_ = false;
   std::optional<std::string> its_cluster_;  // none before its hello
   net::request_writer out_;
 };

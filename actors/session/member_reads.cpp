@@ -81,6 +81,7 @@ void member_reads::send(read&& query, std::uint64_t now) {
 }
 
 void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_t now) {
+  if (frames.empty()) oldest_since_ms_ = now;  // a large answer is arriving
   // The member has dropped them. It may know before this client that the leader is gone.
   const auto repeat_all = [this, now] {
     for (auto& [id, query] : std::exchange(sent_, {}))
@@ -126,6 +127,14 @@ void member_reads::on_failure(const absl::Status& why, std::uint64_t now) {
   defer_all();
 }
 
+// A member that is busy with a crowd of handshakes will come to this one, if it keeps its place.
+void member_reads::on_silence(std::uint64_t now) {
+  trouble_ = "it is silent, behind this session, or needs a leader";
+  avoided_until_ms_ = now + member_avoided_ms;
+  link_.close_unless_dialling();
+  defer_all();
+}
+
 void member_reads::defer_all() {
   for (auto& [id, query] : std::exchange(sent_, {}))
     deferred_.push_back(std::move(query));
@@ -134,8 +143,7 @@ void member_reads::defer_all() {
 void member_reads::advance(std::uint64_t now) {
   if (!started_ms_) started_ms_ = now;
   if (live_ || now >= *started_ms_ + first_session_ms) awaits_first_session_ = false;
-  if (now >= silence_deadline_ms())
-    on_failure(absl::UnavailableError("it is silent, behind this session, or needs a leader"), now);
+  if (now >= silence_deadline_ms()) on_silence(now);
   if (!deferred_.empty() && (has_leader() || now >= retry_ms_)) retry(now);
   link_.flush();
 }

@@ -60,6 +60,7 @@ class member_reads {
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
   void send(read&& query, std::uint64_t now);
   void on_reply(const net::query_reply& reply, std::uint64_t now);
+  void on_silence(std::uint64_t now);
   void defer_all();
   void retry(std::uint64_t now);
   [[nodiscard]] session_call release(read& query);

@@ -46,6 +46,7 @@ class pending_calls {
   void add_query(session_call&& call, std::uint64_t now, net::request_writer* out);
   /// Sends all calls again that have no answer, and restarts their timers.
   void resend_all(std::uint64_t now, net::request_writer& out);
+  void restart_timers(std::uint64_t now) { command_since_ms_ = query_since_ms_ = now; }
   /// Sends the commands from `sequence` on again. False if that one is completed already.
   [[nodiscard]] bool resend_from(std::uint64_t sequence, net::request_writer& out);
 

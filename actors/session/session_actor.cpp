@@ -41,7 +41,7 @@ void run_turn(session_self self, Input input, const Arguments&... arguments) {
     resources::run_callback({"A timer"}, s.timers.extract(s.timers.begin()).mapped());
   ((*s.lifecycle).*input)(arguments..., now);
   s.lifecycle->reads().advance(now);
-  const auto due_ms = s.lifecycle->finish_turn();
+  const auto due_ms = s.lifecycle->finish_turn(now);
   if (!due_ms) return self->quit();
   const std::chrono::milliseconds due{
       s.timers.empty() ? *due_ms : std::min(*due_ms, s.timers.begin()->first)};

@@ -129,7 +129,8 @@ bool session_lifecycle::on_response(wire::Response& r, std::uint64_t now) {
 void session_lifecycle::on_closed(
     net::connection_id connection, const absl::Status& why, std::uint64_t now) {
   if (reads_.uses(connection)) return reads_.on_failure(why, now);
-  if (!link_.uses(connection)) return link_.on_spare_closed(connection, why);
+  if (!link_.uses(connection)) link_.on_spare_closed(connection, why, now);
+  if (!link_.uses(connection)) return;
   const leader_link::outcome next = link_.on_closed(why, now);
   if (next == leader_link::outcome::ended) {
     if (live_) end_calls(session_state::expired);  // what it holds is lost, and not given up

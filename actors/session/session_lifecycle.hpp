@@ -37,12 +37,14 @@ class session_lifecycle {
   void give_up(std::uint64_t now);
   [[nodiscard]] member_reads& reads() { return reads_; }
   /// After each input: sends its requests. Returns when `on_tick` is due; none once it is over.
-  [[nodiscard]] std::optional<std::uint64_t> finish_turn();
+  [[nodiscard]] std::optional<std::uint64_t> finish_turn(std::uint64_t now);
 
  private:
   void attach(std::uint64_t now);
   void request_session(std::uint64_t now);
   void on_session_opened(const wire::SessionOpened& opened, std::uint64_t now);
+  void on_part(net::connection_id connection, const net::frame& part, std::uint64_t now);
+  void on_frame(net::connection_id connection, const net::frame& frame, std::uint64_t now);
   void on_responses(net::connection_id connection, std::string_view batch, std::uint64_t now);
   /// False: the session is gone.
   [[nodiscard]] bool on_response(wire::Response& r, std::uint64_t now);

@@ -72,8 +72,6 @@ spec:
               [ "$ATOMIX_CLUSTER_NAME" != "$ATOMIX_CLUSTER_ALIAS" ] || unset ATOMIX_CLUSTER_NAME
               case "$NEW_CLUSTER:,$FOUNDERS" in
                 yes:*",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" ;;
-                # Founders do not begin while another server is connected, so further pods wait for a leader.
-                yes:*) atomix resource list --timeout 50s >/dev/null || atomix member list || exit ;;
               esac
               exec atomix server --join "$ATOMIX_CONNECT" --no-new-cluster
           env:

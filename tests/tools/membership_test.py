@@ -116,6 +116,17 @@ class Membership(unittest.TestCase):
         wait_until(lambda: "the list names n1, n2, n3, n4, which changes nothing" in self.cluster.log("n3"), "it is explained")
         self.wait_for("n1", "n2", "n3")
 
+    def test_founders_begin_although_a_server_waits_to_join(self):
+        for name in self.cluster.names:
+            self.stop(name)
+            shutil.rmtree(self.folder(name))
+        self.cluster.start("n1")
+        self.join("n4")
+        wait_until(lambda: "n4" in self.cluster.log("n1") + self.cluster.log("n4"), "n4 has started")
+        self.cluster.start("n2")
+        self.cluster.start("n3")
+        self.wait_for("n1", "n2", "n3", "n4")
+
     def test_refusals_say_why(self):
         def refused(*arguments):
             done = self.cluster.call(*arguments)

@@ -3,7 +3,12 @@
 
 #include "actors/base/escaped_text.hpp"
 
+#include "net/address.hpp"
+#include "net/tcp/tcp_lookup.hpp"
+
 #include <absl/strings/str_cat.h>
+#include <asio/executor_work_guard.hpp>
+#include <asio/io_context.hpp>
 
 #include <algorithm>
 
@@ -12,16 +17,29 @@
 namespace atomix::tools {
 namespace {
 
+constexpr std::chrono::milliseconds leader_patience{500};
+
 // The member and its leader: a follower does not know by itself how far behind it is.
 member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_options& tls) {
   member_answers given{{this_server, own}};
   if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
   for (const member_status::peer& peer : own->members) {
     if (peer.id != own->leader_id || peer.address.empty()) continue;
-    given.emplace(
-        peer.address, client::status_of(peer.address, std::chrono::milliseconds{500}, tls));
+    given.emplace(peer.address, client::status_of(peer.address, leader_patience, tls));
   }
   return given;
+}
+
+bool is_lookup_failing(const std::string& host) {
+  asio::io_context loop;
+  auto waiting = asio::make_work_guard(loop);
+  bool is_found = false;
+  const net::tcp_lookup lookup{host, loop.get_executor(), [&](const net::found_addresses& found) {
+                                 is_found = !found.error;
+                                 waiting.reset();
+                               }};
+  loop.run_for(leader_patience);
+  return !is_found;
 }
 
 std::string why_no_leader(const member_answers& given, const member_status& own) {
@@ -56,13 +74,23 @@ void add_findings(const actors::cluster_health& health, std::vector<readiness_ch
 
 }  // namespace
 
-std::vector<readiness_check> check_readiness(
-    const std::function<absl::StatusOr<member_status>()>& own_status,
-    const tls_options& tls,
-    health_watch& watch) {
+// The members' own connections need no DNS once they are open, but a question to the leader does.
+// A member that started during the outage may hear its leader, and yet cannot answer.
+bool readiness::follows_without_dns(const member_status& own) const {
+  const auto leader = std::ranges::find(own.members, own.leader_id, &member_status::peer::id);
+  if (own.leader_id == 0 || leader == own.members.end() || !leader->active) return false;
+  const auto address = net::parse_address(leader->address);
+  if (!address.ok() || own.log_lacks_room || last_ == verdict::not_ready) return false;
+  const bool has_reached_it =
+      last_ == verdict::ready || !net::tcp_lookup::last_known(address->host).empty();
+  return has_reached_it && is_lookup_failing(address->host);
+}
+
+std::vector<readiness_check> readiness::check(
+    const std::function<absl::StatusOr<member_status>()>& own_status, const tls_options& tls) {
   constexpr std::uint64_t lag_max = 50'000;  // entries: about a second under full load
   const examination found =
-      watch.examine([&] { return with_leader(own_status(), tls); }, this_server);
+      watch_.examine([&] { return with_leader(own_status(), tls); }, this_server);
   const absl::StatusOr<member_status>& own = found.answers.at(this_server);
   std::vector<readiness_check> checks{{"running", std::string(own.status().message())}};
   if (!own.ok()) return checks;
@@ -72,13 +100,19 @@ std::vector<readiness_check> check_readiness(
   if (kind == member_kind::active)
     checks.push_back({"voter", votes ? "" : "this member has no vote yet"});
   const member_status* const leader = leader_in(found.answers);
-  checks.push_back({"leader", leader == nullptr ? why_no_leader(found.answers, *own) : ""});
-  if (leader == nullptr) return checks;
-  const std::uint64_t lag = leader->commit - std::min(leader->commit, own->applied);
+  const bool has_leader = leader != nullptr || follows_without_dns(*own);
+  checks.push_back({"leader", has_leader ? "" : why_no_leader(found.answers, *own)});
+  if (!has_leader) return checks;
+  const std::uint64_t commit = leader == nullptr ? own->commit : leader->commit;
+  const std::uint64_t lag = commit - std::min(commit, own->applied);
   const bool has_caught_up = lag <= lag_max || kind == member_kind::reserve;
   checks.push_back(
       {"caught_up", has_caught_up ? "" : absl::StrCat(lag, " entries are not applied")});
+  if (leader == nullptr) return checks;
   add_findings(found.health, checks);
+  const bool is_ready =
+      std::ranges::all_of(checks, [](const auto& each) { return each.failure.empty(); });
+  last_ = is_ready ? verdict::ready : verdict::not_ready;
   return checks;
 }
 

@@ -4,6 +4,8 @@
 
 #include "actors/client.hpp"
 
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -17,11 +19,23 @@ struct readiness_check {
   std::string failure;  ///< empty: passed
 };
 
-/// Judges only this member, against its leader. Waits half a second at most for each answer of the
-/// leader, and takes more samples while the member is behind and has not advanced.
-[[nodiscard]] std::vector<readiness_check> check_readiness(
-    const std::function<absl::StatusOr<member_status>()>& own_status,
-    const tls_options& tls,
-    health_watch& watch);
+/// Judges only this member, against its leader. Thread-safe.
+class readiness {
+ public:
+  /// Waits half a second at most for each answer of the leader, and takes more samples while the
+  /// member is behind and has not advanced. While the leader's name cannot be looked up, a member
+  /// that was ready is judged by its own status.
+  [[nodiscard]] std::vector<readiness_check> check(
+      const std::function<absl::StatusOr<member_status>()>& own_status, const tls_options& tls);
+  /// From now on `check` takes one sample.
+  void stop() { watch_.stop(); }
+
+ private:
+  enum class verdict : std::uint8_t { none, ready, not_ready };
+  [[nodiscard]] bool follows_without_dns(const member_status& own) const;
+
+  health_watch watch_;
+  std::atomic<verdict> last_{verdict::none};  // when the leader last answered
+};
 
 }  // namespace atomix::tools

@@ -34,7 +34,9 @@ void add_output(CLI::App& app, output_format& into);
 void add_no_header(CLI::App& app, output_format& into);
 /// `--connect HOST:PORT,...`, also from ATOMIX_CONNECT; addresses are checked. With `add_tls`.
 void add_connect(CLI::App& app, call_arguments& into);
-/// `add_connect`, `--timeout` and `-o`.
+/// `--cluster-name`, also from ATOMIX_CLUSTER_NAME.
+void add_cluster_name(CLI::App& app, call_arguments& into);
+/// `add_connect`, `--timeout`, `-o` and `--cluster-name`.
 void add_request_options(
     CLI::App& app,
     call_arguments& into,

@@ -19,10 +19,19 @@ using actors::member_answers;
 /// The endpoint of a server's own answer, where its address is not needed or not known.
 inline constexpr const char* this_server = "this server";
 
+/// The status of one server. With `cluster`, the answer of a server of another cluster is an error.
+[[nodiscard]] absl::StatusOr<member_status> ask_server(
+    const std::string& endpoint,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster);
 /// Asks `servers`, a list with commas, and all members that these know of: one answer of each
 /// server, and the errors of the members that answered at no address.
 [[nodiscard]] member_answers ask_members(
-    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls);
+    const std::string& servers,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster = {});
 /// The same, from inside the server whose status is `own`.
 [[nodiscard]] member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls);
@@ -60,6 +69,9 @@ struct leading_member {
 ///         failed_precondition – `servers` belong to several clusters.
 /// Cost: a member that hangs costs a second at most, unless there is no leader.
 [[nodiscard]] absl::StatusOr<leading_member> find_leader(
-    const std::string& servers, std::chrono::milliseconds patience, const tls_options& tls);
+    const std::string& servers,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster = {});
 
 }  // namespace atomix::tools

@@ -37,7 +37,7 @@ answering_members those_that_answered(const member_answers& given) {
 // Waits one second for a member that hangs; the whole timeout only if the answers name no source.
 member_answers ask_for_sources(const std::string& servers, const backup_arguments& a) {
   const auto hurry = std::min(a.timeout, std::chrono::milliseconds{1'000});
-  member_answers given = ask_members(servers, hurry, a.tls);
+  member_answers given = ask_members(servers, hurry, a.tls, a.cluster);
   const answering_members found = those_that_answered(given);
   const bool has_source = std::any_of(found.begin(), found.end(), [&](const auto& m) {
     return a.from.empty() || is_address(a.from) || m.status.name == a.from;
@@ -47,7 +47,7 @@ member_answers ask_for_sources(const std::string& servers, const backup_argument
     return absl::IsDeadlineExceeded(each.second.status());
   });
   if (is_enough || !is_late || hurry == a.timeout) return given;
-  return ask_members(servers, a.timeout, a.tls);
+  return ask_members(servers, a.timeout, a.tls, a.cluster);
 }
 
 absl::Status keep_named(answering_members& found, const std::string& name) {
@@ -114,7 +114,7 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
   const bool has_address = is_address(a.from);
   answering_members found;
   if (has_address) {
-    auto chosen = client::status_of(a.from, a.timeout, a.tls);
+    auto chosen = ask_server(a.from, a.timeout, a.tls, a.cluster);
     if (!chosen.ok()) return chosen.status();
     found.push_back({a.from, *std::move(chosen)});
     if (a.stale) return stale_sources(found);

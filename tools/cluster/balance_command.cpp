@@ -21,7 +21,7 @@ struct arguments : call_arguments {
 };
 
 int show_goal(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   const balance_status& goal = leader->status.balance;
   const std::vector<record> lines{
@@ -36,7 +36,7 @@ int show_goal(const arguments& a) {
 
 int set_goal(const arguments& a) {
   return show(a, retry_for(a.timeout, [&] {
-                const auto leader = find_leader(a.servers, a.timeout, a.tls);
+                const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
                 if (!leader.ok()) return leader.status();
                 absl::Status done =
                     client::set_balance(leader->endpoint, a.voters, a.passive, a.timeout, a.tls);

@@ -14,7 +14,7 @@ struct arguments : call_arguments {
 };
 
 int transfer(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout, a.tls);
   if (absl::IsUnimplemented(successor.status())) {

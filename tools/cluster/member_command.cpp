@@ -21,7 +21,7 @@ const char* role_of(const member_status::peer& member, const member_status& lead
 }
 
 int list(const call_arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   // Scripts from before there were kinds expect three columns.
   const bool shows_kinds = std::ranges::any_of(
@@ -43,7 +43,7 @@ int list(const call_arguments& a) {
 }
 
 absl::Status ask_leader(const call_arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   return leader.ok() ? client::remove_member(leader->endpoint, a.name, a.timeout, a.tls)
                      : leader.status();
 }
@@ -71,7 +71,7 @@ struct kind_arguments : call_arguments {
 
 int set_kind(const kind_arguments& a) {
   const absl::Status outcome = retry_for(a.timeout, [&a] {
-    const auto leader = find_leader(a.servers, a.timeout, a.tls);
+    const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
     return client::set_member_kind(leader->endpoint, a.name, a.kind, a.timeout, a.tls);
   });

@@ -19,7 +19,7 @@ struct arguments : call_arguments {
 };
 
 int show_quota(const arguments& a) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   const member_status& s = leader->status;
   const std::vector<record> lines{
@@ -34,7 +34,7 @@ int show_quota(const arguments& a) {
 int set_quota(const arguments& a) {
   const std::uint64_t bytes = a.size == "none" ? 0 : parse_size(a.size).value();
   return show(a, retry_for(a.timeout, [&] {
-                const auto leader = find_leader(a.servers, a.timeout, a.tls);
+                const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
                 if (!leader.ok()) return leader.status();
                 absl::Status done = client::set_quota(leader->endpoint, bytes, a.timeout, a.tls);
                 if (!absl::IsUnimplemented(done)) return done;

@@ -144,7 +144,8 @@ int restore_backup(const restore_options& a) {
 // One member after the other: each is slower meanwhile.
 int take_snapshots(const call_arguments& a) {
   const auto all = of_one_cluster(
-      ask_members(a.servers, std::min(a.timeout, call_arguments{}.timeout), a.tls), a.servers);
+      ask_members(a.servers, std::min(a.timeout, call_arguments{}.timeout), a.tls, a.cluster),
+      a.servers);
   if (!all.ok()) return fail(all.status());
   int code = exit_ok;
   std::vector<record> lines;

@@ -108,7 +108,7 @@ void summarize(const actors::cluster_health& health) {
 
 int run(const call_arguments& a) {
   const examination found =
-      health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+      health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls, a.cluster); });
   print_table(a.output, columns(), lines_of(found, a.output));
   if (const std::string due = actors::upgrade_sentences(found.answers); !due.empty()) say(due);
   if (const std::string thrown = actors::exception_sentences(found.answers); !thrown.empty())

@@ -95,7 +95,7 @@ int run(arguments a) {
   health_watch watch;
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
     const examination found =
-        watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls); });
+        watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls, a.cluster); });
     const member_answers& members = found.answers;
     if (const absl::Status refused = refusal_in(members); !refused.ok()) return fail(refused);
     const overview view = builder.next(found, resources_of(members, a));
@@ -119,6 +119,7 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App* const verb =
       app.add_subcommand("top", "Show members, latency and resources, live, until Ctrl-C");
   add_connect(*verb, *a);
+  add_cluster_name(*verb, *a);
   add_duration(*verb, "--timeout", a->timeout, "Wait this long for each member")
       ->check(must_be::positive_duration());
   add_duration(*verb, "--interval", a->interval, "Pause between updates");

@@ -18,7 +18,7 @@ namespace {
 
 // Programs before 0.3.0 turn features on by themselves, and do not report them.
 absl::StatusOr<leading_member> find_current_leader(const call_arguments& a) {
-  auto leader = find_leader(a.servers, a.timeout, a.tls);
+  auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return leader;
   const member_status& s = leader->status;
   if (!s.version.starts_with("0.1.") && !s.version.starts_with("0.2.")) return leader;

@@ -142,6 +142,22 @@ void add_etcd(CLI::App& command, server_settings& a) {
       "Time between the progress notices of a watcher that asks for them");
 }
 
+void add_cluster_names(CLI::App& command, replica_options& options) {
+  command
+      .add_option(
+          "--cluster-name",
+          options.cluster,
+          "Name of the cluster; members and clients of others are refused")
+      ->type_name("NAME")
+      ->capture_default_str();
+  command
+      .add_option(
+          "--cluster-alias",
+          options.cluster_alias,
+          "A second name for clients; members with another alias are refused")
+      ->type_name("NAME");
+}
+
 }  // namespace
 
 std::string bare_name(const CLI::Option& option) {
@@ -191,13 +207,7 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   command
       .add_option("--listen", a.options.listen, "Where to listen, if not at this member's address")
       ->type_name("HOST:PORT");
-  command
-      .add_option(
-          "--cluster-name",
-          a.options.cluster,
-          "Name of the cluster; members and clients of others are refused")
-      ->type_name("NAME")
-      ->capture_default_str();
+  add_cluster_names(command, a.options);
   add_duration(
       command,
       "--election-timeout",

@@ -16,12 +16,24 @@ std::set<std::string> common(const std::set<std::string>& a, const std::set<std:
   return both;
 }
 
+// An empty server that waits to join the cluster has no part in forming it.
+std::map<node_id, peer_hello> possible_founders(const connected_members& peers) {
+  const std::vector<known_member>& listed = peers.own().listed;
+  std::map<node_id, peer_hello> hellos = peers.hellos();
+  std::erase_if(hellos, [&listed](const auto& each) {
+    const peer_hello& g = each.second;
+    return g.is_new && g.is_new->is_blank && g.is_new->joins
+           && std::ranges::find(listed, g.name, &known_member::name) == listed.end();
+  });
+  return hellos;
+}
+
 raft::configuration first_configuration(const connected_members& peers) {
   const membership_setup& own = peers.own();
   raft::configuration c = as_new_cluster({}, own);
   c.voters.insert(own.self);
   c.members[own.self] = {own.uuid, own.name, own.address};
-  for (const auto& [id, g] : peers.hellos()) {
+  for (const auto& [id, g] : possible_founders(peers)) {
     c.voters.insert(id);
     c.members[id] = {g.uuid, g.name, g.address};
     c.features = common(c.features, g.features);
@@ -43,7 +55,7 @@ raft::configuration as_new_cluster(raft::configuration c, const membership_setup
 std::map<std::string, std::string> blank_newcomers(const connected_members& peers) {
   const membership_setup& own = peers.own();
   std::map<std::string, std::string> seen{{own.name, own.uuid}};
-  for (const auto& [id, g] : peers.hellos())
+  for (const auto& [id, g] : possible_founders(peers))
     if (g.is_new && g.is_new->is_blank) seen[g.name] = g.uuid;
   return seen;
 }
@@ -59,7 +71,7 @@ std::set<std::string> expected_founders(const connected_members& peers) {
 
 std::string why_kinds_prevent_founding(const connected_members& peers) {
   std::set<member_kind> kinds{peers.own().kind};
-  for (const auto& [id, g] : peers.hellos())
+  for (const auto& [id, g] : possible_founders(peers))
     kinds.insert(g.is_new ? g.is_new->kind : member_kind::active);
   if (!kinds.contains(member_kind::active))
     return "A new cluster needs an active member: start one with --kind active.";
@@ -76,16 +88,16 @@ std::optional<raft::input> form_cluster(const connected_members& peers) {
   }
   const std::set<std::string> names = expected_founders(peers);
   const auto seen = blank_newcomers(peers);
+  const auto others = possible_founders(peers);
   const bool all_are_here =
-      !own.joins && names.size() == seen.size() && names.size() == peers.hellos().size() + 1
+      !own.joins && names.size() == seen.size() && names.size() == others.size() + 1
       && std::all_of(
           seen.begin(), seen.end(), [&](const auto& n) { return names.contains(n.first); });
   if (!all_are_here) return std::nullopt;
-  const bool all_agree =
-      std::all_of(peers.hellos().begin(), peers.hellos().end(), [&](const auto& other) {
-        const auto& n = other.second.is_new;
-        return n && n->expected == names && n->seen == seen;
-      });
+  const bool all_agree = std::all_of(others.begin(), others.end(), [&](const auto& other) {
+    const auto& n = other.second.is_new;
+    return n && n->expected == names && n->seen == seen;
+  });
   const bool is_first =
       std::all_of(seen.begin(), seen.end(), [&](const auto& n) { return own.uuid <= n.second; });
   if (!all_agree || !is_first || !why_kinds_prevent_founding(peers).empty()) return std::nullopt;

@@ -40,7 +40,11 @@ class entrance final : public net::transport {
   void close(net::connection_id connection) override { closed.insert(connection); }
   void pause_accepting() override { is_paused = true; }
   void resume_accepting() override { is_paused = false; }
+  [[nodiscard]] std::chrono::milliseconds time_held_back(net::connection_id) const override {
+    return held_back;
+  }
 
+  std::chrono::milliseconds held_back{0};
   std::map<net::connection_id, std::string> refusals;
   std::set<net::connection_id> closed;
   bool is_paused = false;
@@ -98,6 +102,15 @@ TEST_F(acceptor_test, each_has_the_same_time_for_its_hello_however_many_there_ar
   EXPECT_FALSE(is_closed(2) || is_closed(3));
   pass(4 * sim::second);
   EXPECT_TRUE(is_closed(2) && is_closed(3));
+}
+
+TEST_F(acceptor_test, the_wait_for_a_handshake_does_not_count_against_a_connection) {
+  come(1);
+  network.held_back = std::chrono::seconds{4};
+  pass(8'999 * sim::millisecond);
+  EXPECT_FALSE(is_closed(1));
+  pass(2 * sim::millisecond);
+  EXPECT_TRUE(is_closed(1));
 }
 
 TEST_F(acceptor_test, the_silent_are_told_why_they_are_turned_away) {

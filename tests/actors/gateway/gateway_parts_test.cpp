@@ -82,14 +82,33 @@ TEST(responses_test, each_open_connection_gets_one_frame) {
   recording_network network;
   responses out;
   for (const net::connection_id to : {first_client, second_client, first_client}) {
-    out.connect(to);
+    out.connect(network, to, 1'000);
     out.to(to).add().mutable_pong();
   }
   out.disconnect(second_client);
-  out.send(network, 1'000);
-  out.send(network, 1'000);
+  out.send(0);
+  out.send(0);
   EXPECT_EQ(network.sent[first_client].size(), 1U);
   EXPECT_TRUE(network.sent[second_client].empty());
+}
+
+TEST(responses_test, a_small_answer_overtakes_a_large_one_but_no_event) {
+  recording_network network;
+  responses out;
+  out.connect(network, first_client, 1U << 20U);
+  out.begin_pacing(first_client);
+  const auto answer = [&](const std::string& result) {
+    out.for_answer(first_client, result.size()).add().mutable_query_reply()->set_result(result);
+    out.send(0);
+    return std::ranges::count(
+        network.sent[first_client], net::frame_type::responses, &net::frame::type);
+  };
+  EXPECT_EQ(answer(std::string(1U << 20U, 'a')), 0) << "it goes in parts";
+  EXPECT_EQ(answer("small"), 1);
+  out.add_event(first_client, {}, {});
+  EXPECT_EQ(answer("small"), 1);
+  out.ahead(first_client).add().mutable_pong();
+  EXPECT_EQ(answer("small"), 2);
 }
 
 TEST(client_access_test, entries_are_inspected_once_there_are_rules) {

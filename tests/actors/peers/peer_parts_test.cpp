@@ -19,13 +19,74 @@ TEST(peer_links_test, the_next_address_is_tried_if_another_node_answers) {
   peer_links links{world, setup, roster, callers};
   links.start(std::make_unique<forwarding_handler<caf::actor>>(caf::actor{}));
   links.update();
-  EXPECT_TRUE(links.on_opened(network.last, {}).link.empty());
+  EXPECT_TRUE(links.on_opened(network.last, {}).lost.is_none());
   EXPECT_EQ(links.connection_to(node_id{2}), network.dialled["given:1"].at(0));
   const link_effects wait = links.on_answer(network.last, node_id{3}, {});
   const link_effects down = links.on_timer(wait.link, wait.due);
   EXPECT_EQ(down.lost, node_id{2});
   EXPECT_TRUE(links.on_timer(down.link, down.due).link.empty());
   EXPECT_EQ(network.dialled["recorded:1"].size(), 1U);
+}
+
+/// Member 1 has dialled member 2, which has one address, and the connection has opened.
+struct dialled_link : testing::Test {
+  recording_network network;
+  world outside;
+  replica_setup setup;
+  actors::roster roster;
+  peer_callers callers;
+  peer_links links{outside, setup, roster, callers};
+  link_effects next;
+
+  dialled_link() {
+    outside.network = &network;
+    roster.mine.id = node_id{1};
+    roster.members = {{node_id{2}, "n2", "n2:1"}};
+    links.start(std::make_unique<forwarding_handler<caf::actor>>(caf::actor{}));
+    links.update();
+    next = links.on_opened(network.last, {});
+  }
+  void answer(std::uint64_t id) {
+    const link_effects out = links.on_answer(network.last, node_id{id}, {});
+    if (!out.link.empty()) next = out;
+  }
+  void let_member_call(bool confirms_hellos) {
+    peer_caller caller;
+    caller.hello.id = node_id{2};
+    caller.confirms_hellos = confirms_hellos;
+    callers.accept(net::connection_id{100}, caller);
+  }
+  std::size_t dials_after_two_timers() {
+    for (int i = 0; i < 2; ++i)
+      next = links.on_timer(next.link, next.due);
+    return network.dialled["n2:1"].size();
+  }
+};
+
+TEST_F(dialled_link, stays_if_the_member_answers) {
+  answer(2);
+  EXPECT_EQ(dials_after_two_timers(), 1U);
+}
+
+TEST_F(dialled_link, is_dialled_again_if_it_leads_to_the_dialler) {
+  answer(1);
+  EXPECT_EQ(dials_after_two_timers(), 2U);
+}
+
+TEST_F(dialled_link, is_dialled_again_if_nobody_answers) {
+  EXPECT_EQ(dials_after_two_timers(), 2U);
+}
+
+TEST_F(dialled_link, stays_without_an_answer_if_the_member_runs_an_older_program) {
+  let_member_call(false);
+  EXPECT_EQ(dials_after_two_timers(), 1U);
+}
+
+TEST_F(dialled_link, stays_with_another_node_only_until_the_member_calls_from_elsewhere) {
+  answer(3);
+  EXPECT_EQ(dials_after_two_timers(), 1U);
+  let_member_call(true);
+  EXPECT_EQ(dials_after_two_timers(), 2U);
 }
 
 TEST(peer_callers_test, a_caller_is_a_copy_once_the_original_has_answered_three_times) {

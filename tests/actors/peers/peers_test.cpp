@@ -149,6 +149,10 @@ TEST_F(peers_test, a_stable_connection_resets_the_backoff) {
   close_all_at_once(10 * sim::second, [] {});
   redial();
   open();
+  wire::ServerHello answer;
+  answer.set_id(id_of("n2").value());
+  answer.set_only_confirms(true);
+  tell(inbound_of(newest(), net::frame_type::server_hello, answer));
   pass(2 * sim::second);
   const auto before = dials();
   close();

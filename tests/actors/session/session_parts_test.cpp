@@ -41,7 +41,7 @@ struct lone_link : lone_client {
 
   lone_link() {
     link.on_tick(0, no_deadline);
-    link.on_opened(0);
+    link.on_opened(network.last, 0);
   }
 };
 
@@ -50,6 +50,44 @@ TEST_F(lone_link, moves_to_the_leader_that_a_follower_names) {
   EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
   EXPECT_FALSE(link.uses(first));
   EXPECT_TRUE(link.uses(network.dialled.at("b:1").at(0)));
+}
+
+TEST_F(lone_link, keeps_its_place_at_a_busy_leader_while_it_asks_the_follower_again) {
+  EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
+  for (std::uint64_t now = 0; now < 1400; now += 100) {
+    link.on_tick(now, no_deadline);
+    if (link.uses(network.dialled.at("a:1").back())) {
+      EXPECT_FALSE(link.on_hello(hello_led_by(2), now));
+    }
+  }
+  EXPECT_GT(network.sent[network.dialled.at("a:1").front()].size(), 1U) << "hellos";
+  EXPECT_EQ(network.dialled.at("a:1").size(), 1U);
+  EXPECT_EQ(network.dialled.at("b:1").size(), 1U);
+}
+
+TEST_F(lone_link, dials_again_if_the_leaders_address_leads_to_a_follower) {
+  EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
+  const net::connection_id misled = network.last;
+  link.on_opened(misled, 0);
+  EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
+  EXPECT_FALSE(link.uses(misled));
+  EXPECT_NE(mailbox.server_errors().find("b:1 leads to another member"), std::string::npos);
+}
+
+TEST(spare_connections_test, the_deadline_doubles_when_it_is_missed_and_has_jitter) {
+  constexpr auto dialling = spare_connection::stage::dialling;
+  recording_network network;
+  prng random{1};
+  spare_connections spares{network, random};
+  const net::address server{"a", 1};
+  const std::uint64_t first = spares.deadline_ms(server, dialling, 0);
+  EXPECT_NE(spares.deadline_ms(server, dialling, 0), first);
+  spares.keep({net::connection_id{1}, server, dialling, first});
+  EXPECT_TRUE(spares.take(server, first - 1));
+  spares.keep({net::connection_id{1}, server, dialling, first});
+  EXPECT_FALSE(spares.take(server, first));
+  EXPECT_LT(first, 7'500U);
+  EXPECT_GE(spares.deadline_ms(server, dialling, 0), 10'000U);
 }
 
 TEST_F(lone_link, counts_silence_from_its_ping_and_not_from_the_last_answer) {
@@ -84,7 +122,7 @@ TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_
   session_lifecycle life{network, handler, mailbox, 1, [] {}};
   const auto receive = [&](net::frame_type type, const auto& message) {
     life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
-    ASSERT_TRUE(life.finish_turn());
+    ASSERT_TRUE(life.finish_turn(0));
   };
   life.on_tick(0);
   life.on_opened(network.last, 0);
@@ -108,7 +146,7 @@ TEST_F(lone_client, the_lifecycle_ignores_what_follows_a_redirect_and_greets_the
   session_lifecycle life{network, handler, mailbox, 1, [] {}};
   const auto receive = [&](net::frame_type type, const auto& message) {
     life.on_frames(network.last, inbound_of(network.last, type, message).frames, 0);
-    ASSERT_TRUE(life.finish_turn());
+    ASSERT_TRUE(life.finish_turn(0));
   };
   life.on_tick(0);
   life.on_opened(network.last, 0);

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The connections that a session has turned away from while it looks for the leader.
+///
+/// A server that does not answer at once may be stopped, or busy with a crowd. So the session tries
+/// the next one, and keeps this connection with its place in the server's queue. To dial again
+/// would cost both sides another handshake.
+#pragma once
+
+#include "net/transport.hpp"
+
+#include "raft/base/prng.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+namespace atomix::actors {
+
+struct spare_connection {
+  enum class stage : std::uint8_t { dialling, awaiting_hello, greeted };
+
+  net::connection_id connection;
+  net::address server;
+  stage reached = stage::dialling;
+  std::uint64_t useless_ms = 0;  ///< from then on it is not waited for any more
+};
+
+/// At most one for each server. No request but a ping has been sent on any.
+class spare_connections {
+ public:
+  /// Both arguments outlive this object.
+  spare_connections(net::transport& network, prng& random) : network_(network), random_(random) {}
+
+  /// The deadline of a connection to `server` that has just reached this stage. It has jitter, and
+  /// doubles with each connection to that server that has missed its deadline.
+  [[nodiscard]] std::uint64_t deadline_ms(
+      const net::address& server, spare_connection::stage reached, std::uint64_t now);
+
+  void keep(spare_connection spare);
+  /// None if there is none to this server. One that has missed its deadline is closed instead.
+  [[nodiscard]] std::optional<spare_connection> take(const net::address& server, std::uint64_t now);
+  [[nodiscard]] std::optional<spare_connection> take(net::connection_id connection);
+  /// Keeps those that are still being dialled.
+  void close_open_ones();
+  /// Also begins again with the shortest deadlines.
+  void close_all();
+
+ private:
+  net::transport& network_;
+  prng& random_;
+  std::map<net::address, spare_connection> by_server_;
+  std::map<net::address, unsigned> missed_;  // deadlines
+};
+
+}  // namespace atomix::actors
