@@ -49,7 +49,7 @@ void disk_worker::start_next(actors::disk_lane lane) {
     if (manner_.has_tiny_steps && lane == actors::disk_lane::snapshots) limits.emplace();
     world_.run_for(owner_, next.work);
   });
-  const sim_duration latency = worked + draw_latency(lane);
+  const sim_duration latency = worked + draw_latency(lane, disk_.counts().bytes - before.bytes);
   tell_work(before, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,
   // stops it.
@@ -92,11 +92,12 @@ void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {
   });
 }
 
-sim_duration disk_worker::draw_latency(actors::disk_lane lane) {
+sim_duration disk_worker::draw_latency(actors::disk_lane lane, std::uint64_t written_bytes) {
   if (lane == actors::disk_lane::machines) return chance_.between(1, 50) * microsecond;
   sim_duration latency = 50 * microsecond + draw_exponential(chance_, 100 * microsecond);
   if (chance_.chance(1, 300)) latency += 20 * millisecond;
   if (lane != actors::disk_lane::log) latency *= 4;
+  latency += written_bytes * second / manner_.bytes_per_second;
   // However slow it is, what was begun ends: before the fault-free time is judged.
   const sim_duration least = lane == actors::disk_lane::log ? manner_.sync_takes : 0;
   return std::min(least + latency * manner_.slower, longest_latency);

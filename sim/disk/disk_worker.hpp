@@ -23,8 +23,9 @@ struct disk_manner {
   /// The disk says that it synced and did not. Breaks Raft's assumptions: checks must notice. Never
   /// drawn by a fault plan.
   bool lies = false;
-  bool has_tiny_steps = false;             ///< snapshots are written under `tiny_limits`
-  std::function<void()> on_job = nullptr;  ///< called when a job begins
+  bool has_tiny_steps = false;                   ///< snapshots are written under `tiny_limits`
+  std::function<void()> on_job = nullptr;        ///< called when a job begins
+  std::uint64_t bytes_per_second = 500'000'000;  ///< of writes; divided by `slower`
 };
 
 /// The disk worker of one process. Jobs of a lane follow one another; lanes do not wait for each
@@ -48,7 +49,7 @@ class disk_worker final : public actors::disk_worker {
   void start_next(actors::disk_lane lane);
   void finish(actors::disk_lane lane, std::function<void()> done);
   void tell_work(const disk_counts& before, sim_duration latency) const;
-  [[nodiscard]] sim_duration draw_latency(actors::disk_lane lane);
+  [[nodiscard]] sim_duration draw_latency(actors::disk_lane lane, std::uint64_t written_bytes);
   [[nodiscard]] lane_state& state_of(actors::disk_lane lane) {
     return lanes_[static_cast<std::size_t>(lane)];
   }

@@ -285,6 +285,8 @@ void fault_actions::heal() {
   for (const auto& [from, to] : all_pairs(hosts()))
     network_.paths().reset_quality(from, to);
   network_.paths().set_normal({});
+  network_.names() = {};
+  set_handshake_cost(0);
   for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
     cluster_.machine_of(i).unpause();
     cluster_.repair_log(i);

@@ -33,6 +33,8 @@ class fault_actions {
   void partition(const fault& f, const host_pairs& pairs);
   void worsen_links(const fault& f);
   void fade_client(const fault& f);
+  /// Requires: `is_of_connecting(f.kind)`.
+  void hinder_connecting(const fault& f);
   void open_half(const fault& f);
   void open_half(const fault& f, host_id host);
   /// Ends the replica, if it runs, and starts it again after the fault.
@@ -83,6 +85,12 @@ class fault_actions {
     return cluster_.host_of_client(f.target % cluster_.clients());
   }
   void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
+  void thin_links(const fault& f);
+  void slow_handshakes(const fault& f);
+  void swap_addresses(const fault& f);
+  void silence_dns(const fault& f);
+  void reset_connections_to(std::size_t replica, host_id first_dialler);
+  void set_handshake_cost(sim_duration each);
   void leave_out(std::size_t replica);
 
   world& world_;

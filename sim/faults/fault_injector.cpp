@@ -50,6 +50,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
   });
   if (share_) share_(f);
   if (f.kind == fault_kind::cut) return actions_.partition(f, blocked_by(f, actions_.hosts(), {}));
+  if (is_of_connecting(f.kind)) return actions_.hinder_connecting(f);
   if (!needs_processes(f.kind)) begin(f);
 }
 

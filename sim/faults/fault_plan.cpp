@@ -72,6 +72,10 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::removed_member, "removed-member", 20, 4'000},
     {fault_kind::moved_member, "moved-member", 20, 2'000},
     {fault_kind::client_stalled, "client-stalled", 200, 10'000},
+    {fault_kind::thin_link, "thin-link", 1'000, 9'000},
+    {fault_kind::slow_handshakes, "slow-handshakes", 1'000, 9'000},
+    {fault_kind::stale_dns, "stale-dns", 200, 3'000},
+    {fault_kind::dns_outage, "dns-outage", 500, 6'000},
     {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
     {fault_kind::damaged_snapshot, "damaged-snapshot", 6'000, 20'000},
     {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
@@ -174,6 +178,18 @@ void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   for (sim_time at = chance.between(500, 3'000) * millisecond; at < limits.duration;) {
     plan.faults.push_back(draw_fault(chance, fault_kind::client_stalled, at, limits));
     at += plan.faults.back().duration / 2 + chance.between(500, 4'000) * millisecond;
+  }
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
+}
+
+/// Beside the other faults, each kind once in a tenth of the runs; in all, if a few were chosen.
+void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& plan) {
+  constexpr sim_time earliest = 500 * millisecond;
+  for (const fault_kind kind : limits.kinds) {
+    if (!is_of_connecting(kind) || limits.duration <= earliest) continue;
+    if (limits.kinds.size() > 4 && !chance.chance(1, 10)) continue;
+    const sim_time at = chance.between(earliest, limits.duration - 1);
+    plan.faults.push_back(draw_fault(chance, kind, at, limits));
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
@@ -328,6 +344,7 @@ void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::set<fault_kind> allowed = limits.kinds;
   allowed.erase(fault_kind::hunted_newcomer);
   allowed.erase(fault_kind::client_stalled);
+  std::erase_if(allowed, is_of_connecting);
   std::erase_if(allowed, needs_operator);
   const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
   if (kinds.empty()) return;
@@ -354,6 +371,7 @@ fault_plan draw_fault_plan(prng chance, const plan_limits& limits) {
   draw_accidents(chance, limits, plan);
   draw_operator(prng{chance}.fork().fork(), limits, plan);
   draw_stalls(prng{chance}.fork().fork().fork(), limits, plan);
+  draw_connecting_faults(prng{chance}.fork().fork().fork().fork(), limits, plan);
   return plan;
 }
 

@@ -60,9 +60,13 @@ enum class fault_kind : std::uint8_t {
   client_reset,      ///< as `half_open`, for the connections of one client
   hunted_newcomer,   ///< clients hear late that their session is open, and are cut off then
   emptied_disk,      ///< one replica comes back with an empty disk, and takes its old place
-  removed_member,  ///< one replica is removed from the cluster, and joins again with an empty disk
-  moved_member,    ///< one replica comes back at another address
-  client_stalled,  ///< one client's event loop handles nothing, while its program goes on
+  removed_member,   ///< one replica is removed from the cluster, and joins again with an empty disk
+  moved_member,     ///< one replica comes back at another address
+  client_stalled,   ///< one client's event loop handles nothing, while its program goes on
+  thin_link,        ///< the links of one client carry few bytes a second
+  slow_handshakes,  ///< all clients connect again, and each connection costs its replica much time
+  stale_dns,        ///< each replica's name leads to another replica, and all connect again
+  dns_outage,       ///< no name server answers for the replicas, and one of them is dialled again
   // The operator's.
   slow_disks,          ///< all disks take about an election timeout for each sync
   damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
@@ -112,6 +116,10 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::twin || kind == fault_kind::wrong_address
          || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
          || kind == fault_kind::late_keep_alive;
+}
+/// Faults of what lies between a name and an open connection, and of bandwidth.
+[[nodiscard]] constexpr bool is_of_connecting(fault_kind kind) {
+  return kind >= fault_kind::thin_link && kind <= fault_kind::dns_outage;
 }
 /// Faults that only runs with an operator have.
 [[nodiscard]] constexpr bool needs_operator(fault_kind kind) {

@@ -111,6 +111,8 @@ told_fault words_of_links(const fault& f, const host_pairs& worse, const link_qu
   };
   if (f.kind == fault_kind::clogged) {
     told.words = "has all its messages held back until the fault ends";
+  } else if (quality.bytes_per_second != 0) {
+    told.words = absl::StrCat("sends and receives ", quality.bytes_per_second, " bytes a second");
   } else if (quality.corrupt_ppm != 0) {
     told.words = share(quality.corrupt_ppm, "altered");
   } else if (quality.lost_ppm != 0) {

@@ -29,6 +29,9 @@ struct link_quality {
   std::uint32_t repeated_ppm = 0;
   std::uint32_t reordered_ppm = 0;  ///< take a delay of their own instead of queueing
   std::uint32_t corrupt_ppm = 0;    ///< a bit flips; the frame's checksum notices
+  /// Of each connection that is no channel, before the time `thin_until`. 0: any number.
+  std::uint64_t bytes_per_second = 0;
+  sim_time thin_until = 0;
   [[nodiscard]] bool harms_frames() const {
     return (lost_ppm | repeated_ppm | reordered_ppm | corrupt_ppm) != 0;
   }

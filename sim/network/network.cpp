@@ -106,14 +106,26 @@ net::connection_id network::dial(
   connections_.push_back(std::move(made));
   ++counts_.connections;
 
-  const host_id to = host_at(owner.host_, remote);
+  // As TCP does, a process falls back on the last answer of the DNS.
+  const bool is_answered = names_.answers(remote.host);
+  if (is_answered) owner.looked_up_.insert(remote.host);
+  if (!is_answered) ++counts_.lookups_failed;
+  if (!owner.looked_up_.contains(remote.host)) {
+    tell_closed(dialled, dial_patience, absl::UnavailableError("No name server answers."));
+    return dialled.id();
+  }
+  const net::address reached{names_.host_of(remote.host), remote.port};
+  find(dialled)->is_misled = reached != remote;
+  if (reached != remote) ++counts_.dials_misled;
+
+  const host_id to = host_at(owner.host_, reached);
   if (to == links_.hosts()) {
     tell_closed(
         dialled, 5 * millisecond, absl::UnavailableError("No host is called " + remote.host));
     return dialled.id();
   }
-  const sim_duration wait = links_.delay(owner.host_, to);
-  world_.after(wait, process_id{}, [this, dialled, remote] { arrive_dial(dialled, remote); });
+  const sim_duration wait = links_.delay(owner.host_, to) + (is_answered ? 0 : dial_patience / 2);
+  world_.after(wait, process_id{}, [this, dialled, reached] { arrive_dial(dialled, reached); });
   return dialled.id();
 }
 
@@ -141,6 +153,9 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     return;
   }
   if (listening->second.is_paused) return listening->second.queue.push_back(from);
+  if (!dialled->has_shaken_hands && handshakes_.cost_at(to) != 0)
+    return await_handshake(from, to, remote);
+  handshakes_.note_opened(dialled->process);
   side& accepted = find(from.other())[0];
   accepted.owner = listening->second.owner;
   accepted.process = accepted.owner->process_;
@@ -165,6 +180,20 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     s->handler->opened(from.id(), remote.to_string());
     flush(from);  // what was sent while it was dialled
   });
+}
+
+// A host that has a cost itself is a member.
+void network::await_handshake(end_ref from, host_id to, const net::address& remote) {
+  side& dialled = *find(from);
+  dialled.has_shaken_hands = true;
+  const auto finish = [this, from, remote] {
+    if (side* const s = find(from)) s->queued.reset();
+    arrive_dial(from, remote);
+  };
+  if (handshakes_.cost_at(dialled.host) != 0)
+    return world_.after(handshakes_.cost_at(to), process_id{}, finish);
+  dialled.queued.emplace(to, world_.now());
+  handshakes_.add(to, {[this, from] { return find_open(from) != nullptr; }, finish});
 }
 
 void network::pause_accepting(const endpoint& owner) {
@@ -192,6 +221,8 @@ void network::close(endpoint& owner, net::connection_id id) {
   side* const closing = find_open(end);
   if (closing == nullptr || closing->owner != &owner) return;
   flush(end);
+  if (const auto& queued = closing->queued)
+    handshakes_.note_given_up(queued->first, closing->process, world_.now() - queued->second);
   closing->owner = nullptr;
   const side& other = *find(end.other());
   end_other(end, absl::UnavailableError("The other side closed."), other.next_delivery);
@@ -211,6 +242,16 @@ std::size_t network::open_half(host_id host, std::uint64_t which) {
     ++broken;
   }
   return broken;
+}
+
+void network::reset_connections(host_id host, host_id other) {
+  for (std::uint64_t number = 0; number < connections_.size(); ++number) {
+    const connection* const one = connections_[number].get();
+    if (one == nullptr || one->ends[1].owner == nullptr) continue;
+    if (one->ends[0].host != host || one->ends[1].host != other) continue;
+    for (const unsigned which : {0U, 1U})
+      tell_closed({number, which}, 0, absl::UnavailableError("The connection was reset."));
+  }
 }
 
 bool network::has_connection(
@@ -280,57 +321,6 @@ void network::keep_alive(end_ref end) {
   }
   const sim_duration wait = links_.delay(left->host, gone) + links_.delay(gone, left->host);
   tell_closed(end, wait, absl::UnavailableError("The other side does not know this connection."));
-}
-
-absl::StatusOr<net::address> endpoint::listen(
-    const net::address& local, net::connection_handler& handler) {
-  if (detached_) return absl::AbortedError("The process has ended.");
-  return network_.listen(*this, local, handler);
-}
-
-void endpoint::stop_listening(const net::address& bound) {
-  if (!detached_) network_.stop_listening(*this, bound);
-}
-
-net::connection_id endpoint::dial(const net::address& remote, net::connection_handler& handler) {
-  dialled_.insert(remote.host);
-  if (detached_) return net::connection_id{};
-  return network_.dial(*this, remote, handler);
-}
-
-void endpoint::send(net::connection_id connection, std::string frames) {
-  if (!detached_) network_.send(*this, connection, std::move(frames));
-}
-
-std::size_t endpoint::unsent_bytes(net::connection_id connection) const {
-  return network_.unsent_bytes(network::ref_of(connection));
-}
-
-void endpoint::close(net::connection_id connection) {
-  if (!detached_) network_.close(*this, connection);
-}
-
-std::string endpoint::principal(net::connection_id connection) const {
-  const network::end_ref end = network::ref_of(connection);
-  return network_.find_open(end) == nullptr ? std::string{}
-                                            : network_.find(end.other())->shown.name;
-}
-
-std::vector<std::string> endpoint::member_defects(
-    net::connection_id connection, const std::string& host) const {
-  if (principal(connection).empty()) return {};
-  const certificate& other = network_.find(network::ref_of(connection).other())->shown;
-  if (other.host.empty()) return {"it is not for servers"};
-  if (!host.empty() && host != other.host) return {"it is not for " + host};
-  return {};
-}
-
-void endpoint::pause_accepting() {
-  if (!detached_) network_.pause_accepting(*this);
-}
-
-void endpoint::resume_accepting() {
-  if (!detached_) network_.resume_accepting(*this);
 }
 
 }  // namespace atomix::sim

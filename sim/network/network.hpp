@@ -11,7 +11,9 @@
 
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
+#include "sim/network/handshakes.hpp"
 #include "sim/network/links.hpp"
+#include "sim/network/name_service.hpp"
 #include "sim/report/record.hpp"
 
 #include "net/transport.hpp"
@@ -49,6 +51,8 @@ struct network_counts {
   std::uint64_t connections_broken = 0;
   std::uint64_t deliveries = 0;
   std::uint64_t half_open_met = 0;  ///< something was sent to an end that `open_half` had lost
+  std::uint64_t dials_misled = 0;   ///< by the DNS
+  std::uint64_t lookups_failed = 0;
 };
 
 /// All connections of a world. Outlives the endpoints.
@@ -56,13 +60,15 @@ class network {
  public:
   /// Bytes that nothing altered are understood by their reader, and nobody is refused who was
   /// heard whole: anything else is a finding.
-  network(world& w, findings& f) : world_(w), findings_(f), links_(w) {
+  network(world& w, findings& f) : world_(w), findings_(f), links_(w), handshakes_(w, f) {
     connections_.emplace_back();  // 0 is none's number
   }
   network(const network&) = delete;
   network& operator=(const network&) = delete;
 
   [[nodiscard]] links& paths() { return links_; }
+  [[nodiscard]] name_service& names() { return names_; }
+  [[nodiscard]] handshakes& greetings() { return handshakes_; }
   [[nodiscard]] const network_counts& counts() const { return counts_; }
   /// Some connection of `host` outlived a partition that had swallowed a part of what it carried.
   [[nodiscard]] bool has_gaps(host_id host) const { return gaps_.contains(host); }
@@ -94,6 +100,8 @@ class network {
   /// Every connection of `host` is lost at one end (`which` picks, bit by bit), and the other end
   /// is not told. Returns how many there were.
   std::size_t open_half(host_id host, std::uint64_t which);
+  /// Ends all connections that `host` has dialled to `other`. Both ends are told.
+  void reset_connections(host_id host, host_id other);
 
  private:
   friend class endpoint;
@@ -110,7 +118,10 @@ class network {
     std::size_t in_flight = 0;  // bytes of a channel that have left, and were not read yet
     bool is_channel = false;
     bool flush_posted = false;
-    bool is_dialling = false;         // what is sent waits until the other side has accepted
+    bool is_dialling = false;  // what is sent waits until the other side has accepted
+    bool is_misled = false;    // the name that it dialled has led to another host
+    bool has_shaken_hands = false;
+    std::optional<std::pair<host_id, sim_time>> queued;  // for a handshake: where, and since when
     bool is_new = false;              // accepted, and its handler has not heard of it yet
     bool breaking = false;            // a retransmission timer is running
     bool misses = false;              // something on its way to this end was swallowed
@@ -161,10 +172,12 @@ class network {
 
   // What happens later.
   void arrive_dial(end_ref from, const net::address& remote);
+  void await_handshake(end_ref from, host_id to, const net::address& remote);
   void arrive_queue(listener& at);
   void flush(end_ref from);
   void flush_after_step(end_ref from);
   void transmit(end_ref from, std::string bytes);
+  void send_slowly(end_ref from, std::string_view bytes);
   void send_frames_apart(end_ref from, std::string_view bytes);
   [[nodiscard]] sim_duration harm_channel(end_ref from, std::string& bytes);
   [[nodiscard]] std::size_t unsent_bytes(end_ref from);
@@ -196,6 +209,8 @@ class network {
   world& world_;
   findings& findings_;
   links links_;
+  name_service names_;
+  handshakes handshakes_;
   network_counts counts_;
   std::vector<std::unique_ptr<connection>> connections_;  // by number; those that are over: null
   std::set<std::uint64_t> half_open_;                     // numbers of connections
@@ -248,6 +263,7 @@ class endpoint final : public net::transport {
   certificate shown_;
   bool detached_ = false;
   std::set<std::string> dialled_;
+  std::set<std::string> looked_up_;  // successfully
 };
 
 }  // namespace atomix::sim

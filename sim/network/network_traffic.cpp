@@ -116,6 +116,8 @@ void network::transmit(end_ref from, std::string bytes) {
   ++links_.counts(sender.host, receiver.host).carried;
   if (!sender.is_channel && links_.quality(sender.host, receiver.host).harms_frames())
     return send_frames_apart(from, bytes);
+  if (!sender.is_channel && links_.quality(sender.host, receiver.host).bytes_per_second != 0)
+    return send_slowly(from, bytes);
   sim_time arrival = world_.now() + links_.delay(sender.host, receiver.host);
   if (sender.is_channel) {
     sender.in_flight += bytes.size();
@@ -123,6 +125,30 @@ void network::transmit(end_ref from, std::string bytes) {
   }
   receiver.next_delivery = std::max(receiver.next_delivery, arrival);
   post_delivery(from.other(), receiver.next_delivery, std::move(bytes), message_fate::arrived);
+}
+
+// Each frame arrives when its last byte does. Until then the reader sees that bytes are coming.
+void network::send_slowly(end_ref from, std::string_view bytes) {
+  constexpr sim_duration between_reads = 50 * millisecond;
+  const end_ref to = from.other();
+  const host_id sender = find(from)->host;
+  side& receiver = *find(to);
+  const link_quality& quality = links_.quality(sender, receiver.host);
+  sim_time& at = receiver.next_delivery;
+  at = std::max(at, world_.now() + links_.delay(sender, receiver.host));
+  const auto show_bytes = [this, to, sender] {
+    const side* const reader = find_open(to);
+    if (reader != nullptr && links_.passes(sender, reader->host))
+      reader->handler->received(to.id(), {});
+  };
+  for (std::size_t size = 0; !bytes.empty(); bytes.remove_prefix(size)) {
+    size = first_frame_size(bytes);
+    const sim_time end =
+        std::clamp(quality.thin_until, at, at + size * second / quality.bytes_per_second);
+    for (at += between_reads; at < end; at += between_reads)
+      world_.at(at, receiver.process, show_bytes);
+    post_delivery(to, at = end, std::string{bytes.substr(0, size)}, message_fate::arrived);
+  }
 }
 
 // TCP sends a lost packet again, each time after twice as long, and all that follows waits for it.
@@ -310,6 +336,7 @@ void network::hand_over(end_ref to, std::string_view bytes) {
 void network::check_refusal(end_ref to, const net::frame& refusal) {
   const side& refusing = *find(to.other());
   if (refusing.altered || refusing.disordered || refusing.misses) return;
+  if (find(to)->is_misled) return;
   if (refusable_.contains(refusing.process) || refusable_.contains(find(to)->process)) return;
   wire::Refusal said;
   const auto bytes = refusal.payload.view();

@@ -98,8 +98,12 @@ void generated_calls::call_ended(const absl::Status& how) {
   read_outcome();
 }
 
+// Looks at the clock first, so that `is_without_session` is up to date.
 void generated_calls::after(sim_duration delay, std::function<void()> then) {
-  at().after(delay, parts().process, std::move(then));
+  at().after(delay, parts().process, [this, then = std::move(then)] {
+    if (deadline_ != nullptr) static_cast<void>(deadline_->has_passed());
+    then();
+  });
 }
 
 void generated_calls::report(const std::string& check, const std::string& sentence) {

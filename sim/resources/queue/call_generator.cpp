@@ -150,6 +150,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   void offer_later(const std::shared_ptr<bool>& is_waiting) {
     by().after(200 * millisecond, [this, is_waiting] {
       if (!*is_waiting) return;
+      if (by().is_without_session()) return offer_later(is_waiting);
       offer("late", [this, is_waiting](const absl::Status&) { offer_later(is_waiting); });
     });
   }

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Faults of bandwidth, handshakes and the DNS.
+#include "sim/faults/fault_actions.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <set>
+#include <string>
+
+namespace atomix::sim {
+
+void fault_actions::hinder_connecting(const fault& f) {
+  if (f.kind == fault_kind::thin_link) thin_links(f);
+  if (f.kind == fault_kind::slow_handshakes) slow_handshakes(f);
+  if (f.kind == fault_kind::stale_dns) swap_addresses(f);
+  if (f.kind == fault_kind::dns_outage) silence_dns(f);
+}
+
+void fault_actions::thin_links(const fault& f) {
+  if (cluster_.clients() == 0) return;
+  link_quality thin = network_.paths().normal();
+  thin.bytes_per_second = std::uint64_t{500} << (f.detail % 8);
+  thin.thin_until = world_.now() + f.duration;
+  change_links(f, pairs_around(host_of_client(f), hosts()), thin);
+}
+
+void fault_actions::set_handshake_cost(sim_duration each) {
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i)
+    network_.greetings().set_cost(cluster_.host_of_replica(i), each);
+}
+
+// Hosts are numbered: first the replicas, then the clients.
+void fault_actions::reset_connections_to(std::size_t replica, host_id first_dialler) {
+  for (host_id from = first_dialler; from < cluster_.replicas() + cluster_.clients(); ++from)
+    network_.reset_connections(from, cluster_.host_of_replica(replica));
+}
+
+void fault_actions::slow_handshakes(const fault& f) {
+  const std::uint64_t each_ms = 50 + f.detail * 25;
+  describe(
+      to_string(f.kind), f.duration, {{}, absl::StrCat("each handshake takes ", each_ms, " ms")});
+  set_handshake_cost(each_ms * millisecond);
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i)
+    reset_connections_to(i, cluster_.replicas());
+  undo_later(f, has_changed(network_.greetings().count()), [this] { set_handshake_cost(0); });
+}
+
+// As when all pods restart, and each gets the address that another one had.
+void fault_actions::swap_addresses(const fault& f) {
+  const std::size_t count = cluster_.replicas();
+  if (count < 2) return;
+  describe(to_string(f.kind), f.duration, {{}, "each replica's name leads to another replica"});
+  const std::size_t shift = 1 + f.detail % (count - 1);
+  const links& paths = network_.paths();
+  for (std::size_t i = 0; i < count; ++i) {
+    network_.names().mislead(
+        paths.name_of(cluster_.host_of_replica(i)),
+        paths.name_of(cluster_.host_of_replica((i + shift) % count)));
+    reset_connections_to(i, 0);
+  }
+  undo_later(
+      f, has_changed(network_.counts().dials_misled), [this] { network_.names().update_all(); });
+}
+
+void fault_actions::silence_dns(const fault& f) {
+  if (cluster_.replicas() == 0) return;
+  describe(to_string(f.kind), f.duration, {{}, "no name server answers for the replicas"});
+  std::set<std::string> names;
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i)
+    names.insert(network_.paths().name_of(cluster_.host_of_replica(i)));
+  network_.names().set_outage(std::move(names));
+  reset_connections_to(replica_of(f), 0);
+  undo_later(f, has_changed(network_.counts().lookups_failed), [this] {
+    network_.names().set_outage({});
+  });
+}
+
+}  // namespace atomix::sim
