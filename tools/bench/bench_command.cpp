@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix bench write|read|mixed|type|store|snapshot|embedded|failover`
+// `atomix bench write|read|mixed|type|store|snapshot|embedded|crowd|failover`
 #include "actors/config/quantities.hpp"
 #include "sim/real/local_cluster.hpp"
 
@@ -7,6 +7,7 @@
 #include <csignal>
 #include <filesystem>
 
+#include "tools/bench/crowd.hpp"
 #include "tools/bench/embedded.hpp"
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
@@ -333,6 +334,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_store(noun, exit_code);
   add_snapshot(noun, exit_code);
   add_embedded(noun, exit_code);
+  add_crowd_bench(noun, exit_code);
   const auto a = std::make_shared<arguments>();
   CLI::App* failover = noun.add_subcommand(
       "failover", "Kill or stop the leader of a local cluster; time until writes succeed again");
