@@ -12,7 +12,8 @@ namespace atomix::actors {
 std::optional<keep_alive_batch::time_point> keep_alive_batch::add(
     const log::KeepAlive& k, std::uint64_t timeout_ms, time_point now) {
   constexpr std::uint64_t wait_ms_max = 1000;
-  constexpr std::size_t batch_max = 10'000;  // of about 20 bytes each
+  // A crowd needs the time that a keep-alive waits here to get in again after a change of leader.
+  constexpr std::size_t batch_max = 100;
   ATOMIX_CHECK(timeout_ms > 0, "a keep-alive waits only if the timeout of its session is known");
   const bool was_empty = newest_.empty();
   progress& p = newest_[k.session()];
