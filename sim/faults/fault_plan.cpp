@@ -182,12 +182,12 @@ void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
-/// Beside the other faults, each kind once in a tenth of the runs; in all, if a few were chosen.
+/// Beside the other faults, each kind once in a seventh of the runs; in all, if a few were chosen.
 void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& plan) {
   constexpr sim_time earliest = 500 * millisecond;
   for (const fault_kind kind : limits.kinds) {
     if (!is_of_connecting(kind) || limits.duration <= earliest) continue;
-    if (limits.kinds.size() > 4 && !chance.chance(1, 10)) continue;
+    if (limits.kinds.size() > 4 && !chance.chance(1, 7)) continue;
     const sim_time at = chance.between(earliest, limits.duration - 1);
     plan.faults.push_back(draw_fault(chance, kind, at, limits));
   }

@@ -22,6 +22,10 @@ net::connection_id endpoint::dial(const net::address& remote, net::connection_ha
   return network_.dial(*this, remote, handler);
 }
 
+void endpoint::look_up_ahead(const net::address& remote) {
+  if (!detached_ && network_.names_.answers(remote.host)) looked_up_.insert(remote.host);
+}
+
 void endpoint::send(net::connection_id connection, std::string frames) {
   if (!detached_) network_.send(*this, connection, std::move(frames));
 }

@@ -107,14 +107,16 @@ net::connection_id network::dial(
   ++counts_.connections;
 
   // As TCP does, a process falls back on the last answer of the DNS.
-  const bool is_answered = names_.answers(remote.host);
+  const name_service no_faults;
+  const name_service& names = owner.knows_addresses_ ? no_faults : names_;
+  const bool is_answered = names.answers(remote.host);
   if (is_answered) owner.looked_up_.insert(remote.host);
   if (!is_answered) ++counts_.lookups_failed;
   if (!owner.looked_up_.contains(remote.host)) {
     tell_closed(dialled, dial_patience, absl::UnavailableError("No name server answers."));
     return dialled.id();
   }
-  const net::address reached{names_.host_of(remote.host), remote.port};
+  const net::address reached{names.host_of(remote.host), remote.port};
   find(dialled)->is_misled = reached != remote;
   if (reached != remote) ++counts_.dials_misled;
 

@@ -235,6 +235,7 @@ class endpoint final : public net::transport {
   void stop_listening(const net::address& bound) override;
   net::connection_id dial(const net::address& remote, net::connection_handler& handler) override;
   void send(net::connection_id connection, std::string frames) override;
+  void look_up_ahead(const net::address& remote) override;
   /// Known for channels only.
   [[nodiscard]] std::size_t unsent_bytes(net::connection_id connection) const override;
   void close(net::connection_id connection) override;
@@ -244,6 +245,8 @@ class endpoint final : public net::transport {
   [[nodiscard]] std::vector<std::string> member_defects(
       net::connection_id connection, const std::string& host) const override;
 
+  /// No fault of the DNS concerns it from now on.
+  void know_addresses() { knows_addresses_ = true; }
   /// On its later connections.
   void show(certificate own) { shown_ = std::move(own); }
 
@@ -262,6 +265,7 @@ class endpoint final : public net::transport {
   process_id process_;
   certificate shown_;
   bool detached_ = false;
+  bool knows_addresses_ = false;
   std::set<std::string> dialled_;
   std::set<std::string> looked_up_;  // successfully
 };

@@ -105,6 +105,8 @@ const OUT_OF_DATE = 'A client got an answer that was out of date: another client
 // What went wrong if a check fails, and the rule that it checks.
 const CHECK_WORDS = {
   // What clients see.
+  'a crowd gets in': ['A client gave up its place in the queue of a busy server again and again.',
+    'A client must wait for its handshake, or a crowd never gets in.'],
   'linearizability': ['A client got an answer that no order of the calls explains.',
     'Every call must look as if it had happened at one moment between its call and its return.'],
   'calls fit their model': ['A recorded call has an operation, an argument or a result that its model does not take.',

@@ -98,7 +98,13 @@ class etcd_user {
   }
 
   void write_then_read() {
-    if (single_ != nullptr && !single_->end()) return;
+    if (single_ != nullptr && !single_->end()) {
+      // After that time a serializable read shows what the member has.
+      is_late_ = world_.now() - sent_at_ >= std::chrono::milliseconds{patience_ms_};
+      return;
+    }
+    const bool is_late = std::exchange(is_late_, false);
+    sent_at_ = world_.now();
     if (std::exchange(is_writing_, !is_writing_)) {
       if (kv::TxnResult done; receive(*single_, done)) written_ = done.header().revision();
       kv::Range range;
@@ -109,7 +115,8 @@ class etcd_user {
     }
     if (kv::RangeResult read; single_ != nullptr && receive(*single_, read) && written_ != 0)
       world_.require(
-          read.kvs().rbegin()->mod_revision() >= written_, "a read sees the writes of its member");
+          is_late || read.kvs().rbegin()->mod_revision() >= written_,
+          "a read sees the writes of its member");
     kv::Txn txn;
     txn.add_success()->mutable_request_put()->set_key("own " + world_.name());
     txn.add_success()->mutable_request_put()->set_key("shared");
@@ -122,6 +129,9 @@ class etcd_user {
   caller caller_;
   std::shared_ptr<call> watches_;
   std::shared_ptr<call> single_;
+  const std::uint64_t patience_ms_ = member_identity{}.election_timeout_ms;
+  decltype(world_.now()) sent_at_{};
+  bool is_late_ = false;
   bool is_writing_ = false;
   std::int64_t written_ = 0;
   std::int64_t last_id_ = 0;

@@ -49,7 +49,7 @@ TEST(rolling_upgrade, replicas_go_back_and_the_upgrade_is_finished_later) {
   const std::string trace = trace_of(s);
   for (const char* name : {"n1", "n2", "n3"})
     EXPECT_TRUE(absl::StrContains(trace, std::string{name} + " goes back to the older program"));
-  EXPECT_TRUE(absl::StrContains(trace, "the cluster now uses 'keep-alives of several sessions'"));
+  EXPECT_TRUE(absl::StrContains(trace, "now uses 'goal of balancing', 'keep-alives of several"));
 }
 
 TEST(rolling_upgrade, a_replica_that_goes_back_too_late_stops_and_is_upgraded) {
