@@ -57,7 +57,7 @@ struct client_options {
   /// If no session opens within a second and that member answers, `connect` returns without one.
   std::string read_from = {};
   /// What operators, and readers of a resource that this client uses, see next to its sessions. At
-  /// most 200 bytes. Empty: "program@host:pid".
+  /// most 200 bytes; control characters become spaces. Empty: "program@host:pid".
   std::string label = {};
 };
 

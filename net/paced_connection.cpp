@@ -12,11 +12,10 @@
 namespace atomix::net {
 namespace {
 
-// Multiples of the smallest window, which is 16 KiB by default.
-constexpr std::uint64_t unconfirmed_units = 2;  // so much is sent without asking for a receipt
-constexpr std::uint64_t first_window_units = 4;
-constexpr std::uint64_t largest_window_units = 512;
-constexpr std::uint64_t largest_part_units = 16;
+// Multiples of the smallest window, which is 4 KiB by default.
+constexpr std::uint64_t first_window_units = 2;
+constexpr std::uint64_t largest_window_units = 2048;
+constexpr std::uint64_t largest_part_units = 64;
 
 // Beyond the shortest round trip.
 constexpr std::uint64_t short_delay_ms = 150;
@@ -44,7 +43,7 @@ paced_connection::paced_connection(
     std::size_t frame_bytes_limit)
     : network_(&network),
       connection_(connection),
-      window_min_(std::max<std::uint64_t>(usual_bytes_max / 64, 64)),
+      window_min_(std::max<std::uint64_t>(usual_bytes_max / 256, 128)),
       window_(first_window_units * window_min_),
       parser_(frame_bytes_limit, frame_bytes_limit) {}
 
@@ -71,7 +70,7 @@ void paced_connection::send(std::string frames, shared_bytes tail, std::uint64_t
   }
   if (!is_pacing_) return;
   sent_ += size;
-  if (sent_ - asked_ >= unconfirmed_units * window_min_) send_part({}, now);
+  if (sent_ - asked_ >= window_ / 4) send_part({}, now);
 }
 
 // The empty part reveals a lost part, and replaces a lost receipt.

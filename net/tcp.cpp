@@ -34,6 +34,11 @@ class tcp_transport final : public transport {
     connection->dial(remote);
     return connection->id();
   }
+  // The answer is kept even if nobody waits for it.
+  void look_up_ahead(const address& remote) override {
+    if (!is_ip_address(remote.host))
+      const tcp_lookup started{remote.host, all_->loop.get_executor(), nullptr};
+  }
   void send(connection_id connection, std::string frames) override {
     if (const auto found = all_->find(connection)) found->send(std::move(frames));
   }

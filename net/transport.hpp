@@ -69,6 +69,8 @@ class transport {
   virtual void stop_listening(const address& bound) { static_cast<void>(bound); }
   /// Starts a connection; the handler hears `opened` or `closed`. Names are looked up each time.
   [[nodiscard]] virtual connection_id dial(const address& remote, connection_handler& handler) = 0;
+  /// Looks the name up now, so that `remote` can be dialled later during an outage of the DNS.
+  virtual void look_up_ahead(const address& remote) { static_cast<void>(remote); }
   /// Queues encoded frames; they leave in one write at the end of the event loop's turn. If more
   /// than the limit waits for a slow reader the connection is closed. Unknown connections: ignored.
   virtual void send(connection_id connection, std::string frames) = 0;

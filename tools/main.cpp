@@ -7,7 +7,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
+#include <iterator>
+#include <utility>
 
 #include "tools/cli/commands.hpp"
 #include "tools/cli/kept_arguments.hpp"
@@ -25,6 +28,28 @@ void occupy_standard_files() {
   while (file >= 0 && file <= STDERR_FILENO)
     file = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   if (file >= 0) ::close(file);
+}
+
+// CLI11 reads the environment for all verbs. Where two share their arguments, the variable of one
+// would replace the flag that the other was given.
+void read_environment_only_for_chosen_verb(CLI::App& app) {
+  std::vector<CLI::App*> pending = app.get_subcommands({});
+  while (!pending.empty()) {
+    CLI::App* const verb = pending.back();
+    pending.pop_back();
+    std::ranges::copy(verb->get_subcommands({}), std::back_inserter(pending));
+    if (verb->get_name().empty()) continue;  // a group of options
+    std::vector<std::pair<CLI::Option*, std::string>> variables;
+    for (CLI::Option* const option : verb->get_options()) {
+      if (option->get_envname().empty()) continue;
+      variables.emplace_back(option, option->get_envname());
+      option->envname("");
+    }
+    verb->preparse_callback([variables](std::size_t) {
+      for (const auto& [option, name] : variables)
+        option->envname(name);
+    });
+  }
 }
 
 int run_program(int argc, char** argv) {
@@ -46,6 +71,7 @@ int run_program(int argc, char** argv) {
 #undef ATOMIX_ADD_COMMAND
   list_simulator_commands(app);
   read_numbers_strictly(app);
+  read_environment_only_for_chosen_verb(app);
   if (const auto unknown = find_unknown_command(app, argc, argv)) {
     say(*unknown);
     return exit_usage;

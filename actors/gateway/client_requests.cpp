@@ -17,6 +17,7 @@
 
 #include "raft/base/probe.hpp"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -29,6 +30,13 @@ namespace {
 void write_leadership(const leadership& from, wire::Leadership& out) {
   out.set_term(from.term.value());
   out.set_leader(from.leader.value());
+}
+
+// A label is shown to other people, also in lists that scripts cut at tabs and line ends.
+std::string one_line_label(const std::string& sent) {
+  std::string label = sent.substr(0, label_bytes_max);
+  std::ranges::replace_if(label, absl::ascii_iscntrl, ' ');
+  return label;
 }
 
 absl::Status accept_hello(gateway_self self, client_connection& client, const net::frame& f) {
@@ -45,7 +53,7 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   }
   client.has_hello = true;
   client.face = std::make_shared<const client_face>(
-      client_face{hello->label().substr(0, label_bytes_max), client.principal, client.remote});
+      client_face{one_line_label(hello->label()), client.principal, client.remote});
   client.takes_parts = hello->takes_parts();
   client.hears_denials = hello->hears_denials();
   client.calls_for_others = hello->calls_for_others();

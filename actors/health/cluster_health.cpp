@@ -117,7 +117,7 @@ class judge {
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
     for (const server& s : servers_)
-      working += has_room(s) && counts(s) && has_good_disk(s) ? 1U : 0U;
+      working += has_room(s) && works(s) ? 1U : 0U;
     for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
@@ -141,6 +141,15 @@ class judge {
   }
 
  private:
+  // A slow disk is a problem too if the member has no vote, or rests for a snapshot.
+  bool works(const server& s) {
+    const std::size_t before = found_.problems.size() + found_.doubts.size();
+    if (counts(s)) return has_good_disk(s);
+    const bool is_slow = std::chrono::milliseconds{s.status->activity.recent_sync_ms} >= slow_sync;
+    if (is_slow && found_.problems.size() + found_.doubts.size() == before) has_good_disk(s);
+    return false;
+  }
+
   // Records at most one finding for the server.
   bool counts(const server& s) {
     const member_status& own = *s.status;

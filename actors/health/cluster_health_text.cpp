@@ -60,6 +60,10 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
       "No member leads, as far as the members that answered know. A majority must be up.";
   std::set<std::string> said;
   for (const server& s : servers) {
+    if (s.status->log_lacks_room) {
+      text += absl::StrCat(
+          " ", escaped(s.status->name), " has a full disk, so it cannot vote: free space there.");
+    }
     if (s.status->trouble.empty() || !said.insert(s.status->trouble).second) continue;
     text += absl::StrCat(
         " ", escaped(s.status->name), " says: ", escaped(s.status->trouble, sentence_bytes_max));

@@ -49,6 +49,7 @@ health_finding odd_state(
       absl::StrJoin(from, " and ", name_of_other),
       ", after entry ",
       first.index,
+      from.size() > 1 ? ". Their states may be copies of one wrong state" : "",
       ". Read its log, and find out which state is right before you empty any data directory.");
   if (const server* const s = server_named(name, servers))
     return about(*s, health_issue::states_differ, predicate);

@@ -234,7 +234,9 @@ void on_peer_down(node_self self, const peer_down& p) {
 }
 
 node_view view_of_node(const node_state& s) {
-  node_view view{s.core->view(), s.core->peers(), s.timing.activity()};
+  const auto* const unsaved = s.saves.oldest();
+  const auto since = unsaved == nullptr ? std::nullopt : std::optional{unsaved->since};
+  node_view view{s.core->view(), s.core->peers(), s.timing.activity(since)};
   view.directory_is_gone = s.parts.view->directory_is_gone;
   view.differences = differences_of(s);
   view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});

@@ -77,10 +77,13 @@ void request_timer::applied(index_t last) {
   }
 }
 
-member_activity request_timer::activity() const {
+member_activity request_timer::activity(std::optional<time_point> unsaved_since) const {
   member_activity found = activity_;
   if (now_ - last_saved_ < std::chrono::minutes{1})
     found.recent_sync_ms = *std::min_element(last_syncs_us_.begin(), last_syncs_us_.end()) / 1000;
+  // A sync that hangs would never be counted.
+  const auto running = now_ - std::max(unsaved_since.value_or(now_), last_saved_);
+  if (running >= std::chrono::seconds{5}) found.recent_sync_ms = in_us(running) / 1000;
   if (!leader_term_.is_none()) found.leader_for_ms = in_us(now_ - leader_since_) / 1000;
   return found;
 }

@@ -39,7 +39,8 @@ class request_timer {
   void applied(index_t last);
   /// Notes what a step of the core committed or confirmed, and which member that waited for.
   void stepped(const raft::input& in, const raft::effects& out);
-  [[nodiscard]] member_activity activity() const;
+  /// `unsaved_since`: when the oldest write was ordered that has not ended.
+  [[nodiscard]] member_activity activity(std::optional<time_point> unsaved_since = {}) const;
 
  private:
   struct batch {

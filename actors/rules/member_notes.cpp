@@ -50,6 +50,7 @@ absl::StatusOr<note_values> member_notes::read(note which) const {
   note_values values;
   if (!text->has_value()) return values;
   if (!raft::matches_checksum(**text)) {
+    if (which == note::wrong_state) return note_values{"see its log, as its disk was full"};
     return absl::DataLossError(
         absl::StrCat(
             path_of(which),
@@ -71,10 +72,12 @@ absl::Status member_notes::write(note which, const note_values& values) const {
     return raft::write_text(
         *files_, directory_, file_name_of(which), raft::with_checksum(body), true);
   };
-  const absl::Status written = write_file();
-  // The member stops after this note, so it has no later chance.
-  const bool takes_reserve = which == note::wrong_state && absl::IsResourceExhausted(written);
-  return takes_reserve && raft::release_reserve(*files_, directory_) ? write_file() : written;
+  absl::Status written = write_file();
+  if (which != note::wrong_state || !absl::IsResourceExhausted(written)) return written;
+  // The member stops after this note, so it has no later chance. An empty file needs no room.
+  if (raft::release_reserve(*files_, directory_) && write_file().ok()) return absl::OkStatus();
+  const auto empty = files_->open(path_of(which), raft::open_mode::create);
+  return empty.ok() ? files_->sync_directory(directory_) : written;
 }
 
 void member_notes::write_later(

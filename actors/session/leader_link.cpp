@@ -20,6 +20,10 @@ constexpr std::uint64_t first_round_ms_max = 300;
 constexpr std::uint64_t dial_ms_max = 1000;
 constexpr std::uint64_t server_hello_ms_max = 500;
 constexpr std::uint64_t leaderless_ms_max = 1000;
+// A link that needs so long for a message is full, and loses packets. To leave it while TCP repeats
+// one would begin the message again.
+constexpr std::uint64_t slow_transfer_ms = 200;
+constexpr std::uint64_t retransmission_ms = 1500;
 
 // A learner may have the name of the voter that it replaces: then the learner is shown.
 cluster_tracker::member_map members_in(const wire::ServerHello& hello) {
@@ -182,7 +186,16 @@ absl::StatusOr<bool> leader_link::on_part(
   if (!line_) return false;
   const std::uint64_t before = line_->progress();
   if (absl::Status ok = line_->receive(in, now, out); !ok.ok()) return ok;
+  const bool goes_on = line_->waiting_bytes() + line_->unfinished_bytes() != 0;
+  at_.in_parts_since_ms = goes_on ? std::min(at_.in_parts_since_ms, now) : no_deadline;
   return line_->progress() != before;
+}
+
+void leader_link::look_up_members() {
+  for (const auto& [name, member] : at_.members) {
+    const auto address = net::parse_address(member.address);
+    if (address.ok() && *address != at_.server) network_.look_up_ahead(*address);
+  }
 }
 
 void leader_link::send_hello(net::connection_id connection) {
@@ -204,6 +217,8 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   if (is_first) at_.server_id = node_id{hello.id()};
   search_.learn_members(hello, at_.server_id, at_.server);
   at_.members = members_in(hello);
+  // A member may have moved. A first hello says nothing new, unless it is the client's first.
+  if (!is_first || !search_.has_session()) look_up_members();
   for (const wire::Member& m : hello.members())
     if (m.id() == hello.id()) at_.as_leader.name = m.name();
   if (is_attached()) mailbox_.cluster()->update(at_.members, at_.as_leader);
@@ -297,7 +312,10 @@ std::uint64_t leader_link::silence_deadline_ms() const {
   if (at_.phase == link_phase::awaiting_hello) return at_.phase_since_ms + server_hello_ms_max;
   // Silence counts from a ping: if this process was paused, it has sent none.
   if (at_.first_ping_ms <= at_.received_ms) return no_deadline;
-  return at_.first_ping_ms + options_.silence_ms - options_.ping_ms;
+  const bool is_slow = at_.in_parts_since_ms != no_deadline
+                       && at_.received_ms >= at_.in_parts_since_ms + slow_transfer_ms;
+  return at_.first_ping_ms + options_.silence_ms - options_.ping_ms
+         + (is_slow ? retransmission_ms : 0);
 }
 
 std::uint64_t leader_link::leader_deadline_ms() const {

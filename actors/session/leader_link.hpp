@@ -92,6 +92,7 @@ class leader_link {
     std::uint64_t useless_ms = 0;  // as a spare
     std::uint64_t phase_since_ms = 0;
     std::uint64_t received_ms = 0;
+    std::uint64_t in_parts_since_ms = no_deadline;  // without a break, in either direction
     std::uint64_t last_ping_ms = 0;
     std::uint64_t first_ping_ms = 0;  // since `received_ms`, if it is later than that
   };
@@ -102,6 +103,7 @@ class leader_link {
   void dial(net::address server, std::uint64_t now);
   void use(const spare_connection& spare, std::uint64_t now);
   void send_hello(net::connection_id connection);
+  void look_up_members();
   void leave();
   void move_to(net::address server, std::uint64_t now);
   void abandon(std::string why, std::uint64_t now);

@@ -249,8 +249,10 @@ void remove_old_files(
         remove_unneeded(*files, directory, older.index, newest.index);
       },
       [] {});
-  const raft::entry_id log_begins =
+  raft::entry_id log_begins =
       s.sender->cut_point(planted(bug::log_cut_to_newest_snapshot) ? s.parts.newest : older);
+  // A member that is away may have the right state. It needs entries, not this member's snapshot.
+  if (s.states_differ && older != s.parts.newest && state == nullptr) log_begins = {};
   self->send(s.actors.node, snapshot_ready{s.parts.newest, log_begins, std::move(state)});
 }
 

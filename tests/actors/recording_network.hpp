@@ -33,7 +33,9 @@ class recording_network final : public net::transport {
     EXPECT_TRUE(net::frame_parser{}.push(frames, sent[to]).ok());
   }
   void close(net::connection_id) override {}
+  void look_up_ahead(const net::address& remote) override { looked_up.push_back(remote.host); }
 
+  std::vector<std::string> looked_up;
   std::map<std::string, std::vector<net::connection_id>> dialled;  ///< by address
   net::connection_id last;                                         ///< that was dialled
   std::map<net::connection_id, std::vector<net::frame>> sent;

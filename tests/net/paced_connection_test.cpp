@@ -81,6 +81,7 @@ struct paced_pair : testing::Test {
 };
 
 TEST_F(paced_pair, a_small_frame_waits_less_than_a_second_behind_a_large_one) {
+  there.bytes_per_ms = 16;
   sender.send(frame_with(std::string(4 * usual, 'a')), {}, now);
   while (sender.waiting_bytes() != 0) {
     sender.send_ahead(frame_with("ping"), now);
@@ -96,7 +97,7 @@ TEST_F(paced_pair, a_fast_link_with_a_long_round_trip_is_filled) {
   there.delay_ms = back.delay_ms = 300;
   for (int i = 0; i < 100; ++i)
     sender.send(frame_with(std::string(usual / 2, 'a')), {}, now);
-  const std::uint64_t round_trips_to_grow = 8;
+  const std::uint64_t round_trips_to_grow = 11;
   EXPECT_LT(run_until_arrived(100), 50 * usual / 10'000 + round_trips_to_grow * 600);
 }
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the chart renders, and which values it refuses."""
 
+import re
 import tarfile
 import tempfile
 import unittest
@@ -53,10 +54,20 @@ class Values(unittest.TestCase):
                 ({"backup": {"keep": 0}}, "keep"), ({"restore": "latest"}, "needs replicas=0"), ({"options": {"cluster-name": "x"}}, "the chart decides"),
                 ({"access": {"enabled": True}}, "needs tls.secret"), ({"access": {"rules": [{"name": "a", "level": "read"}]}}, "prefix"),
                 ({"access": {"rules": [{"name": "a", "level": "read", "prefix": ""}]}}, "would be ignored"),
+                ({"options": {"election-timout": "1s"}}, "no option of the server"),
+                ({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "atomix-member", "level": "read", "prefix": ""}]}},
+                 "must stay an administrator"),
                 ({"tls": {"secret": "s"}, "monitoring": {"podMonitor": True}}, "monitoring.clientSecret")):
             done = helm("template", "atomix", CHART, values=values)
             self.assertNotEqual(done.returncode, 0, values)
             self.assertIn(saying, done.stderr)
+
+    def test_each_option_of_the_manual_is_known(self):
+        manual = (ROOT / "docs/operate/server_options.md").read_text(encoding="utf-8")
+        checks = (CHART / "templates/checks.yaml").read_text(encoding="utf-8")
+        decided, known = re.search(r'regexMatch "(\^\(id.*?)"', checks)[1], re.search(r'\$known := "(.*?)"', checks)[1]
+        options = {name for name in re.findall(r"^\| `--([a-z-]+)", manual, re.MULTILINE) if not re.match(decided, name)}
+        self.assertEqual(options - {"config", "print-config", "help"}, set(known.split()))
 
     def test_a_large_number_stays_a_number(self):
         variables = member_pod({"options": {"segment-size": 4194304}})["spec"]["containers"][0]["env"]

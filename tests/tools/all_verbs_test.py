@@ -183,6 +183,13 @@ class WithoutCluster(unittest.TestCase):
                 self.assertEqual(ROWS[verb][1], 3, verb)
         self.expect((verb, row[0], row[1], "") for verb, row in ROWS.items() if row[1] is not None)
 
+    def test_a_flag_beats_the_environment(self):
+        other = f"127.0.0.2:{free_ports(1)[0]}"
+        verbs = [verb for verb, row in ROWS.items() if row[1] is not None and "--connect" in options_of(verb)]
+        with ThreadPoolExecutor(4) as pool:
+            results = pool.map(lambda verb: self.run_line(verb, with_options(ROWS[verb][0], f"--connect {other}")), verbs)
+        self.assertEqual([verb for verb, done in zip(verbs, results) if NOBODY in done.stdout + done.stderr], [])
+
     def test_wrong_arguments(self):
         self.expect((verb, wrong, 254 if verb in CODES_OF_JEPSEN else 2, "") for verb, row in ROWS.items() for wrong in row[2:])
 

@@ -252,6 +252,20 @@ class Mistakes(unittest.TestCase):
             self.assertNotEqual(done.returncode, 0)
             self.assertIn("with --address HOST:PORT", done.stderr)
 
+    def test_a_disk_that_hangs_during_a_snapshot_is_named_and_gives_no_backup(self):
+        self.three()
+        hung = next(name for name, role in wait_until(self.members, "a leader") if role == "follower")
+        tracer = self.process("strace", "-f", "-o", os.devnull, "-e", "trace=fdatasync,fsync", "-e",
+                              "inject=fdatasync,fsync:delay_enter=60s", "-p", self.servers[hung].pid)
+        if "attached" not in (line := tracer.line_with("strace:")):
+            self.skipTest(line)
+        self.succeed("value", "set", "y", "1")
+        self.call("snapshot", "take", "--timeout", "1s")
+        wait_until(lambda: "ms for a sync" in self.call("status").stderr, "the disk is named")
+        self.succeed("snapshot", "save", self.directory / "backup")
+        self.assertNotIn("sending snapshot", self.log(hung))
+        tracer.end()
+
     def test_slow_disks_keep_their_leader_and_elect_another(self):
         self.three("--election-timeout", "200ms", "--heartbeat", "40ms")
         for server in self.servers.values():

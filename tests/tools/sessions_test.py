@@ -75,11 +75,11 @@ class Labels(WithCluster):
 
     def test_a_label_stays_text(self):
         self.start(members=1, mode=None)
-        holder, number = self.hold("l", "--label", "a\n\x1b[2Jb", "--session-timeout", "1s")
-        for verb in (("session", "list"), ("lock", "state", "l"), ("top",)):
-            self.assertIn("a\\x0a\\x1b[2Jb", self.call(*verb).stdout)
+        holder, number = self.hold("l", "--label", "a\n\x1b[2J\tb", "--session-timeout", "1s")
+        for verb in (("session", "list"), ("lock", "state", "l"), ("top",), ("session", "list", "--no-header")):
+            self.assertIn("a  [2J b", self.call(*verb).stdout)
         holder.end()
-        wait_until(lambda: f"session {number} of 'a\\x0a\\x1b[2Jb' at 127.0.0.1:" in self.cluster.log("n1"), "its expiry is logged")
+        wait_until(lambda: f"session {number} of 'a  [2J b' at 127.0.0.1:" in self.cluster.log("n1"), "its expiry is logged")
 
 
 class Closing(WithCluster):

@@ -140,6 +140,7 @@ int run_op(const std::string& op, arguments& a) {
   const auto leader = (*cluster)->wait_until_in_sync(milliseconds{20'000});
   if (!leader.ok()) return fail(leader.status());
   a.servers = (*cluster)->servers();
+  a.cluster.clear();
   a.load.pids = (*cluster)->pids();
   return run_with_servers(op, a);
 }
@@ -221,6 +222,7 @@ CLI::App& add_load(
   a->local.members = 0;
   CLI::App* command = noun.add_subcommand(op, what);
   add_connect(*command, *a);
+  add_cluster_name(*command, *a);
   add_local(*command, *a);
   command->add_option("--clients", a->load.clients, "Sessions, 1 to 1000")
       ->capture_default_str()

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdio>
 #include <memory>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -30,14 +31,17 @@ struct lock_holder {
   lock_hold held;
 };
 
+std::string lock_name(std::size_t number) {
+  return absl::StrCat("bench-crowd/", number);
+}
+
 absl::Status gather_crowd(const crowd_arguments& a, std::vector<lock_holder>& crowd) {
   crowd.reserve(a.clients);
   for (std::size_t i = 0; i < a.clients; ++i) {
     absl::StatusOr<client> opened =
-        i < a.threads ? open_client(a) : crowd[i % a.threads].session.another();
+        i < a.threads ? open_client(a) : crowd[i - a.threads].session.another();
     if (!opened.ok()) return opened.status();
-    absl::StatusOr<lock_hold> held =
-        opened->get<lock>(absl::StrCat("bench-crowd/", i)).hold(a.timeout);
+    absl::StatusOr<lock_hold> held = opened->get<lock>(lock_name(i)).hold(a.timeout);
     if (!held.ok()) return held.status();
     crowd.push_back({*std::move(opened), *std::move(held)});
   }
@@ -61,6 +65,16 @@ std::chrono::milliseconds watch_crowd(
   return std::chrono::duration_cast<std::chrono::milliseconds>(longest);
 }
 
+void remove_locks(const crowd_arguments& a, const std::vector<lock_holder>& crowd) {
+  std::vector<future<void>> removals;
+  removals.reserve(crowd.size());
+  for (const lock_holder& one : crowd) {
+    removals.push_back(one.session.get<lock>(lock_name(removals.size())).destroy());
+  }
+  for (const future<void>& each : removals)
+    if (!each.get_for(a.timeout)) return;
+}
+
 int run_crowd(const crowd_arguments& a) {
   allow_all_open_files();
   std::vector<lock_holder> crowd;
@@ -75,6 +89,9 @@ int run_crowd(const crowd_arguments& a) {
        {"kept", kept},
        {"longest_outage_ms", static_cast<std::uint64_t>(away.count())}});
   std::fflush(stdout);
+  if (kept != crowd.size())
+    say("Some locks were lost. Their clients' outages are counted until then.");
+  remove_locks(a, crowd);
   return kept == crowd.size() ? exit_ok : exit_failed;
 }
 
@@ -85,6 +102,7 @@ void add_crowd_bench(CLI::App& noun, int& exit_code) {
   CLI::App& command = *noun.add_subcommand(
       "crowd", "Hold one lock for each of many clients, and count those that are kept");
   add_connect(command, *a);
+  add_cluster_name(command, *a);
   add_output(command, a->output);
   command.add_option("--clients", a->clients, "Sessions, each with a connection, 1 to 100000")
       ->capture_default_str()

@@ -73,7 +73,9 @@ absl::StatusOr<std::vector<backup_source>> current_sources(
     const member_status::peer* const peer = actors::entry_of(m.status, *leader);
     const bool follows =
         peer != nullptr && peer->active && !peer->learns && m.status.leader == leader->name;
-    return std::pair{follows ? 2 : 0, m.status.applied};
+    const bool is_slow =
+        std::chrono::milliseconds{m.status.activity.recent_sync_ms} >= actors::slow_sync;
+    return std::pair{follows && !is_slow ? 2 : 0, m.status.applied};
   };
   std::stable_sort(
       found.begin(), found.end(), [&](const auto& a, const auto& b) { return rank(a) > rank(b); });

@@ -61,8 +61,8 @@ void add_to(CLI::App& app, int& exit_code) {
   add_request_options(list_verb, *a);
   add_no_header(list_verb, a->output);
   on_request(list_verb, a, exit_code, print_sessions);
-  CLI::App& close_verb = *noun.add_subcommand(
-      "close", "Let a session expire, whatever its client does. May be repeated");
+  CLI::App& close_verb =
+      *noun.add_subcommand("close", "Let a session expire, whatever its client does");
   close_verb.add_option("SESSION", a->session, "As `session list` or `lock state` prints it")
       ->required()
       ->check(must_be::number(1, std::numeric_limits<std::uint64_t>::max()));

@@ -103,13 +103,14 @@ std::vector<known_member> list_members(const membership& known, const raft::core
   if (format_1::is_in_use(c)) return known.peers.own().listed;
   std::vector<known_member> all;
   all.reserve(c.members.size());
-  for (const auto& [id, facts] : c.members)
+  for (const auto& [id, facts] : c.members) {
     all.push_back(
         {id,
          facts.name,
          usable_address(known.peers, facts),
          !c.learners.contains(id),
          c.kind_of(id)});
+  }
   std::stable_sort(
       all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   return all;

@@ -52,6 +52,11 @@ TEST_F(lone_link, moves_to_the_leader_that_a_follower_names) {
   EXPECT_TRUE(link.uses(network.dialled.at("b:1").at(0)));
 }
 
+TEST_F(lone_link, looks_up_the_other_members_before_it_needs_them) {
+  ASSERT_TRUE(link.on_hello(hello_led_by(1), 0));
+  EXPECT_EQ(network.looked_up, std::vector<std::string>{"b"});
+}
+
 TEST_F(lone_link, keeps_its_place_at_a_busy_leader_while_it_asks_the_follower_again) {
   EXPECT_FALSE(link.on_hello(hello_led_by(2), 0));
   for (std::uint64_t now = 0; now < 1400; now += 100) {

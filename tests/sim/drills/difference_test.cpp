@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One member computes something else than the others. They must notice it, and say where.
 #include "actors/node/state_comparison.hpp"
+#include "actors/rules/member_notes.hpp"
 #include "actors/surviving_directory.hpp"
 
 #include "resources/counter/counter.hpp"
@@ -127,6 +128,34 @@ TEST_P(outvote_drill, a_member_with_a_wrong_state_stays_out_until_that_is_replac
   context().wait(8 * second);
   ASSERT_TRUE(await_leader());
   EXPECT_TRUE(is_healthy());
+}
+
+TEST_P(outvote_drill, a_member_with_a_wrong_state_stays_out_if_its_disk_was_full) {
+  disk& media = named("t1").media();
+  const actors::member_notes notes{media, named("t1").setup().directory, "uuid"};
+  named("t1").end(ending::killed);
+  media.space_bytes(0);
+  ASSERT_TRUE(is_ok(notes.write(actors::note::wrong_state, {"it differs"})));
+  media.space_bytes(~std::uint64_t{0});
+  EXPECT_TRUE(is_error(named("t1").start(), kFailedPrecondition, "known to be wrong"));
+}
+
+TEST_P(outvote_drill, a_member_that_is_away_during_a_difference_keeps_its_own_state) {
+  extra_server& away = named("t3");
+  EXPECT_TRUE(succeeds(number_.add_and_get(1)));
+  context().wait(500 * millisecond);
+  away.end(ending::killed);
+  EXPECT_TRUE(succeeds(number_.set(5)));
+  ASSERT_TRUE(await_leader());
+  ASSERT_TRUE(logs(named("t2"), "differs from that on t1"));
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 400; ++i)
+      ASSERT_TRUE(succeeds(number_.add_and_get(0)));
+    static_cast<void>(ask_for_snapshot());
+  }
+  away.start_or_report();
+  ASSERT_TRUE(logs(away, "differs from that on"));
+  EXPECT_FALSE(contains(away.log(), "installed snapshot"));
 }
 
 // t1 differs from t2.
