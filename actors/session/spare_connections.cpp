@@ -19,9 +19,8 @@ std::uint64_t spare_connections::deadline_ms(
   return now + ms + random_.below(ms / 2);
 }
 
-void spare_connections::keep(spare_connection spare) {
-  const net::address server = spare.server;
-  const bool is_new = by_server_.try_emplace(server, std::move(spare)).second;
+void spare_connections::keep(const spare_connection& spare) {
+  const bool is_new = by_server_.try_emplace(spare.server, spare).second;
   ATOMIX_CHECK(is_new, "a session has at most one connection to a server");
 }
 

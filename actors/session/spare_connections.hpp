@@ -36,7 +36,7 @@ class spare_connections {
   [[nodiscard]] std::uint64_t deadline_ms(
       const net::address& server, spare_connection::stage reached, std::uint64_t now);
 
-  void keep(spare_connection spare);
+  void keep(const spare_connection& spare);
   /// None if there is none to this server. One that has missed its deadline is closed instead.
   [[nodiscard]] std::optional<spare_connection> take(const net::address& server, std::uint64_t now);
   [[nodiscard]] std::optional<spare_connection> take(net::connection_id connection);

@@ -63,13 +63,13 @@ struct snapshot_keeper_state {
   std::set<std::string> unsavable_types;  // that a warning has named
   bool is_unsavable = false;              // at the last attempt
   bool snapshots_are_on = false;
+  bool is_disk_full = false;  // and the reserve is used up
+  bool avoids_disk = false;   // with the next snapshot, if a backup waits for it
   std::uint64_t quota_bytes = 0;
   space_watch space;
-  bool is_disk_full = false;                         // and the reserve is used up
   std::optional<std::uint64_t> free_bytes;           // at the last look that found no draft
   std::uint64_t unfit_bytes = 0;                     // of a snapshot that found no room
   std::uint64_t writing_bytes = 0;                   // of the one that is being written
-  bool avoids_disk = false;                          // with the next one, if a backup waits for it
   std::shared_ptr<raft::file_system> copy;           // not null: it is being written to this memory
   std::uint64_t looks = 0;                           // at the space
   std::optional<std::uint64_t> bytes_in_newest = 0;  // of the log; none: up to the next look

@@ -108,7 +108,7 @@ net::connection_id network::dial(
 
   // As TCP does, a process falls back on the last answer of the DNS.
   const name_service no_faults;
-  const name_service& names = owner.knows_addresses_ ? no_faults : names_;
+  const name_service& names = owner.is_operators_ ? no_faults : names_;
   const bool is_answered = names.answers(remote.host);
   if (is_answered) owner.looked_up_.insert(remote.host);
   if (!is_answered) ++counts_.lookups_failed;
@@ -223,7 +223,7 @@ void network::close(endpoint& owner, net::connection_id id) {
   side* const closing = find_open(end);
   if (closing == nullptr || closing->owner != &owner) return;
   flush(end);
-  if (const auto& queued = closing->queued)
+  if (const auto& queued = closing->queued; queued && !owner.is_operators_)
     handshakes_.note_given_up(queued->first, closing->process, world_.now() - queued->second);
   closing->owner = nullptr;
   const side& other = *find(end.other());

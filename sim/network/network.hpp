@@ -245,8 +245,9 @@ class endpoint final : public net::transport {
   [[nodiscard]] std::vector<std::string> member_defects(
       net::connection_id connection, const std::string& host) const override;
 
-  /// No fault of the DNS concerns it from now on.
-  void know_addresses() { knows_addresses_ = true; }
+  /// Checks compare the operator's answers with the replica that was asked, so no fault of the DNS
+  /// concerns it. Its questions have short deadlines, so it may leave a queue of handshakes.
+  void use_for_operator() { is_operators_ = true; }
   /// On its later connections.
   void show(certificate own) { shown_ = std::move(own); }
 
@@ -265,7 +266,7 @@ class endpoint final : public net::transport {
   process_id process_;
   certificate shown_;
   bool detached_ = false;
-  bool knows_addresses_ = false;
+  bool is_operators_ = false;
   std::set<std::string> dialled_;
   std::set<std::string> looked_up_;  // successfully
 };

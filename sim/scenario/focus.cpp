@@ -256,11 +256,9 @@ fault_plan draw_focus_faults(
     // stop them.
     const bool is_single_act = needs_operator(f.kind) && f.duration <= millisecond;
     const bool stays = is_single_act || f.kind == fault_kind::client_stalled;
-    if (is_of_connecting(f.kind)) {
+    const bool is_kept = stays || is_of_connecting(f.kind);
+    if (!costs_replicas(f.kind) && (is_kept || chance.chance(eighths_kept, 8)))
       plan.faults.push_back(f);
-    } else if (!costs_replicas(f.kind) && (stays || chance.chance(eighths_kept, 8))) {
-      plan.faults.push_back(f);
-    }
   }
   sim_time end = is_forming ? std::min(limits.duration, 3 * millisecond) : limits.duration;
   if (!is_forming && limits.duration >= 4 * lossy_ending && chance.chance(1, 3)) {

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
 namespace atomix::net::handshake_turns_test {
 namespace {
@@ -25,7 +26,8 @@ TEST(handshake_turns_test, members_go_first_and_then_those_that_have_begun) {
 TEST(handshake_turns_test, steps_that_never_end_leave_the_loop_its_turns) {
   asio::io_context loop;
   handshake_turns::task at_end;
-  const auto turns = std::make_shared<handshake_turns>(loop, [&](auto task) { at_end = task; });
+  const auto turns =
+      std::make_shared<handshake_turns>(loop, [&](auto task) { at_end = std::move(task); });
   handshake_turns::task again = [&] {
     turns->add(handshake_rank::fresh, again);
   };

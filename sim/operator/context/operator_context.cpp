@@ -43,7 +43,7 @@ void operator_context::create_host() {
   if (recorder* const record = world.recording()) record->add_lane(operator_name, false);
   process_ = std::make_unique<process>(world, operator_name, local_clock{});
   port_ = network.attach(host_, process_->id());
-  port_->know_addresses();  // its checks compare an answer with the replica that it has asked
+  port_->use_for_operator();
   actor_world_.network = port_.get();
   actor_world_.timer = process_->timer();
   actor_world_.seed = world.chance_for(operator_name).next();
