@@ -139,18 +139,27 @@ absl::Status paced_connection::on_receipt(std::string_view payload, std::uint64_
   wire::Receipt receipt;
   if (!read_into(receipt, payload) || receipt.sent() > asked_) return broken_parts();
   if (receipt.sent() <= confirmed_) return absl::OkStatus();
-  adapt_window(receipt.sent() - confirmed_, now - std::min(now, receipt.sent_ms()));
+  adapt_window(receipt.sent() - confirmed_, receipt.sent_ms(), now);
   confirmed_ = receipt.sent();
   send_waiting(now);
   return absl::OkStatus();
 }
 
-// The window doubles, or halves, in a round trip. One that is not used does not grow.
-void paced_connection::adapt_window(std::uint64_t arrived_bytes, std::uint64_t round_trip_ms) {
+// The window doubles, or halves, in a round trip. One that is not used grows only to what the link
+// has just carried in a short time: then a fast link needs few receipts.
+void paced_connection::adapt_window(
+    std::uint64_t arrived_bytes, std::uint64_t sent_ms, std::uint64_t now) {
+  const std::uint64_t round_trip_ms = now - std::min(now, sent_ms);
   shortest_trip_ms_ = std::min(shortest_trip_ms_, round_trip_ms);
   const std::uint64_t delay_ms = round_trip_ms - shortest_trip_ms_;
   const bool is_used = !waiting_.empty() || 2 * (sent_ - confirmed_) > window_;
   if (delay_ms < short_delay_ms && is_used) window_ += arrived_bytes;
+  if (now >= period_end_ms_) {
+    period_end_ms_ = now + short_delay_ms;
+    confirmed_in_period_ = 0;
+  }
+  confirmed_in_period_ += arrived_bytes;
+  if (delay_ms < short_delay_ms) window_ = std::max(window_, confirmed_in_period_);
   if (delay_ms > long_delay_ms) window_ -= std::min(window_, arrived_bytes) / 2;
   window_ = std::clamp(window_, window_min_, largest_window_units * window_min_);
 }

@@ -57,7 +57,7 @@ class paced_connection {
   void send_part(shared_bytes data, std::uint64_t now);
   [[nodiscard]] absl::Status on_part(std::string_view payload, std::vector<frame>& out);
   [[nodiscard]] absl::Status on_receipt(std::string_view payload, std::uint64_t now);
-  void adapt_window(std::uint64_t arrived_bytes, std::uint64_t round_trip_ms);
+  void adapt_window(std::uint64_t arrived_bytes, std::uint64_t sent_ms, std::uint64_t now);
 
   transport* network_;
   connection_id connection_;
@@ -72,6 +72,8 @@ class paced_connection {
   std::uint64_t received_in_parts_ = 0;
   std::uint64_t last_sent_ms_ = 0;
   std::uint64_t shortest_trip_ms_ = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t period_end_ms_ = 0;
+  std::uint64_t confirmed_in_period_ = 0;
   std::deque<shared_bytes> waiting_;  // none is empty
   std::size_t waiting_bytes_ = 0;
   frame_parser parser_;

@@ -25,6 +25,7 @@ class modelled_link final : public transport {
   }
   void close(connection_id /*connection*/) override {}
   void send(connection_id /*connection*/, std::string bytes) override {
+    ++writes;
     std::vector<frame> frames;
     EXPECT_TRUE(frame_parser{}.push(bytes, frames).ok());
     for (frame& each : frames) {
@@ -33,6 +34,7 @@ class modelled_link final : public transport {
     }
   }
 
+  std::size_t writes = 0;
   std::uint64_t now_ms = 0;
   std::uint64_t bytes_per_ms = 100;
   std::uint64_t delay_ms = 5;
@@ -99,6 +101,16 @@ TEST_F(paced_pair, a_fast_link_with_a_long_round_trip_is_filled) {
     sender.send(frame_with(std::string(usual / 2, 'a')), {}, now);
   const std::uint64_t round_trips_to_grow = 11;
   EXPECT_LT(run_until_arrived(100), 50 * usual / 10'000 + round_trips_to_grow * 600);
+}
+
+TEST_F(paced_pair, steady_traffic_on_a_fast_link_needs_few_receipts) {
+  there.bytes_per_ms = back.bytes_per_ms = 1'000'000;
+  there.delay_ms = back.delay_ms = 1;
+  for (std::size_t i = 1; i <= 2'000; ++i) {
+    sender.send(frame_with(std::string(10'000, 'a')), {}, now);
+    run_until_arrived(i);
+  }
+  EXPECT_LT(back.writes, 100U);
 }
 
 TEST_F(paced_pair, frames_of_all_sizes_arrive_whole_and_in_order) {
