@@ -59,8 +59,9 @@ void live_session::reattach(std::uint64_t now) {
   request->set_attempt(++attach_attempts_);
   lease_.stop_waiting();
   send_keep_alive(now);  // asks, through the log, whether the session is still open
-  // In a frame of their own: the server heeds no keep-alive before it has the first one.
-  if (calls_.bytes() > mailbox_.options().frame_bytes_max / 256) link_.flush(now);
+  // In a frame of their own. Large calls may follow in this turn, and the server heeds no
+  // keep-alive before it has the whole frame with the attach.
+  link_.flush(now);
   calls_.resend_all(now, link_.out());
   if (is_closing()) send_close();  // last: calls before `close` take effect before it
 }

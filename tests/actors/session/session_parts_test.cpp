@@ -115,12 +115,24 @@ TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_the
   session.reattach(0);
   session.resend_overdue(resend_after_ms - 1);
   EXPECT_EQ(copies(), 1);
+  link.flush(resend_after_ms - 1);
+  EXPECT_EQ(copies(), 0);
   session.resend_overdue(resend_after_ms);
-  EXPECT_EQ(copies(), 2);
+  EXPECT_EQ(copies(), 1);
   session.begin_close(resend_after_ms);
   session.add(command(), resend_after_ms);
   session.abort(absl::AbortedError("ended"));
   EXPECT_EQ(outcomes, (std::vector{certainty::not_done, certainty::unknown}));
+}
+
+TEST_F(lone_link, a_live_session_attaches_in_a_frame_without_calls) {
+  ASSERT_TRUE(link.on_hello(hello_led_by(1), 0));
+  live_session session{session_id{7}, session_lease{0, 60'000}, link, mailbox};
+  session.reattach(0);
+  session.add(command(), 0);
+  link.flush(0);
+  EXPECT_EQ(network.sent[network.last].size(), 3U) << "the hello, the attach, and the command";
+  session.abort(absl::AbortedError("ended"));
 }
 
 TEST_F(lone_client, the_lifecycle_ends_the_session_with_its_lease_and_opens_the_next_one) {
