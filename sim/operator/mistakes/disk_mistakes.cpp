@@ -181,6 +181,9 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
   host_pairs to_clients;
   for (std::size_t i = 0; i < c.clients(); ++i)
     to_clients.emplace_back(c.host_of_replica(replica), c.host_of_client(i));
+  // The administrator of the access rules is a client too, on the operator's host.
+  if (c.options().access_rules != 0)
+    to_clients.emplace_back(c.host_of_replica(replica), context_.host());
   block(to_clients, true);
   c.hold(replica, true);
   actors::replica_setup setup = c.setup_for(self);
