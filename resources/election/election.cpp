@@ -119,7 +119,7 @@ struct election::candidacy final : resources::resource_observer {
   // Runs while the next session opens, so that it comes before the user's calls there.
   void enter_again() {
     if (std::exchange(is_entering_, true)) return;
-    send_with_retry(
+    send_restoring(
         entry_.operation,
         [this](const auto& reply) {
           on_entered_again(parse_reply<election_proto::Entered>(reply));
@@ -143,7 +143,7 @@ struct election::candidacy final : resources::resource_observer {
   }
   // `resign` was called meanwhile, and came before this entry.
   void withdraw() {
-    send_with_retry(
+    send_restoring(
         encode_op<election_machine::commands>(resignation()), resources::ignore_reply, [this] {
           return id_.is_none();
         });
@@ -196,14 +196,17 @@ future<void> election::run(
 }
 
 future<bool> election::resign() const {
-  return command<election_machine>(
-      candidacy_->resignation(),
-      [one = candidacy_, doubt = candidacy_->lost->doubt()](const auto& reply) {
-        absl::StatusOr<bool> answer = resources::yes_or_no<election_proto::Answer>(reply);
+  const promise<bool> resigned{callbacks()};
+  send_command(
+      encode_op<election_machine::commands>(candidacy_->resignation()),
+      [one = candidacy_, resigned, doubt = candidacy_->lost->doubt()](const auto& reply) {
+        const absl::StatusOr<bool> answer = resources::yes_or_no<election_proto::Answer>(reply);
         one->on_resigned(answer.status());
         doubt->cancel();
-        return answer;
+        if (!answer.ok()) return resigned.set(answer);
+        one->after_restoring([resigned, answer] { resigned.set(answer); });
       });
+  return resigned.get_future();
 }
 
 fenced_grant election::leadership(index_t epoch) const {

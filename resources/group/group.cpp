@@ -142,14 +142,18 @@ future<group_member> group::send_join(group_membership as, async_handler handler
 future<bool> group::leave() const {
   group_proto::Leave op;
   op.set_handle(presence_->number());
-  return command<group_machine>(
-      op, [here = presence_, doubt = presence_->lost->doubt()](const auto& reply) {
-        absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+  const promise<bool> has_left{callbacks()};
+  send_command(
+      resources::encode_op<group_machine::commands>(op),
+      [here = presence_, has_left, doubt = presence_->lost->doubt()](const auto& reply) {
+        const absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
         // If the session ended before the answer, it may have left: it does not join again.
         if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
         doubt->cancel();
-        return answer;
+        if (!answer.ok()) return has_left.set(answer);
+        here->after_restoring([has_left, answer] { has_left.set(answer); });
       });
+  return has_left.get_future();
 }
 
 future<bool> group::update(std::string data) const {

@@ -153,7 +153,7 @@ void group::presence::join_again() {
     joined_again(parse_reply<presence_proto::Joined>(reply));
   };
   if (planted(bug::busy_rejoin_is_conflict)) return send_command(operation, done);
-  send_with_retry(operation, done, [this] { return joins_again_; });
+  send_restoring(operation, done, [this] { return joins_again_; });
 }
 
 void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
@@ -171,7 +171,7 @@ void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
 void group::presence::withdraw() {
   presence_proto::Leave op;
   op.set_handle(number());
-  send_with_retry(
+  send_restoring(
       resources::encode_op<presence_machine::commands>(op), resources::ignore_reply, [this] {
         return !is_member_;
       });

@@ -42,6 +42,24 @@ void resource_observer::send_with_retry(
   command_with_retry(by, resource_, operation, end, is_wanted);
 }
 
+void resource_observer::send_restoring(
+    const std::string& operation, const completion& done, const std::function<bool()>& is_wanted) {
+  if (session() == nullptr) return;
+  ++restoring_;
+  const auto end = [this, done](absl::StatusOr<outcome> reply) {
+    done(std::move(reply));  // may send the next one
+    if (--restoring_ != 0) return;
+    for (const auto& then : std::exchange(after_restoring_, {}))
+      then();
+  };
+  send_with_retry(operation, end, is_wanted);
+}
+
+void resource_observer::after_restoring(std::function<void()> then) {
+  if (restoring_ == 0) return then();
+  after_restoring_.push_back(std::move(then));
+}
+
 void resource_observer::listen_to_events() {
   const auto pass_on = [weak = weak_from_this()](index_t at, std::string_view event) {
     if (const auto self = weak.lock()) self->on_event(at, event);

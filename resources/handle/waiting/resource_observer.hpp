@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace atomix::resources {
 
@@ -26,6 +27,9 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   void start(const std::shared_ptr<invoker>& session, resource_name resource);
   /// Distinguishes the handles of a session. Any thread may read it.
   [[nodiscard]] std::uint64_t number() const { return number_; }
+  /// Calls `then` once no command of `send_restoring` is under way. A user's call that leaves or
+  /// resigns may overtake such a command, and must not return before that one is withdrawn.
+  void after_restoring(std::function<void()> then);
 
  protected:
   virtual void on_event(index_t at, std::string_view event) = 0;
@@ -56,6 +60,10 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   /// `done` has run.
   void send_with_retry(
       const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
+  /// Like `send_with_retry`, for a command that restores in the next session what an expiry ended,
+  /// or that withdraws such a command.
+  void send_restoring(
+      const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
   [[nodiscard]] const std::string& name() const { return resource_.name; }
   /// Null if it is destroyed.
   [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
@@ -66,6 +74,8 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   std::weak_ptr<invoker> session_;
   resource_name resource_;
   std::uint64_t number_ = 0;
+  std::size_t restoring_ = 0;  // commands of `send_restoring` under way
+  std::vector<std::function<void()>> after_restoring_;
   bool is_pinned_ = false;
   listening events_;
   listening states_;

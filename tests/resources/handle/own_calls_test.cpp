@@ -6,6 +6,7 @@
 #include "resources/map/map.hpp"
 #include "resources/tasks/tasks.hpp"
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -35,6 +36,16 @@ class strained_session final : public invoker {
     for (const auto& then : std::exchange(waiting_, {}))
       then(absl::OkStatus());
   }
+  /// Commands are kept from now on, as on their way to the leader, until `pass_on`.
+  void keep_commands() { keeps_commands_ = true; }
+  /// Lets the oldest kept command reach the cluster. Returns false if there is none.
+  bool pass_on() {
+    if (kept_.empty()) return false;
+    const auto oldest = std::move(kept_.front());
+    kept_.pop_front();
+    oldest();
+    return true;
+  }
   /// Gives `event` to the newest listener.
   void deliver(std::string_view event) const { newest_(index_t{1}, event); }
 
@@ -42,7 +53,8 @@ class strained_session final : public invoker {
     if (is_in_outage_) return done(absl::UnavailableError("out of reach"));
     if (std::exchange(is_busy_, false))
       return done(too_many_at_once(absl::ResourceExhaustedError("busy")));
-    behind_->command(resource, std::move(operation), std::move(done));
+    if (!keeps_commands_) return behind_->command(resource, std::move(operation), std::move(done));
+    kept_.emplace_back([=, this] { behind_->command(resource, operation, done); });
   }
   void query(
       const resource_name& resource,
@@ -68,10 +80,20 @@ class strained_session final : public invoker {
   std::shared_ptr<invoker> behind_;
   bool is_busy_ = false;
   bool is_in_outage_ = false;
+  bool keeps_commands_ = false;
+  std::deque<std::function<void()>> kept_;
   std::vector<std::function<void(const absl::Status&)>> waiting_;
   event_listener newest_;
   state_listener newest_watcher_;
 };
+
+absl::Status status_of(const absl::Status& how) {
+  return how;
+}
+template <class T>
+absl::Status status_of(const absl::StatusOr<T>& result) {
+  return result.status();
+}
 
 struct own_calls : handle_fixture {
   std::shared_ptr<strained_session> strained = std::make_shared<strained_session>(mine);
@@ -86,6 +108,24 @@ struct own_calls : handle_fixture {
     strained->refuse_next();
     replica.reopen(mine);
     strained->make_room();
+  }
+  /// After an expiry, `end` overtakes the handle's own command. `begin` is called as soon as `end`
+  /// has returned. Returns how `begin` ended.
+  template <class End, class Begin>
+  absl::Status end_and_begin_after_expiry(End end, Begin begin) {
+    replica.expire(mine);
+    strained->refuse_next();
+    replica.reopen(mine);
+    strained->keep_commands();
+    const auto ended = end();
+    strained->make_room();
+    while (!ended.is_ready() && strained->pass_on()) {
+    }
+    if (!ended.is_ready()) return absl::DeadlineExceededError("the first call did not return");
+    const auto begun = begin();
+    while (strained->pass_on()) {
+    }
+    return status_of(begun.get());
   }
 };
 
@@ -160,6 +200,27 @@ TEST_F(own_calls, a_busy_candidate_enters_again) {
   ok(vote.run("second", [](index_t) {}));
   reopen_while_busy();
   EXPECT_EQ(ok(vote.candidates()).size(), 2U);
+}
+
+TEST_F(own_calls, a_candidate_can_run_after_a_resignation_that_overtook_its_second_entry) {
+  ok(election{yours, "vote"}.run("first", [](index_t) {}));
+  const election vote{strained, "vote"};
+  ok(vote.run("second", [](index_t) {}));
+  const auto run = [&] {
+    return vote.run("third", [](index_t) {});
+  };
+  EXPECT_EQ(end_and_begin_after_expiry([&] { return vote.resign(); }, run), absl::OkStatus());
+  EXPECT_EQ(ok(vote.candidates()).back().candidate, "third");
+}
+
+TEST_F(own_calls, a_member_can_join_after_a_leave_that_overtook_its_second_join) {
+  const group team{strained, "team"};
+  ok(team.join());
+  const auto join = [&] {
+    return team.join();
+  };
+  EXPECT_EQ(end_and_begin_after_expiry([&] { return team.leave(); }, join), absl::OkStatus());
+  EXPECT_EQ(ok(team.members()).size(), 1U);
 }
 
 TEST_F(own_calls, a_busy_hold_releases_its_lock) {
