@@ -4,8 +4,8 @@
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/rules/missing_features.hpp"
 #include "actors/rules/replica_start.hpp"
-#include "actors/rules/replica_state.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "actors/state/replica_state.hpp"
 #include "actors/surviving_directory.hpp"
 
 #include "net/address.hpp"

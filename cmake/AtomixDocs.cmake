@@ -3,11 +3,12 @@
 # Installed only because templates, inline functions or private members of other headers need them. Every other
 # header of ATOMIX_PUBLIC_HEADERS is in the reference, so a new header or resource type is checked by default.
 set(atomix_internal_headers
-    raft/base/callback_site.hpp
+    raft/base/blocking.hpp
     raft/base/check.hpp
     raft/base/forks.hpp
     resources/handle/call_control.hpp
     resources/handle/callback_guard.hpp
+    resources/handle/callback_site.hpp
     resources/handle/direct_port.hpp
     resources/handle/future_state.hpp
     resources/handle/off_loop.hpp

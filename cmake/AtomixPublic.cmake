@@ -24,7 +24,7 @@ set(ATOMIX_PUBLIC_HEADERS
     actors/replica.hpp
     actors/run.hpp
     net/tls_options.hpp
-    raft/base/callback_site.hpp
+    raft/base/blocking.hpp
     raft/base/check.hpp
     raft/base/forks.hpp
     raft/base/ids.hpp
@@ -38,6 +38,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/call_control.hpp
     resources/handle/callback_guard.hpp
     resources/handle/callback_queue.hpp
+    resources/handle/callback_site.hpp
     resources/handle/codec.hpp
     resources/handle/collection.hpp
     resources/handle/consistency.hpp
@@ -150,6 +151,8 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
     atomix_forward(${CMAKE_MATCH_1}/${CMAKE_MATCH_3} ${header})
   endif()
 endforeach()
+
+atomix_forward(raft/base/callback_site.hpp resources/handle/callback_site.hpp)
 
 # Values belonged to the checker.
 foreach(header shared.hpp value.hpp)

@@ -16,10 +16,7 @@ atomix_simulation_library(
 # toml++ is compiled into this source, so that users' tests need no further package.
 set_source_files_properties(faults/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# `atomix bench` starts servers too.
-atomix_library(atomix_local_cluster SOURCES real/local_cluster.cpp DEPENDS atomix_client)
 atomix_find_sources(of_real real/*.cpp)
-list(REMOVE_ITEM of_real real/local_cluster.cpp)
 atomix_simulation_library(atomix_real SOURCES ${of_real} DEPENDS atomix_sim atomix_local_cluster PRIVATE_DEPENDS atomix::asio)
 
 add_subdirectory(testing)

@@ -28,22 +28,24 @@ Ban = namedtuple("Ban", "rule where allowed pattern instead")
 ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
-             "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/bounds/",
+             "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/invariants/",
              "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "nodes/", "scenario/",
              "run/", "real/", "testing/")
 LAYERS = {
+    "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/base/crc32c.cpp": (("raft/base/",), ("std", "absl/", "isa-l/", "nmmintrin.h")),
     **{f"raft/base/{name}.cpp": (("raft/base/",), ("std", "absl/", "posix")) for name in ("forks", "threads")},
-    "raft/core/": (("raft/base/", "raft/core/"), ("std", "absl/")),
-    "raft/storage/": (("raft/base/", "raft/core/", "raft/storage/"), ("std", "absl/", "posix", "zstd.h")),
+    "raft/core/": (("instrumentation/", "raft/base/", "raft/core/"), ("std", "absl/")),
+    "raft/storage/": (("instrumentation/", "raft/base/", "raft/core/", "raft/storage/"), ("std", "absl/", "posix", "zstd.h")),
     "net/": (
-        ("raft/base/", "raft/core/", "net/"),
+        ("instrumentation/", "raft/base/", "raft/core/", "net/"),
         ("std", "absl/", "posix", "asio", "openssl/", "google/protobuf/"),
     ),
-    "resources/": (("raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
-    "actors/": (("raft/", "net/", "resources/", "actors/"), ANY),
-    "sim/checker/": (("raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
+    "resources/": (("instrumentation/", "raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
+    "actors/": (("instrumentation/", "raft/", "net/", "resources/", "actors/"), ANY),
+    "launch/": (("actors/client.hpp", "launch/"), ("std", "absl/", "posix")),
+    "sim/checker/": (("instrumentation/", "raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
     "tools/": (ANY, ANY),
     "tests/": (ANY, ANY),
     "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck", "raft.h")),
@@ -51,7 +53,7 @@ LAYERS = {
 
 for place, folder in enumerate(SIMULATOR, 1):
     below = tuple(f"sim/{other}" for other in SIMULATOR[:place])
-    LAYERS[f"sim/{folder}"] = (("raft/", "net/", "resources/", "actors/", "sim/checker/", *below), ANY)
+    LAYERS[f"sim/{folder}"] = (("instrumentation/", "raft/", "net/", "resources/", "actors/", "launch/", "sim/checker/", *below), ANY)
 
 # Inside of these folders: subfolder -> the other subfolders that it may use. "" stands for the files at the top,
 # "*" for all subfolders that are not named here. No subfolder may use the top, but for Protobuf messages.
@@ -59,10 +61,10 @@ REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
         "base": (), "config": ("base",), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
-        "messages": ("base", "rules"), "history": (), "program": ("base", "session", "history"),
-        **{actor: ("base", "rules", "messages") for actor in REPLICA_ACTORS},
-        "assembly": ("base", "runtime", "rules", "messages", *REPLICA_ACTORS),
-        "": ("base", "config", "runtime", "session", "history", "program", "rules", "assembly"),
+        "state": ("base", "rules"), "messages": ("base", "rules", "state"), "history": (), "program": ("base", "session", "history"),
+        **{actor: ("base", "rules", "state", "messages") for actor in REPLICA_ACTORS},
+        "assembly": ("base", "runtime", "rules", "state", "messages", *REPLICA_ACTORS),
+        "": ("base", "config", "runtime", "session", "history", "program", "rules", "state", "assembly"),
     },
     "resources/": {
         "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),
@@ -93,7 +95,7 @@ PURE = ("raft/core/", "resources/")
 # Handles are not here: the threads of the user, of the session and of callbacks share them.
 ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/machine/", "resources/*/machine")
 # Code that has the real world as its job, and hands time and chance to the rest.
-REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "tools/", "sim/real/")
+REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "tools/", "launch/", "sim/real/")
 TEST_TIME = "tests/real_time.hpp"
 # Code that defines the functions of the standard library for users' nodes, and its test.
 STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp")
@@ -112,7 +114,7 @@ BANS = [
         "std::map, std::set or a sorted vector: order must not depend on a hash"),
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
     # `task<> sleep(...)` declares a coroutine, which waits for a timer.
-    Ban("sleep", EVERYWHERE, ("tools/", "sim/real/", TEST_TIME, *STANDARD_LIBRARY),
+    Ban("sleep", EVERYWHERE, ("tools/", "launch/", "sim/real/", TEST_TIME, *STANDARD_LIBRARY),
         r"\bsleep_(for|until)\b|absl::SleepFor|(?<![\w.>])(?<!\w::)(?<!task<> )(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
     Ban("poll", ("tests/",), (TEST_TIME,),

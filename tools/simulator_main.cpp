@@ -3,7 +3,7 @@
 #include "actors/base/version.hpp"
 #include "sim/run/bug_zoo.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <CLI/CLI.hpp>
 

@@ -12,9 +12,9 @@
 
 #include "resources/access/machine.hpp"
 
-#include "raft/base/fault_point.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -8,7 +8,7 @@
 #include "actors/rules/key_rules.hpp"
 #include "actors/rules/session_token.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -9,9 +9,9 @@
 #include "resources/machine/revisions.hpp"
 #include "resources/session.pb.h"
 
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/log_view.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "resources/access/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <algorithm>
 #include <utility>

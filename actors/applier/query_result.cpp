@@ -8,8 +8,8 @@
 #include "resources/handle/invoker.hpp"
 #include "resources/session.pb.h"
 
+#include "instrumentation/limit.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/limit.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -3,8 +3,8 @@
 
 #include "resources/machine/state_hash.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 namespace atomix::actors {
 

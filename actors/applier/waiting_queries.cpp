@@ -3,8 +3,8 @@
 
 #include "resources/handle/invoker.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 namespace atomix::actors {
 namespace {

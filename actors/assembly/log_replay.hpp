@@ -2,7 +2,7 @@
 /// \file Applies a log outside of a cluster, with the applier that replicas use.
 #pragma once
 
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 
 #include <memory>
 #include <vector>

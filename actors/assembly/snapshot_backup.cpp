@@ -3,11 +3,11 @@
 
 #include "actors/rules/features.hpp"
 #include "actors/rules/replica_setup.hpp"
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 
 #include "resources/access/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/restored_directory.hpp"
 #include "raft/storage/snapshot_file.hpp"

@@ -4,7 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/gateway/session_requests.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

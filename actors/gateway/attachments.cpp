@@ -3,8 +3,8 @@
 
 #include "actors/gateway/client_limits.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <algorithm>
 #include <iterator>

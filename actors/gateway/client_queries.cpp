@@ -9,8 +9,8 @@
 #include "net/flat_message.hpp"
 #include "resources/session.pb.h"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <algorithm>
 

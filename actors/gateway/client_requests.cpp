@@ -15,7 +15,7 @@
 #include "net/batch_reader.hpp"
 #include "resources/session.pb.h"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>

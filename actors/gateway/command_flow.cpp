@@ -7,7 +7,7 @@
 
 #include "resources/session.pb.h"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

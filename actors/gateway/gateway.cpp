@@ -11,7 +11,7 @@
 #include "actors/gateway/session_requests.hpp"
 #include "actors/gateway/status_requests.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <utility>
 

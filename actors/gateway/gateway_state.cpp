@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/gateway_state.hpp"
 
-#include "raft/base/fault_point.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <utility>
 

@@ -3,8 +3,8 @@
 
 #include "actors/gateway/client_limits.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 #include <algorithm>
 #include <iterator>

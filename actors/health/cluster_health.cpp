@@ -6,7 +6,7 @@
 #include "actors/health/cluster_health_text.hpp"
 #include "actors/health/machine_findings.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

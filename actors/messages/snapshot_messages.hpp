@@ -2,7 +2,7 @@
 /// \file What the actors of a replica say to each other about snapshots. Included by messages.hpp.
 #pragma once
 
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 
 #include "net/frame.hpp"
 #include "net/transport.hpp"

@@ -11,9 +11,9 @@
 
 #include "net/wire.pb.h"
 
-#include "raft/base/fault_point.hpp"
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/base/permanent_error.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/core/message_check.hpp"
 
 #include <algorithm>

@@ -9,8 +9,8 @@
 #include "actors/rules/members/reports.hpp"
 #include "actors/rules/replica_start.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/permanent_error.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_transfer.hpp"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 

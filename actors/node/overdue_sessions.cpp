@@ -5,7 +5,7 @@
 
 #include "resources/session.pb.h"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <algorithm>
 

@@ -11,8 +11,8 @@
 #include "net/frame.hpp"
 #include "net/wire.pb.h"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -3,7 +3,7 @@
 
 #include "actors/base/escaped_text.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

@@ -6,8 +6,8 @@
 #include "net/frame.hpp"
 #include "net/wire.pb.h"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>

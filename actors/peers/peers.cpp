@@ -9,7 +9,7 @@
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/core/message_check.hpp"
 
 #include <absl/container/inlined_vector.h>

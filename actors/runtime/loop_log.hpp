@@ -5,7 +5,8 @@
 
 #include "actors/base/world.hpp"
 
-#include "raft/base/callback_site.hpp"
+#include "resources/handle/callback_site.hpp"
+
 #include "raft/base/forks.hpp"
 
 #include <asio/io_context.hpp>

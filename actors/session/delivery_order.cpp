@@ -3,8 +3,8 @@
 
 #include "actors/session/complete_call.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <iterator>
 #include <utility>

@@ -4,8 +4,8 @@
 #include "net/frame.hpp"
 #include "resources/handle/direct_errors.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <utility>
 

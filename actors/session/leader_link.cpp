@@ -3,8 +3,8 @@
 
 #include "actors/base/escaped_text.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <absl/strings/match.h>
 #include <absl/strings/strip.h>

@@ -9,8 +9,8 @@
 #include "net/flat_message.hpp"
 #include "resources/session.pb.h"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -7,8 +7,8 @@
 #include "net/batch_reader.hpp"
 #include "resources/session.pb.h"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 
 #include <algorithm>
 #include <array>

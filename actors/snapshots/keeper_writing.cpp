@@ -3,8 +3,8 @@
 
 #include "actors/base/on_disk.hpp"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/memory_file_system.hpp"
 
 #include <absl/strings/str_cat.h>

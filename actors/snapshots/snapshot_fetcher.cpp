@@ -3,11 +3,11 @@
 
 #include "actors/base/escaped_text.hpp"
 
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/fault_point.hpp"
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/text_file.hpp"
 

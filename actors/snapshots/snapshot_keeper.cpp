@@ -5,8 +5,8 @@
 #include "actors/snapshots/keeper_space.hpp"
 #include "actors/snapshots/keeper_writing.hpp"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>

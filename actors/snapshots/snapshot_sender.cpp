@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_sender.hpp"
 
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/base/forks.hpp"
 
-#include "raft/base/callback_site.hpp"
+#include "raft/base/blocking.hpp"
 #include "raft/base/threads.hpp"
 
 #include <pthread.h>

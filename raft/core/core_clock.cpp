@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happens because time passes: elections, heartbeats, check-quorum, log time.
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/state.hpp"
 
 #include <algorithm>

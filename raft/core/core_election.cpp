@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Thesis 3.4 (elections), 6.2 and 9.6 (check-quorum, stickiness, pre-vote).
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/quorum.hpp"
 #include "raft/core/state.hpp"
 

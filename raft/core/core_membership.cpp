@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Thesis 4.2 and 4.3: new members learn before they vote, and voters change by joint consensus.
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/quorum.hpp"
 #include "raft/core/state.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Thesis 6.4: reads that cost no entry. One round of heartbeats confirms all reads that came before
 // it.
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/core/quorum.hpp"
 #include "raft/core/state.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Thesis 3.5 and 3.6 (replication, commit), 10.2.1 (the leader writes while it sends).
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/quorum.hpp"
 #include "raft/core/state.hpp"

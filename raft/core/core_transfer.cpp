@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Thesis 3.10: a leader hands over to a member of its choice, which need not wait for a timeout.
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/core/quorum.hpp"
 #include "raft/core/state.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/recovery.hpp"
 
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/zeros.hpp"
 #include "raft/storage/chunk_reader.hpp"
 #include "raft/storage/record.hpp"

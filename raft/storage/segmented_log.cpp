@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/segmented_log.hpp"
 
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/fault_point.hpp"
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 #include "raft/storage/record.hpp"
 #include "raft/storage/reserve.hpp"
 

@@ -2,9 +2,9 @@
 // From a directory to an open log: checks whose it is, sets up a new one, recovers an old one.
 #include "raft/storage/setup.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
 #include "raft/base/permanent_error.hpp"
-#include "raft/base/planted.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/log.hpp"

@@ -3,7 +3,7 @@
 
 #include "resources/machine/temporary.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -10,8 +10,8 @@
 #include "resources/handle/serving/pending_answer.hpp"
 #include "resources/handle/serving/registration.hpp"
 
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

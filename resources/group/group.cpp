@@ -8,7 +8,7 @@
 #include "resources/handle/resource_names.hpp"
 #include "resources/handle/waiting/pending_requests.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/group/machine.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 #include "raft/base/utf8.hpp"
 
 #include <absl/status/status.h>

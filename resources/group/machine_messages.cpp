@@ -2,8 +2,8 @@
 // The messages of a group, and their answers.
 #include "resources/group/machine.hpp"
 
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/status/status.h>
 

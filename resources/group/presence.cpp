@@ -5,7 +5,7 @@
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/serving/pending_answer.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

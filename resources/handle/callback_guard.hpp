@@ -2,7 +2,7 @@
 /// \file Calls a user's code, so that what it throws ends only the work that it stood for.
 #pragma once
 
-#include "raft/base/callback_site.hpp"
+#include "resources/handle/callback_site.hpp"
 
 #include <absl/functional/function_ref.h>
 #include <absl/status/status.h>

@@ -8,8 +8,8 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 #include <atomic>
 #include <cstdint>

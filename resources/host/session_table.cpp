@@ -3,9 +3,9 @@
 
 #include "resources/machine/state_hash.hpp"
 
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
 
 #include <algorithm>
 #include <utility>

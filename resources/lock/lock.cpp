@@ -9,7 +9,7 @@
 #include "resources/lock/machine.hpp"
 #include "resources/lock/session_turns.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <atomic>
 #include <utility>

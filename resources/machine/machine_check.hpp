@@ -58,7 +58,7 @@ constexpr auto examine_state() {
   if constexpr (describes_state<M>) {
     return examine<M, version_of<M>>();
   } else {
-    return no_finding{};
+    return no_state_problem{};
   }
 }
 

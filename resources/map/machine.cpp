@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/machine.hpp"
 
+#include "instrumentation/limit.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/limit.hpp"
-#include "raft/base/probe.hpp"
 
 #include <iterator>
 

@@ -9,7 +9,7 @@
 #include "resources/map/machine.hpp"
 #include "resources/map/map_copy.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 namespace atomix {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/multimap/machine.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <algorithm>
 #include <vector>

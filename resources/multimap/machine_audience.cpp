@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/multimap/audience.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <utility>
 

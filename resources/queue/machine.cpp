@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/queue/machine.hpp"
 
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -5,7 +5,7 @@
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <cstdint>
 #include <mutex>

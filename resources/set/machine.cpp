@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/set/machine.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 namespace atomix::resources::set {
 namespace {

@@ -6,7 +6,7 @@
 #include "resources/handle/resource_names.hpp"
 #include "resources/set/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 namespace atomix {
 namespace {

@@ -26,14 +26,14 @@ enum class state_fault : std::uint8_t {
 
 /// A fault, and the type that has it.
 template <state_fault Fault, class Where = void>
-struct finding {
+struct state_problem {
   static constexpr state_fault fault = Fault;
   using where = Where;
 };
-using no_finding = finding<state_fault::none>;
+using no_state_problem = state_problem<state_fault::none>;
 
-/// The first error, else a warning, else `no_finding`.
-template <class First = no_finding, class... Rest>
+/// The first error, else a warning, else `no_state_problem`.
+template <class First = no_state_problem, class... Rest>
 constexpr auto worst_of() {
   if constexpr (sizeof...(Rest) == 0 || First::fault > state_fault::unordered) {
     return First{};
@@ -80,44 +80,44 @@ constexpr auto examine_all(std::type_identity<std::tuple<Fields...>>) {
 template <class T, type_version Newest, class... Outer>
 constexpr auto examine_class() {
   if constexpr (!names_members<fields_of<T>>) {
-    return finding<state_fault::copies, T>{};
+    return state_problem<state_fault::copies, T>{};
   } else if constexpr (!is_in_order<fields_of<T>>) {
-    return finding<state_fault::added_in_front, T>{};
+    return state_problem<state_fault::added_in_front, T>{};
   } else {
     return examine<fields_of<T>, Newest, T, Outer...>();
   }
 }
 
-/// A `finding` for a member of type T. `Outer` are the classes that contain it.
+/// A `state_problem` for a member of type T. `Outer` are the classes that contain it.
 template <class T, type_version Newest, class... Outer>
 constexpr auto examine() {
   using std::type_identity;
   // NOLINTBEGIN(bugprone-branch-clone): the order is that of `walk_state`
   if constexpr ((std::same_as<T, Outer> || ...)) {
-    return no_finding{};
+    return no_state_problem{};
   } else if constexpr (describes_state<T>) {
     return examine_class<T, Newest, Outer...>();
   } else if constexpr (is_tuple<T>) {
     return examine_all<Newest, Outer...>(type_identity<T>{});
   } else if constexpr (version_of_field<T> > Newest) {
-    return finding<state_fault::unknown_version, T>{};
+    return state_problem<state_fault::unknown_version, T>{};
   } else if constexpr (is_not_compared<T> || is_added<T>) {
     return examine<decltype(T::all), Newest, Outer...>();
   } else if constexpr (plain_number<T> || strong_number<T> || std::same_as<T, std::string>) {
-    return no_finding{};
+    return no_state_problem{};
   } else if constexpr (std::is_floating_point_v<T>) {
-    return finding<state_fault::fraction, T>{};
+    return state_problem<state_fault::fraction, T>{};
   } else if constexpr (points<T>) {
-    return finding<state_fault::pointer, T>{};
+    return state_problem<state_fault::pointer, T>{};
   } else if constexpr (is_optional<T>) {
     return examine<typename T::value_type, Newest, Outer...>();
   } else if constexpr (pair<T>) {
     return examine<std::tuple<first_of<T>, second_of<T>>, Newest, Outer...>();
   } else if constexpr (container<T>) {
-    using of_order = finding<unordered<T> ? state_fault::unordered : state_fault::none, T>;
+    using of_order = state_problem<unordered<T> ? state_fault::unordered : state_fault::none, T>;
     return worst_of<decltype(examine<typename element<T>::type, Newest, Outer...>()), of_order>();
   } else {
-    return finding<state_fault::no_state, T>{};
+    return state_problem<state_fault::no_state, T>{};
   }
   // NOLINTEND(bugprone-branch-clone)
 }

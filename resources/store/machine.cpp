@@ -3,7 +3,7 @@
 
 #include "resources/machine/revisions.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 namespace atomix::resources::store {
 namespace {

@@ -104,7 +104,7 @@ class machine : public operations {
 
   index_t began_;
   limits limits_;
-  history keys_;
+  key_history keys_;
   lease_table leases_;
 };
 

@@ -3,7 +3,7 @@
 
 #include "resources/store/requests.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -20,7 +20,7 @@ void copy_entry(const record& from, proto::Entry& to, bool with_value) {
   if (with_value) to.set_value(from.second.value);
 }
 
-const record* history::versions::at(std::int64_t revision) const {
+const record* key_history::versions::at(std::int64_t revision) const {
   if (all.empty()) return nullptr;
   const auto is_visible = [revision](change_log::iterator each) {
     return revision <= 0 || each->first.first <= revision;
@@ -33,37 +33,37 @@ const record* history::versions::at(std::int64_t revision) const {
   return found.second.version == 0 ? nullptr : &found;
 }
 
-history::history(const history& other)
+key_history::key_history(const key_history& other)
     : at_(other.at_), changes_(other.changes_), removals_(other.removals_) {
   on_loaded();
 }
 
-void history::on_loaded() {
+void key_history::on_loaded() {
   index_.clear();
   for (auto each = changes_.begin(); each != changes_.end(); ++each)
     index_[each->second.key].all.push_back(each);
 }
 
-absl::Status history::check_readable(std::int64_t revision) const {
+absl::Status key_history::check_readable(std::int64_t revision) const {
   if ((revision > 0 && revision < at_.compacted) || is_of_earlier_store(revision))
     return compacted_at(oldest());
   if (revision <= at_.revision) return absl::OkStatus();
   return error_for(refusal::future_revision, absl::StrCat("The newest one is ", at_.revision, "."));
 }
 
-const record* history::find(const std::string& key, std::int64_t revision) const {
+const record* key_history::find(const std::string& key, std::int64_t revision) const {
   const auto found = index_.find(key);
   return found == index_.end() ? nullptr : found->second.at(revision);
 }
 
-void history::scan(const key_range& range, std::int64_t revision, visitor visit) const {
+void key_history::scan(const key_range& range, std::int64_t revision, visitor visit) const {
   for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
     if (range.end() && each->first >= *range.end()) return;
     if (!visit(each->first, each->second.at(revision))) return;
   }
 }
 
-bool history::is_unchanged_since(const key_range& range, std::int64_t revision) const {
+bool key_history::is_unchanged_since(const key_range& range, std::int64_t revision) const {
   int left = 32;
   for (auto each = index_.lower_bound(range.begin()); each != index_.end(); ++each) {
     if (!range.contains(each->first)) break;
@@ -73,7 +73,7 @@ bool history::is_unchanged_since(const key_range& range, std::int64_t revision) 
 }
 
 // The last change of a key before the compacted revision is kept, unless it is a removal.
-bool history::has_compacted_nothing_of(const key_range& range, change_id from) const {
+bool key_history::has_compacted_nothing_of(const key_range& range, change_id from) const {
   if (removals_.may_concern(range, from.first)) return false;
   const auto id_of = [](change_log::iterator each) {
     return each->first;
@@ -89,7 +89,7 @@ bool history::has_compacted_nothing_of(const key_range& range, change_id from) c
   return true;
 }
 
-const record* history::put(const proto::Put& request) {
+const record* key_history::put(const proto::Put& request) {
   versions& of_key = index_[request.key()];
   const record* const before = of_key.at(0);
   change next{request.key(), request.value(), request.lease(), 0, 1};
@@ -103,11 +103,11 @@ const record* history::put(const proto::Put& request) {
   return before;
 }
 
-void history::remove(const record& entry) {
+void key_history::remove(const record& entry) {
   append(index_.at(entry.second.key), {entry.second.key});
 }
 
-void history::append(versions& of_key, change next) {
+void key_history::append(versions& of_key, change next) {
   if (open_changes_ == 0) ++at_.revision;
   if (next.version == 1) next.created = at_.revision;
   next.outdated_before = at_.outdated;
@@ -122,7 +122,7 @@ void history::append(versions& of_key, change next) {
       changes_.end(), std::pair{change_id{at_.revision, open_changes_++}, std::move(next)}));
 }
 
-void history::commit(std::uint64_t past_bytes_max) {
+void key_history::commit(std::uint64_t past_bytes_max) {
   if (past_bytes() > past_bytes_max) {
     const auto is_late_enough = [&](const record& each) {
       return each.first.second == 0 && at_.outdated - each.second.outdated_before <= past_bytes_max;
@@ -134,7 +134,7 @@ void history::commit(std::uint64_t past_bytes_max) {
   sweep(2 * std::exchange(open_changes_, 0));
 }
 
-void history::compact(std::int64_t revision) {
+void key_history::compact(std::int64_t revision) {
   const auto kept = changes_.lower_bound({revision, 0});
   at_.freed = kept == changes_.end() ? at_.outdated : kept->second.outdated_before;
   at_.compacted = revision;
@@ -142,7 +142,7 @@ void history::compact(std::int64_t revision) {
 
 // The changes at the compacted revision stay whole: a watch from there gets its deletions, and the
 // values before.
-void history::sweep(std::uint64_t count) {
+void key_history::sweep(std::uint64_t count) {
   if (!needs_sweep()) return;
   const change_id end{at_.compacted + (planted(bug::deletion_lost_at_compaction) ? 1 : 0), 0};
   auto next = changes_.lower_bound(at_.swept);
@@ -151,7 +151,7 @@ void history::sweep(std::uint64_t count) {
   at_.swept = next == changes_.end() ? end : std::min(end, next->first);
 }
 
-void history::free_outdated_by(change_log::iterator later) {
+void key_history::free_outdated_by(change_log::iterator later) {
   if (later->second.version == 1) return;
   const auto place = index_.find(later->second.key);
   auto& [all, first] = place->second;

@@ -45,14 +45,14 @@ using record = change_log::value_type;
 void copy_entry(const record& from, proto::Entry& to, bool with_value = true);
 
 /// Records stay where they are until `sweep` frees them.
-class history {
+class key_history {
  public:
-  history() = default;
-  history(const history& other);
-  history(history&&) noexcept = default;
-  history& operator=(const history& other) { return *this = history{other}; }
-  history& operator=(history&&) noexcept = default;
-  ~history() = default;
+  key_history() = default;
+  key_history(const key_history& other);
+  key_history(key_history&&) noexcept = default;
+  key_history& operator=(const key_history& other) { return *this = key_history{other}; }
+  key_history& operator=(key_history&&) noexcept = default;
+  ~key_history() = default;
 
   /// It rises with the first change after `commit`.
   [[nodiscard]] std::int64_t revision() const { return at_.revision; }

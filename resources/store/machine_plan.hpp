@@ -21,7 +21,7 @@ struct limits {
 };
 
 /// What counts for the quota.
-[[nodiscard]] inline std::uint64_t data_bytes(const history& keys, const lease_table& leases) {
+[[nodiscard]] inline std::uint64_t data_bytes(const key_history& keys, const lease_table& leases) {
   return keys.present_bytes() + leases.all().size() * overhead_bytes;
 }
 
@@ -29,7 +29,7 @@ struct limits {
 class plan {
  public:
   plan(
-      const history& keys,
+      const key_history& keys,
       const lease_table& leases,
       const limits& bounds,
       std::string_view tenant,
@@ -51,7 +51,7 @@ class plan {
       const key_range& range, std::int64_t revision, absl::FunctionRef<void(const record&)> each);
   [[nodiscard]] absl::Status verdict() const;
 
-  const history& keys_;
+  const key_history& keys_;
   const lease_table& leases_;
   const limits& limits_;
   std::string_view tenant_;

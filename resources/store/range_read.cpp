@@ -4,7 +4,7 @@
 #include "resources/store/requests.hpp"
 #include "resources/store/selection.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 namespace atomix::resources::store {
 namespace {

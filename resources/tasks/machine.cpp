@@ -3,7 +3,7 @@
 // times of day in machine_timetable.cpp.
 #include "resources/tasks/machine.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <algorithm>
 #include <utility>

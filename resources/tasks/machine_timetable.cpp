@@ -2,7 +2,7 @@
 // Tasks that wait for a time of day, and tasks that repeat.
 #include "resources/tasks/machine.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <algorithm>
 #include <limits>

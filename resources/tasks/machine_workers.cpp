@@ -2,7 +2,7 @@
 // Which worker gets which task, and how a try begins and ends.
 #include "resources/tasks/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <algorithm>
 #include <limits>

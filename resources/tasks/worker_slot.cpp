@@ -7,7 +7,7 @@
 #include "resources/handle/serving/registration.hpp"
 #include "resources/tasks/machine.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <string>
 #include <utility>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/value/machine.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <utility>
 

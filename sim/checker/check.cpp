@@ -119,7 +119,7 @@ void mention_failed(part_report& report, const history& h, const std::optional<v
   if (last != nullptr) leave_out(report, h, *last);
 }
 
-void note_finding(part_report& report, const part& p, finding found) {
+void note_finding(part_report& report, const part& p, counterexample found) {
   report.failing = found.number;
   report.concurrent = open_with(p, found.number);
   report.explanation = std::move(found.sentence);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machines of the clients of a simulated cluster, and their sessions.
+/// \file The computers of the clients of a simulated cluster, and their sessions.
 #pragma once
 
 #include "actors/rules/replica_setup.hpp"
-#include "sim/cluster/client_machines.hpp"
+#include "sim/cluster/client_computers.hpp"
 #include "sim/cluster/cluster_options.hpp"
-#include "sim/cluster/machine.hpp"
+#include "sim/cluster/computer.hpp"
 #include "sim/engine/violations.hpp"
 
 #include <memory>
@@ -14,7 +14,7 @@
 
 namespace atomix::sim {
 
-class client_pool final : public client_machines {
+class client_pool final : public client_computers {
  public:
   /// Keeps references to `options` and to `servers`, whose addresses may change.
   client_pool(
@@ -23,7 +23,7 @@ class client_pool final : public client_machines {
 
   /// Requires: the servers have their hosts, so that those of the clients come after them.
   void start(world& w, network& n);
-  [[nodiscard]] machine& machine_of(std::size_t i) const { return clients_[i]->box; }
+  [[nodiscard]] computer& computer_of(std::size_t i) const { return clients_[i]->box; }
   [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
   /// None if it has none.
   [[nodiscard]] session_id session_of(std::size_t i) const;
@@ -36,21 +36,21 @@ class client_pool final : public client_machines {
     return options_.clients_reopen != 0;
   }
   [[nodiscard]] process_id process_of_client(std::size_t i) const override {
-    return machine_of(i).id();
+    return computer_of(i).id();
   }
   [[nodiscard]] const std::string& name_of_client(std::size_t i) const override {
-    return machine_of(i).name();
+    return computer_of(i).name();
   }
   [[nodiscard]] std::uint64_t shown_to_client(std::size_t i) const override {
-    return machine_of(i).clock_ms();
+    return computer_of(i).clock_ms();
   }
   [[nodiscard]] bool is_behind(std::size_t i) const override {
-    return !machine_of(i).is_responsive();
+    return !computer_of(i).is_responsive();
   }
 
  private:
   struct client_state {
-    machine box;
+    computer box;
     actors::world actor_world = {};
     std::uint64_t sessions = 0;
     std::weak_ptr<actors::session> newest = {};

@@ -30,7 +30,7 @@ inline constexpr sim_duration time_to_stop = 50 * millisecond;
 
 /// How a process ends.
 enum class ending : std::uint8_t {
-  power_loss,  ///< the whole machine: peers are not told, unsynced writes are lost or torn
+  power_loss,  ///< the whole computer: peers are not told, unsynced writes are lost or torn
   killed,      ///< the process: its kernel resets connections and keeps what was written
   stopped,     ///< a normal shutdown
 };
@@ -53,10 +53,10 @@ class cluster {
   [[nodiscard]] client_pool& all_clients() { return clients_; }
   [[nodiscard]] host_id host_of_replica(std::size_t i) const { return replicas_[i]->box.host(); }
   [[nodiscard]] host_id host_of_client(std::size_t i) const {
-    return clients_.machine_of(i).host();
+    return clients_.computer_of(i).host();
   }
   /// For pauses and clocks. Only the cluster starts and ends its processes.
-  [[nodiscard]] machine& machine_of(std::size_t replica) { return replicas_[replica]->box; }
+  [[nodiscard]] computer& computer_of(std::size_t replica) { return replicas_[replica]->box; }
 
   // Processes.
   /// Recovers the disk and joins. Requires: not running, not lost.
@@ -120,7 +120,7 @@ class cluster {
   /// A copy of a disk will be started later, under the present name of its replica.
   void keep_names() { are_names_kept_ = true; }
   /// It gets an empty disk and a new name in `members`, and will replace the member that it was.
-  /// Its machine keeps its name. Requires: not running.
+  /// Its computer keeps its name. Requires: not running.
   void rename(std::size_t replica);
   /// A removal was asked for, and may still take effect.
   [[nodiscard]] bool is_leaving(std::size_t replica) const {
@@ -175,7 +175,7 @@ class cluster {
 
  private:
   struct replica_state {
-    machine box;
+    computer box;
     std::string uuid = {};                        // of its data directory
     node_id number = {};                          // that the others know it by
     unsigned format = raft::format_with_members;  // that its data directory had at first

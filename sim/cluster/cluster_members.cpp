@@ -54,7 +54,7 @@ bool cluster::can_spare_one() const {
 
 void cluster::empty_disk(std::size_t replica) {
   replica_state& m = *replicas_[replica];
-  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the computer is off");
   properties_.gone(m.number);
   emptied_.push_back(std::exchange(m.media, nullptr));
   const std::size_t number = emptied_.size();
@@ -88,14 +88,14 @@ void cluster::list_only_itself(std::size_t replica) {
 
 void cluster::put_back(std::size_t replica, std::unique_ptr<disk> image) {
   replica_state& m = *replicas_[replica];
-  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the computer is off");
   m.real_media = std::exchange(m.media, std::move(image));
   m.observer->mute();
 }
 
 void cluster::undo_put_back(std::size_t replica) {
   replica_state& m = *replicas_[replica];
-  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the machine is off");
+  ATOMIX_CHECK(!m.box.is_running(), "disks are changed while the computer is off");
   emptied_.push_back(std::exchange(m.media, std::move(m.real_media)));
   m.observer->follow(m.number);
 }

@@ -3,7 +3,7 @@
 
 #include "sim/cluster/bare_node.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/message_check.hpp"
 

@@ -4,7 +4,7 @@
 #include "sim/engine/random_delay.hpp"
 #include "sim/recording/recorder.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <absl/strings/str_cat.h>
 

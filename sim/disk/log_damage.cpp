@@ -4,7 +4,7 @@
 #include "sim/disk/pages.hpp"
 #include "sim/disk/whole_files.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/record.hpp"

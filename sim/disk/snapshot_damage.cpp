@@ -4,7 +4,7 @@
 #include "sim/disk/log_damage.hpp"
 #include "sim/disk/whole_files.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>

@@ -7,8 +7,8 @@
 #include "sim/disk/storage_model.hpp"
 #include "sim/disk/whole_files.hpp"
 
-#include "raft/base/fault_point.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/snapshot_file.hpp"

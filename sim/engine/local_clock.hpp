@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The monotonic clock of one simulated machine: somewhere else than virtual time, and a
+/// \file The monotonic clock of one simulated computer: somewhere else than virtual time, and a
 /// little faster or slower.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The names of machines.
+/// \file The names of computers.
 #pragma once
 
 #include <string>

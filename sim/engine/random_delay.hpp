@@ -8,7 +8,7 @@
 
 namespace atomix::sim {
 
-/// Exponentially distributed around `mean`, in integers: equal on every machine. At most 64 means.
+/// Exponentially distributed around `mean`, in integers: equal on every computer. At most 64 means.
 [[nodiscard]] sim_duration draw_exponential(prng& chance, sim_duration mean);
 
 }  // namespace atomix::sim

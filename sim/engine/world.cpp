@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/engine/world.hpp"
 
+#include "instrumentation/limit.hpp"
 #include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
-#include "raft/base/limit.hpp"
 
 #include <absl/strings/str_cat.h>
 

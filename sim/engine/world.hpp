@@ -51,7 +51,7 @@ class world {
 
   [[nodiscard]] process_id add_process(std::string name);
   [[nodiscard]] const std::string& name_of(process_id who) const;
-  /// A generator for one life of a machine: depends on its name and on how often it has lived.
+  /// A generator for one life of a computer: depends on its name and on how often it has lived.
   [[nodiscard]] prng chance_of_life(process_id who, std::string_view purpose) const;
   [[nodiscard]] bool is_alive(process_id who) const;
   /// Makes it a user's process. `environment` stays until the process ends.

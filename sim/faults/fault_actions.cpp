@@ -181,7 +181,7 @@ void fault_actions::restart(std::size_t replica, sim_duration after) {
 }
 
 void fault_actions::pause(const fault& f) {
-  machine& m = cluster_.machine_of(replica_of(f));
+  computer& m = cluster_.computer_of(replica_of(f));
   if (!m.is_running()) return;
   const bool frozen = f.detail % 2 == 1;
   describe(f, replica_of(f), frozen ? "paused, with its clock stopped" : "paused");
@@ -190,7 +190,7 @@ void fault_actions::pause(const fault& f) {
 }
 
 void fault_actions::pause_client(const fault& f) {
-  machine& m = cluster_.all_clients().machine_of(f.target % cluster_.clients());
+  computer& m = cluster_.all_clients().computer_of(f.target % cluster_.clients());
   describe(to_string(f.kind), f.duration, {{m.host()}, "paused"});
   if (f.kind == fault_kind::client_paused) client_pauses_.emplace_back(f).start = world_.now();
   m.pause();
@@ -198,7 +198,7 @@ void fault_actions::pause_client(const fault& f) {
 }
 
 void fault_actions::stall_client(const fault& f) {
-  machine& m = cluster_.all_clients().machine_of(f.target % cluster_.clients());
+  computer& m = cluster_.all_clients().computer_of(f.target % cluster_.clients());
   describe(to_string(f.kind), f.duration, {{m.host()}, "has a stalled event loop"});
   client_pauses_.emplace_back(f).start = world_.now();
   m.stall();
@@ -213,7 +213,7 @@ bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {
 
 void fault_actions::change_clock(const fault& f) {
   const std::size_t replica = replica_of(f);
-  machine& m = cluster_.machine_of(replica);
+  computer& m = cluster_.computer_of(replica);
   if (!m.is_running()) return;
   const bool leads = cluster_.leader() == replica;  // then its clock is the log time
   if (f.kind == fault_kind::clock_jump) {
@@ -288,7 +288,7 @@ void fault_actions::heal() {
   network_.names() = {};
   set_handshake_cost(0);
   for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-    cluster_.machine_of(i).unpause();
+    cluster_.computer_of(i).unpause();
     cluster_.repair_log(i);
     if (!in_core(i)) {
       leave_out(i);
@@ -297,7 +297,7 @@ void fault_actions::heal() {
     cluster_.manner_of(i).slower = 1;
     cluster_.manner_of(i).sync_takes = 0;
     cluster_.disk_of(i).forget_faults();
-    cluster_.machine_of(i).set_clock_rate(1'000'000);
+    cluster_.computer_of(i).set_clock_rate(1'000'000);
     cluster_.install(i, program_age::newer);
     if (cluster_.is_old(i)) cluster_.end(i, ending::killed);
     cluster_.start_again(i);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_injector.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -211,7 +211,7 @@ void fault_injector::reached(std::string_view point) {
   ++passed->times;
   if (armed_.empty() || actions_.is_healed()) return;
   const auto here = std::find_if(armed_.begin(), armed_.end(), [&](const auto& each) {
-    return cluster_.machine_of(each.first).runs(world_.running());
+    return cluster_.computer_of(each.first).runs(world_.running());
   });
   if (here == armed_.end()) return;
   // At one point in four, so that it is not always the same point.

@@ -6,7 +6,7 @@
 #include "sim/faults/leader_hunt.hpp"
 #include "sim/faults/member_faults.hpp"
 
-#include "raft/base/fault_point.hpp"
+#include "instrumentation/fault_point.hpp"
 
 #include <cstdint>
 #include <list>

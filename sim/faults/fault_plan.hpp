@@ -5,8 +5,8 @@
 
 #include "sim/engine/time.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/prng.hpp"
-#include "raft/base/probe.hpp"
 
 #include <absl/status/statusor.h>
 
@@ -35,12 +35,12 @@ enum class fault_kind : std::uint8_t {
   half_open,         ///< one replica's connections are gone at one end, and the other does not know
   clogged,           ///< what one replica sends and should hear arrives when the fault ends
   killed,            ///< processes of some replicas are killed and started again
-  power_loss,        ///< machines of some replicas lose power and come back
+  power_loss,        ///< computers of some replicas lose power and come back
   blackout,          ///< all of them lose power at once
   struck,            ///< a replica ends at the next fault point that it reaches
   stopped,           ///< one replica is shut down normally and started again
   paused,            ///< one replica's process is suspended
-  clock_jump,        ///< one replica's clock leaps ahead, as after a sleep of its machine
+  clock_jump,        ///< one replica's clock leaps ahead, as after a sleep of its computer
   clock_rate,        ///< one replica's clock runs at half to twice the speed
   lossy,             ///< frames are lost, repeated, reordered everywhere
   corrupting,        ///< bits flip on the way
@@ -54,7 +54,7 @@ enum class fault_kind : std::uint8_t {
   bit_rot,           ///< a bit flips in the middle of one replica's log
   stray_write,       ///< a sector in the middle of one replica's log got what was meant for another
   bad_sector,        ///< a sector in the middle of one replica's log cannot be read
-  lost_disk,         ///< one replica's machine is lost, with its disk
+  lost_disk,         ///< one replica's computer is lost, with its disk
   client_paused,     ///< one client's process is suspended
   client_fading,     ///< answers to one client are late, and then its requests are lost
   client_reset,      ///< as `half_open`, for the connections of one client
@@ -86,7 +86,7 @@ enum class fault_kind : std::uint8_t {
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
   late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
   greedy_client,       ///< after the faults: one client sends many slow commands and queries
-  // Of users' processes, on the machine of one client.
+  // Of users' processes, on the computer of one client.
   process_killed,
   process_stopped,
   process_power_loss,
@@ -228,7 +228,7 @@ struct plan_limits {
 /// Appends faults of some of `limits.kinds`, at a drawn rate, without those of the operator.
 void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan);
 
-/// Adds faults of those `limits.kinds` that hit users' processes or their machines.
+/// Adds faults of those `limits.kinds` that hit users' processes or their computers.
 void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan);
 
 /// Swarm testing (Groce et al., ISSTA 2012): each run first drops half of the kinds, so that rare

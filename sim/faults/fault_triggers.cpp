@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_triggers.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -24,10 +24,10 @@ void fault_triggers::wait_for(const fault& f) {
 
 std::optional<host_id> fault_triggers::running_host() const {
   for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-    if (cluster_.machine_of(i).runs(world_.running())) return cluster_.host_of_replica(i);
+    if (cluster_.computer_of(i).runs(world_.running())) return cluster_.host_of_replica(i);
   }
   for (std::size_t i = 0; i < cluster_.clients(); ++i) {
-    if (cluster_.all_clients().machine_of(i).runs(world_.running()))
+    if (cluster_.all_clients().computer_of(i).runs(world_.running()))
       return cluster_.host_of_client(i);
   }
   return std::nullopt;

@@ -5,7 +5,7 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/faults/fault_plan.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <functional>
 #include <optional>

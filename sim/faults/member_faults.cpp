@@ -25,7 +25,7 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   return std::nullopt;
 }
 
-/// Either while the machine is off, or while it runs. Then it finds the damage when it reads the
+/// Either while the computer is off, or while it runs. Then it finds the damage when it reads the
 /// log for a lagging follower, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
   const bool is_temporary = how == damage_kind::bad_sector && f.detail % 4 >= 2;

@@ -20,7 +20,7 @@ namespace atomix::sim {
 /// Part of `log_order_check`. References outlive it.
 class fault_free_checks {
  public:
-  fault_free_checks(const history& book, const fault_free_window& quiet)
+  fault_free_checks(const client_history& book, const fault_free_window& quiet)
       : book_(book), quiet_(quiet) {}
 
   /// `last` has been applied, and nothing else was committed before `next`.
@@ -39,7 +39,7 @@ class fault_free_checks {
   [[nodiscard]] bool may_expire(sim_duration timeout, sim_time at) const;
   void check_sessions(const std::map<session_id, reference_session>& sessions);
 
-  const history& book_;
+  const client_history& book_;
   fault_free_window quiet_;
   std::vector<history_violation> found_;
   std::optional<std::uint64_t> awaited_;  // a time of day

@@ -8,7 +8,10 @@
 namespace atomix::sim {
 
 history_violation violation_by_call(
-    const history& book, std::string check, std::size_t position, const std::string& reason) {
+    const client_history& book,
+    std::string check,
+    std::size_t position,
+    const std::string& reason) {
   const recorded_call& call = book.calls()[position];
   const std::string told =
       call.ok()

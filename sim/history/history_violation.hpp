@@ -2,7 +2,7 @@
 /// \file What those who judge a history have against it.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 
 #include <cstddef>
 #include <optional>
@@ -15,12 +15,12 @@ struct history_violation {
   std::string check;
   std::string sentence;
   std::string client;
-  std::optional<std::size_t> call;        ///< position in `history::calls`
+  std::optional<std::size_t> call;        ///< position in `client_history::calls`
   std::optional<std::size_t> proof = {};  ///< the call before it that it contradicts, if one does
 };
 
 /// `reason` goes on where "a command to n, called at 1 s, told index 7 at 2 s:" ends.
 [[nodiscard]] history_violation violation_by_call(
-    const history& book, std::string check, std::size_t position, const std::string& reason);
+    const client_history& book, std::string check, std::size_t position, const std::string& reason);
 
 }  // namespace atomix::sim

@@ -33,7 +33,7 @@ constexpr std::ptrdiff_t given_up_late_max = 64;
 class log_order_check {
  public:
   log_order_check(
-      const history& book,
+      const client_history& book,
       const std::vector<committed_entry>& log,
       const circumstances& around,
       const replicas_seen& replicas)
@@ -295,7 +295,7 @@ class log_order_check {
   }
   void add(history_violation o) { found_.push_back(std::move(o)); }
 
-  const history& book_;
+  const client_history& book_;
   const std::vector<committed_entry>& log_;
   circumstances around_;
   fault_free_checks quiet_;
@@ -313,7 +313,7 @@ class log_order_check {
 }  // namespace
 
 judgement judge_and_place(
-    const history& book,
+    const client_history& book,
     const std::vector<committed_entry>& log,
     const circumstances& around,
     const replicas_seen& replicas) {
@@ -323,7 +323,7 @@ judgement judge_and_place(
 }
 
 std::vector<history_violation> judge(
-    const history& book,
+    const client_history& book,
     const std::vector<committed_entry>& log,
     const circumstances& around,
     const replicas_seen& replicas) {

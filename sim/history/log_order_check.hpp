@@ -13,8 +13,8 @@
 #include "actors/base/world.hpp"
 #include "actors/rules/core_observer.hpp"
 #include "sim/engine/time.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/fault_free_window.hpp"
-#include "sim/history/history.hpp"
 #include "sim/history/history_violation.hpp"
 #include "sim/history/reference_replay.hpp"
 
@@ -66,14 +66,14 @@ struct replicas_seen {
 /// the log says, and machines be in the state that it gives. Cost: one replay of the log.
 /// Ensures: the first few violations, in the order of the calls; none if all is well.
 [[nodiscard]] std::vector<history_violation> judge(
-    const history& book,
+    const client_history& book,
     const std::vector<committed_entry>& log,
     const circumstances& around,
     const replicas_seen& replicas = {});
 
 /// Where each call of a history took effect (none: not known, or never), and where sessions ended.
 struct call_places {
-  std::vector<index_t> calls;  ///< by position in `history::calls`
+  std::vector<index_t> calls;  ///< by position in `client_history::calls`
   std::map<session_id, index_t> ended;
 };
 
@@ -84,7 +84,7 @@ struct judgement {
 
 /// Both by one replay.
 [[nodiscard]] judgement judge_and_place(
-    const history& book,
+    const client_history& book,
     const std::vector<committed_entry>& log,
     const circumstances& around,
     const replicas_seen& replicas = {});

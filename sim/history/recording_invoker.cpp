@@ -27,7 +27,10 @@ absl::Status run_has_ended() {
 }  // namespace
 
 recording_invoker::recording_invoker(
-    history& book, std::size_t client, std::shared_ptr<actors::session> session, bool reopens)
+    client_history& book,
+    std::size_t client,
+    std::shared_ptr<actors::session> session,
+    bool reopens)
     : book_(book),
       session_(std::move(session)),
       client_(client),

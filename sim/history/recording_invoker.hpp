@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/session/session.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 
 #include "resources/handle/invoker.hpp"
 
@@ -23,7 +23,10 @@ class recording_invoker final : public invoker {
  public:
   /// `reopens`: another session follows by itself if this one expires.
   recording_invoker(
-      history& book, std::size_t client, std::shared_ptr<actors::session> session, bool reopens);
+      client_history& book,
+      std::size_t client,
+      std::shared_ptr<actors::session> session,
+      bool reopens);
 
   void command(const resource_name& resource, std::string operation, completion done) override;
   void query(
@@ -80,7 +83,7 @@ class recording_invoker final : public invoker {
   [[nodiscard]] completion record_barrier(completion done);
   const std::shared_ptr<listener_set>& hear(const std::string& resource);
 
-  history& book_;
+  client_history& book_;
   std::weak_ptr<void> book_life_ = book_.life();
   std::shared_ptr<actors::session> session_;
   std::size_t client_;

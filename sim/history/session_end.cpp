@@ -22,7 +22,7 @@ constexpr std::uint64_t time_to_wake_ms = 50;
 class end_of_session {
  public:
   end_of_session(
-      const history& book,
+      const client_history& book,
       const recorded_session& s,
       const reference_session& log,
       const std::vector<committed_entry>& entries,
@@ -138,7 +138,7 @@ class end_of_session {
     found_.push_back({check, std::move(sentence), book_.client_of(s_), {}});
   }
 
-  const history& book_;
+  const client_history& book_;
   const recorded_session& s_;
   const reference_session& log_;
   const std::vector<committed_entry>& entries_;
@@ -149,7 +149,7 @@ class end_of_session {
 }  // namespace
 
 std::vector<history_violation> judge_end(
-    const history& book,
+    const client_history& book,
     const recorded_session& s,
     const reference_session& log,
     const std::vector<committed_entry>& entries,

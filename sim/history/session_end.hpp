@@ -3,7 +3,7 @@
 /// for its client, who must not believe in it any more by then.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/history_violation.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/reference_replay.hpp"
@@ -14,7 +14,7 @@ namespace atomix::sim {
 
 /// `log` is what the log has of the session that its client knows as `s`.
 [[nodiscard]] std::vector<history_violation> judge_end(
-    const history& book,
+    const client_history& book,
     const recorded_session& s,
     const reference_session& log,
     const std::vector<committed_entry>& entries,

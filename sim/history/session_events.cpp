@@ -29,7 +29,7 @@ bool went_by(const reference_session& log, index_t index) {
 class events_of_session {
  public:
   events_of_session(
-      const history& book,
+      const client_history& book,
       const recorded_session& heard,
       const reference_session& due,
       const std::vector<committed_entry>& log,
@@ -168,7 +168,7 @@ class events_of_session {
     found_.push_back({"events", std::move(sentence), book_.client_of(heard_), {}});
   }
 
-  const history& book_;
+  const client_history& book_;
   const recorded_session& heard_;
   const reference_session& due_;
   const std::vector<committed_entry>& log_;
@@ -179,7 +179,7 @@ class events_of_session {
 }  // namespace
 
 std::vector<history_violation> judge_events(
-    const history& book,
+    const client_history& book,
     const recorded_session& heard,
     const reference_session& due,
     const std::vector<committed_entry>& log,

@@ -4,7 +4,7 @@
 /// more.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/history_violation.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/reference_replay.hpp"
@@ -15,7 +15,7 @@ namespace atomix::sim {
 
 /// `due` is what the log has of the session that heard `heard`.
 [[nodiscard]] std::vector<history_violation> judge_events(
-    const history& book,
+    const client_history& book,
     const recorded_session& heard,
     const reference_session& due,
     const std::vector<committed_entry>& log,

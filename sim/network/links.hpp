@@ -15,7 +15,7 @@
 
 namespace atomix::sim {
 
-/// A machine of the simulated network: a replica's or a client's.
+/// A computer of the simulated network: a replica's or a client's.
 using host_id = std::size_t;
 
 [[nodiscard]] bool is_wildcard(const net::address& at);

@@ -346,7 +346,7 @@ void network::check_refusal(end_ref to, const net::frame& refusal) {
   // A member that has moved is refused until its old connection has ended.
   if (readable && said.code() == static_cast<std::uint32_t>(absl::StatusCode::kUnavailable)) return;
   if (readable && said.removed()) return;  // as was asked for
-  // A client may have opened its session with a second cluster on a member's machine.
+  // A client may have opened its session with a second cluster on a member's computer.
   const auto is_second_cluster = [this](process_id p) {
     return world_.name_of(p).starts_with('n');
   };

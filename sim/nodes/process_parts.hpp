@@ -13,7 +13,7 @@ struct process_parts {
   sim::network& network;
   sim::cluster& cluster;
   sim::findings& findings;
-  history& book;
+  client_history& book;
   system_under_test& system;
 };
 

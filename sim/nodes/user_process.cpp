@@ -327,23 +327,23 @@ void user_process::heal() {
   if (std::exchange(holds_, 0) != 0) launch_if_due();
 }
 
-void user_process::on_machine(machine_event what) {
+void user_process::on_computer_event(computer_event what) {
   switch (what) {
-    case machine_event::started:
+    case computer_event::started:
       return start();
-    case machine_event::stopping:
+    case computer_event::stopping:
       return end(ending::stopped);
-    case machine_event::killed:
+    case computer_event::killed:
       return end(ending::killed);
-    case machine_event::lost_power:
+    case computer_event::lost_power:
       return end(ending::power_loss);
-    case machine_event::paused:
+    case computer_event::paused:
       return pause();
-    case machine_event::unpaused:
+    case computer_event::unpaused:
       return unpause();
-    case machine_event::stalled:
+    case computer_event::stalled:
       return stall();
-    case machine_event::unstalled:
+    case computer_event::unstalled:
       return unstall();
   }
 }

@@ -22,7 +22,7 @@ struct process_network {
 };
 
 struct process_place {
-  machine& computer;
+  sim::computer& computer;
   std::size_t caller = 0;  ///< its position among the clients of the history
   node_address self;
 };
@@ -44,7 +44,7 @@ class user_process {
   void start();
   /// It stays down until `start`.
   void end(ending how);
-  void on_machine(machine_event what);
+  void on_computer_event(computer_event what);
 
   // Faults.
   /// It does not start until each of these calls has had its `release`. It need not end.

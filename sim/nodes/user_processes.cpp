@@ -13,9 +13,9 @@ user_processes::user_processes(const process_parts& parts, std::span<const user_
   const std::vector<process_program> programs = parts.system.processes();
   for (const process_program& program : programs) {
     for (std::size_t i = 0; program.embeds_replica && i < c.replicas(); ++i)
-      add(program, c.machine_of(i), c.clients() + i);
+      add(program, c.computer_of(i), c.clients() + i);
     for (std::size_t i = 0; !program.embeds_replica && !program.is_role && i < c.clients(); ++i)
-      add(program, c.all_clients().machine_of(i), i);
+      add(program, c.all_clients().computer_of(i), i);
   }
   const bool embeds_replicas = std::ranges::any_of(programs, &process_program::embeds_replica);
   std::size_t caller = c.clients() + (embeds_replicas ? c.replicas() : 0);
@@ -29,33 +29,33 @@ user_processes::user_processes(const process_parts& parts, std::span<const user_
 }
 
 user_processes::~user_processes() {
-  for (machine* computer : watched_)
-    computer->watch(nullptr);
+  for (computer* box : watched_)
+    box->watch(nullptr);
 }
 
 // The processes of one computer have ports of their own.
-void user_processes::add(const process_program& program, machine& computer, std::size_t caller) {
+void user_processes::add(const process_program& program, computer& box, std::size_t caller) {
   constexpr std::size_t first_port = 7000;
-  const auto port = static_cast<std::uint16_t>(first_port + on(bit_of(computer.host())).size());
-  const net::address address{parts_.network.paths().name_of(computer.host()), port};
-  const node_address self{computer.name(), program.name, address.to_string()};
+  const auto port = static_cast<std::uint16_t>(first_port + on(bit_of(box.host())).size());
+  const net::address address{parts_.network.paths().name_of(box.host()), port};
+  const node_address self{box.name(), program.name, address.to_string()};
   shared_.hosts->push_back(self);
-  all_.emplace_back(parts_, shared_, program, process_place{computer, caller, self});
-  watched_.push_back(&computer);
-  computer.watch([this, &computer](machine_event what) {
-    if (is_stopped_ && what == machine_event::started) return;
-    for (user_process* one : on(bit_of(computer.host())))
-      one->on_machine(what);
+  all_.emplace_back(parts_, shared_, program, process_place{box, caller, self});
+  watched_.push_back(&box);
+  box.watch([this, &box](computer_event what) {
+    if (is_stopped_ && what == computer_event::started) return;
+    for (user_process* one : on(bit_of(box.host())))
+      one->on_computer_event(what);
   });
 }
 
 void user_processes::add_node(
     const user_node& node, const process_program& program, std::size_t caller) {
-  machine& computer = own_computers_.emplace_back(
+  computer& box = own_computers_.emplace_back(
       parts_.world, parts_.network, node.name, node.name, parts_.cluster.options().drift_ppm);
-  parts_.network.paths().set_apart(computer.host());
+  parts_.network.paths().set_apart(box.host());
   if (recorder* const record = parts_.world.recording()) record->add_node(node.name);
-  add(program, computer, caller);
+  add(program, box, caller);
 }
 
 std::vector<user_process*> user_processes::on(std::uint64_t hosts) {

@@ -36,14 +36,14 @@ class user_processes {
   [[nodiscard]] node_tags& tags() { return shared_.tags; }
 
  private:
-  void add(const process_program& program, machine& computer, std::size_t caller);
+  void add(const process_program& program, computer& box, std::size_t caller);
   void add_node(const user_node& node, const process_program& program, std::size_t caller);
 
   process_parts parts_;
   environment_scope scope_;
   process_network shared_;
-  std::list<machine> own_computers_;
-  std::vector<machine*> watched_;
+  std::list<computer> own_computers_;
+  std::vector<computer*> watched_;
   std::list<user_process> all_;
   bool is_stopped_ = false;
 };

@@ -12,7 +12,7 @@
 
 namespace atomix::sim {
 
-cluster_operator::cluster_operator(const operator_parts& parts, const history& book)
+cluster_operator::cluster_operator(const operator_parts& parts, const client_history& book)
     : context_(parts), upgrade_(context_, admin_, book) {
   context_.cluster.properties().also_check([this](const core_step& step) {
     admin_.stepped(step);

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "sim/faults/fault_injector.hpp"
-#include "sim/operator/bounds/disk_bounds.hpp"
-#include "sim/operator/bounds/memory_bounds.hpp"
 #include "sim/operator/disaster/backup_download.hpp"
+#include "sim/operator/invariants/disk_bounds.hpp"
+#include "sim/operator/invariants/memory_bounds.hpp"
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 #include "sim/operator/mistakes/foreign_servers.hpp"
 #include "sim/operator/mistakes/stray_servers.hpp"
@@ -24,7 +24,7 @@ class rule_administrator;
 class cluster_operator final : public fault_operator {
  public:
   /// `book` has the calls of the run's clients.
-  cluster_operator(const operator_parts& parts, const history& book);
+  cluster_operator(const operator_parts& parts, const client_history& book);
   ~cluster_operator() override;
 
   /// Also checks the bounds that need requests to the replicas, and machines that have snapshots.

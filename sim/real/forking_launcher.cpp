@@ -45,13 +45,13 @@ void exit_on_error(const absl::Status& result) {
 
 // One process of the run, for the programs in it.
 struct own_computer {
-  local_process self;
+  launch::local_process self;
   computer_routes routes;
   std::vector<std::string> servers;
   std::vector<node_address> hosts = {};
 };
 
-own_computer computer_of(const local_process& self, const host_counts& hosts) {
+own_computer computer_of(const launch::local_process& self, const host_counts& hosts) {
   const run_addresses all{hosts, self.door};
   std::vector<std::string> servers;
   std::vector<net::address> fronts;
@@ -87,7 +87,7 @@ task<absl::Status> run_watched(const program_function& main, context& c) {
 }
 
 void supervise(const own_computer& at, const placed_program& placed, const future<void>& stop) {
-  const local_process& self = at.self;
+  const launch::local_process& self = at.self;
   const process_program& program = placed.program;
   const auto events = std::make_shared<event_writer>(self.directory, self.name, program.name);
   atomix::run_options options{
@@ -114,7 +114,7 @@ void supervise(const own_computer& at, const placed_program& placed, const futur
   }
 }
 
-replica start_member(const local_process& self, system_under_test& system) {
+replica start_member(const launch::local_process& self, system_under_test& system) {
   replica_options options;
   options.name = self.name;
   options.members = absl::StrSplit(self.members, ',');
@@ -127,7 +127,8 @@ replica start_member(const local_process& self, system_under_test& system) {
   return *std::move(started);
 }
 
-[[noreturn]] void live(const local_process& self, const topic& about, const host_counts& hosts) {
+[[noreturn]] void live(
+    const launch::local_process& self, const system_description& about, const host_counts& hosts) {
   const int output = ::open(self.output().c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
   if (output < 0) ::_exit(1);
   ::dup2(output, STDOUT_FILENO);
@@ -163,7 +164,7 @@ replica start_member(const local_process& self, system_under_test& system) {
 
 }  // namespace
 
-forking_launcher::forking_launcher(const topic& about, const host_counts& hosts) {
+forking_launcher::forking_launcher(const system_description& about, const host_counts& hosts) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
   std::fflush(nullptr);
@@ -183,7 +184,7 @@ forking_launcher::~forking_launcher() {
 }
 
 // A request is a process id to reap, or the fields of a `local_process`. -1 answers "none".
-void forking_launcher::serve(const topic& about, const host_counts& hosts) {
+void forking_launcher::serve(const system_description& about, const host_counts& hosts) {
   const sigset_t blocked = awaited_signals();
   ::sigprocmask(SIG_BLOCK, &blocked, nullptr);
   ::signal(SIGCHLD, SIG_DFL);
@@ -195,7 +196,7 @@ void forking_launcher::serve(const topic& about, const host_counts& hosts) {
         absl::string_view{request.data(), static_cast<std::size_t>(size)}, absl::MaxSplits(' ', 4));
     const bool starts = f.size() > 1;
     const int answer =
-        starts ? fork_dependent() : process_launcher::reap(std::stoi(f[0])).value_or(-1);
+        starts ? fork_dependent() : launch::process_launcher::reap(std::stoi(f[0])).value_or(-1);
     if (starts && answer == 0)
       live({f[0], f[1], f[2], f[4], static_cast<std::uint16_t>(std::stoi(f[3]))}, about, hosts);
     ::send(socket_, &answer, sizeof answer, MSG_NOSIGNAL);
@@ -209,7 +210,7 @@ int forking_launcher::ask(const std::string& request) const {
   return answer;
 }
 
-absl::StatusOr<pid_t> forking_launcher::start(const local_process& what) {
+absl::StatusOr<pid_t> forking_launcher::start(const launch::local_process& what) {
   const std::string door = std::to_string(what.door);
   const pid_t made =
       ask(absl::StrJoin({what.name, what.members, what.listen, door, what.directory}, " "));

@@ -4,7 +4,7 @@
 /// safely: so one copy is made first, and makes the others on request.
 #pragma once
 
-#include "sim/real/process_launcher.hpp"
+#include "launch/process_launcher.hpp"
 #include "sim/workload/system_under_test.hpp"
 
 #include <csignal>
@@ -14,17 +14,17 @@ namespace atomix::sim::real {
 /// Ends the programs of a process, but not its replica.
 inline constexpr int stop_programs_signal = SIGUSR1;
 
-class forking_launcher final : public process_launcher {
+class forking_launcher final : public launch::process_launcher {
  public:
   /// Requires: no other thread of this process holds a lock that the programs need.
-  forking_launcher(const topic& about, const host_counts& hosts);
+  forking_launcher(const system_description& about, const host_counts& hosts);
   ~forking_launcher() override;
 
-  [[nodiscard]] absl::StatusOr<pid_t> start(const local_process& what) override;
+  [[nodiscard]] absl::StatusOr<pid_t> start(const launch::local_process& what) override;
   [[nodiscard]] std::optional<int> reap(pid_t process) override;
 
  private:
-  [[noreturn]] void serve(const topic& about, const host_counts& hosts);
+  [[noreturn]] void serve(const system_description& about, const host_counts& hosts);
   [[nodiscard]] int ask(const std::string& request) const;
 
   int socket_ = -1;

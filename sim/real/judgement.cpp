@@ -28,7 +28,7 @@ bool rests_on_clocks(const sim::violation& v) {
 
 // Without the log nobody knows which sessions have ended: those that are not known to live may
 // have.
-judgement::judgement(const sim::history& book, bool clocks_trusted, torture_report& report)
+judgement::judgement(const sim::client_history& book, bool clocks_trusted, torture_report& report)
     : book_(book), clocks_trusted_(clocks_trusted), report_(report) {
   places_.calls.resize(book.calls().size());
   for (const sim::recorded_session& s : book.sessions())

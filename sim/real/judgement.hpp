@@ -2,7 +2,7 @@
 /// \file What the history of a run, and the logs on its disks, say about it.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/record.hpp"
@@ -23,7 +23,7 @@ class judgement {
  public:
   using logs = std::vector<std::vector<raft::entry>>;
 
-  judgement(const sim::history& book, bool clocks_trusted, torture_report& report);
+  judgement(const sim::client_history& book, bool clocks_trusted, torture_report& report);
 
   /// The longest time in which nobody was told of a success.
   void measure_silence(sim_time end_of_faults);
@@ -48,7 +48,7 @@ class judgement {
   void violated(std::string property, std::string sentence);
   [[nodiscard]] std::vector<sim::sim_time> times_told(std::size_t entries, sim::sim_time now) const;
 
-  const sim::history& book_;
+  const sim::client_history& book_;
   bool clocks_trusted_;
   bool has_all_calls_ = true;
   sim_time end_of_faults_ = 0;

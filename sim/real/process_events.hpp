@@ -15,11 +15,11 @@
 
 namespace atomix::sim::real {
 
-/// Of one program on one machine. Each event is in the file when its function returns.
+/// Of one program on one computer. Each event is in the file when its function returns.
 class event_writer final : public actors::program_observer {
  public:
   event_writer(
-      const std::string& directory, const std::string& machine, const std::string& program);
+      const std::string& directory, const std::string& computer, const std::string& program);
   ~event_writer() override;
 
   void on_start() const { write("start", {}); }
@@ -92,7 +92,7 @@ class event_reader {
   std::string partial_;  // a line without its end
   findings& findings_;
   system_under_test& system_;
-  std::map<std::string, known_process> processes_;  // by machine and program
+  std::map<std::string, known_process> processes_;  // by computer and program
   tag_changes tags_;
   bool is_stopped_ = false;
 };

@@ -26,7 +26,7 @@ real_clients::real_clients(
     const std::string& directory,
     clock::time_point zero)
     : is_users_(options.about != nullptr),
-      about_(is_users_ ? *options.about : catalog_topic()),
+      about_(is_users_ ? *options.about : catalog_description()),
       zero_(zero),
       servers_(network.fronts()),
       computers_(network.computers()),

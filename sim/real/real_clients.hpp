@@ -4,10 +4,10 @@
 #pragma once
 
 #include "actors/runtime/runtime.hpp"
-#include "sim/cluster/client_machines.hpp"
+#include "sim/cluster/client_computers.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/real/process_events.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/recording/recorder.hpp"
@@ -31,7 +31,7 @@ namespace atomix::sim::real {
 
 /// All sessions live on one thread, and the world is carried on there. The functions may be called
 /// from any other thread.
-class real_clients final : public sim::client_machines {
+class real_clients final : public sim::client_computers {
  public:
   using clock = std::chrono::steady_clock;
 
@@ -63,7 +63,7 @@ class real_clients final : public sim::client_machines {
   /// `counts` may be read.
   void end();
 
-  [[nodiscard]] const sim::history& book() const { return book_; }
+  [[nodiscard]] const sim::client_history& book() const { return book_; }
   [[nodiscard]] system_under_test& system() { return *system_; }
   /// Until the end, and by what has judged the run since.
   [[nodiscard]] std::vector<sim::violation> found() const {
@@ -110,7 +110,7 @@ class real_clients final : public sim::client_machines {
 
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   const bool is_users_;
-  const topic& about_;
+  const system_description& about_;
   const clock::time_point zero_;
   const std::vector<net::address> servers_;
   const std::optional<run_addresses> computers_;
@@ -122,7 +122,7 @@ class real_clients final : public sim::client_machines {
   sim::findings findings_{world_};
   std::unique_ptr<sim::system_under_test> system_ = about_.begin(findings_);
   event_reader events_;
-  sim::history book_;
+  sim::client_history book_;
   std::vector<sim::violation> found_;  // before the end
   std::unique_ptr<actors::runtime> runtime_;
   std::unique_ptr<sim::workload> workload_;

@@ -24,7 +24,7 @@ std::vector<host_id> concerned_by(const host_pairs& pairs) {
 }  // namespace
 
 real_faults::real_faults(
-    local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside)
+    launch::local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside)
     : cluster_(c),
       network_(n),
       hosts_(hosts),

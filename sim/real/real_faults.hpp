@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Carries out a fault plan on processes of this machine, and ends every fault it began.
+/// \file Carries out a fault plan on processes of this computer, and ends every fault it began.
 #pragma once
 
+#include "launch/local_cluster.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fault_words.hpp"
 #include "sim/nodes/node_injector.hpp"
 #include "sim/real/fault_network.hpp"
-#include "sim/real/local_cluster.hpp"
 #include "sim/real/tag_changes.hpp"
 
 #include <cstdint>
@@ -36,7 +36,7 @@ class real_faults {
     std::string where;
   };
 
-  real_faults(local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside);
+  real_faults(launch::local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside);
 
   /// Starts the process of a user's computer, unless it has been started before.
   void launch(host_id host);
@@ -88,7 +88,7 @@ class real_faults {
   [[nodiscard]] std::optional<host_id> leader() const;
   [[nodiscard]] bool is_users() const { return network_.computers().has_value(); }
 
-  local_cluster& cluster_;
+  launch::local_cluster& cluster_;
   fault_network& network_;
   host_counts hosts_;
   hooks hooks_;

@@ -38,7 +38,7 @@ std::optional<host_id> run_addresses::host_named(const std::string& name) const 
   return std::nullopt;
 }
 
-// A fixed port could belong to a server of this machine that listens on all its addresses.
+// A fixed port could belong to a server of this computer that listens on all its addresses.
 node_address run_addresses::of_program(
     host_id host, const std::string& role, std::size_t position) const {
   const auto port = static_cast<std::uint16_t>(door_ - position);

@@ -22,7 +22,7 @@ struct host_port {
 };
 
 /// The run holds the port `door` of 127.0.0.1. Its two bytes A and B give the run the addresses
-/// 127.A.B.*, which no other run on this machine has.
+/// 127.A.B.*, which no other run on this computer has.
 class run_addresses {
  public:
   run_addresses(const host_counts& hosts, std::uint16_t door) : hosts_(hosts), door_(door) {}

@@ -2,11 +2,11 @@
 #include "sim/real/torture_run.hpp"
 
 #include "actors/client.hpp"
+#include "launch/local_cluster.hpp"
 #include "sim/faults/plan_text.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/judgement.hpp"
-#include "sim/real/local_cluster.hpp"
 #include "sim/real/member_logs.hpp"
 #include "sim/real/real_clients.hpp"
 #include "sim/real/real_faults.hpp"
@@ -59,7 +59,7 @@ class one_run {
     auto network = fault_network::start(hosts_, options_.about != nullptr, options_.seed);
     if (!network.ok()) return doubt(network.status());
     network_ = *std::move(network);
-    local_cluster_options local;
+    launch::local_cluster_options local;
     local.members = options_.members;
     local.directory = options_.directory;
     local.launcher = options_.launcher;
@@ -70,7 +70,7 @@ class one_run {
     }
     for (const net::address& front : network_->fronts())
       local.fronts.push_back(front.to_string());
-    auto cluster = local_cluster::start(local);
+    auto cluster = launch::local_cluster::start(local);
     if (!cluster.ok()) return doubt(cluster.status());
     cluster_ = *std::move(cluster);
     if (options_.members == 0) {
@@ -299,7 +299,7 @@ class one_run {
   torture_clock::time_point zero_;
   sim_time calm_from_ = 0;
   std::unique_ptr<fault_network> network_;
-  std::unique_ptr<local_cluster> cluster_;
+  std::unique_ptr<launch::local_cluster> cluster_;
   std::unique_ptr<real_faults> faults_;
   std::unique_ptr<real_clients> clients_;
 };

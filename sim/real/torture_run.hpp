@@ -2,12 +2,12 @@
 /// \file One run: a real cluster and real clients under faults from a seed, then all checks.
 #pragma once
 
+#include "launch/process_launcher.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fitted_plan.hpp"
 #include "sim/real/fault_network.hpp"
-#include "sim/real/process_launcher.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/workload/system_under_test.hpp"
 #include "sim/workload/workload.hpp"
@@ -30,13 +30,13 @@ struct torture_options {
   std::set<sim::fault_kind> faults;
   std::string directory;  ///< for data, logs, histories; empty: a temporary one
   std::string report;     ///< where a report is written in any case; empty: nowhere
-  std::shared_ptr<process_launcher> launcher;
-  std::shared_ptr<const topic> about;             ///< null: the catalog
-  std::shared_ptr<const fitted_plan> plan;        ///< null: faults are drawn from `faults`
-  std::shared_ptr<const fitted_plan> steps;       ///< of a user's test, beside the other faults
-  std::string name = "atomix-torture";            ///< of its reports
-  std::string command;                            ///< repeats the run
-  std::function<void(const std::string&)> trace;  ///< called from several threads, one at a time
+  std::shared_ptr<launch::process_launcher> launcher;
+  std::shared_ptr<const system_description> about;  ///< null: the catalog
+  std::shared_ptr<const fitted_plan> plan;          ///< null: faults are drawn from `faults`
+  std::shared_ptr<const fitted_plan> steps;         ///< of a user's test, beside the other faults
+  std::string name = "atomix-torture";              ///< of its reports
+  std::string command;                              ///< repeats the run
+  std::function<void(const std::string&)> trace;    ///< called from several threads, one at a time
   std::function<bool()> interrupted;
 
   /// In a user's run each client is a host. Otherwise all clients together are one.

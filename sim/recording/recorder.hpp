@@ -57,13 +57,13 @@ class recorder {
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);
 
-  /// By the machine called `name`; sets the lane.
+  /// By the computer called `name`; sets the lane.
   void disk_worked(const std::string& name, disk_mark mark);
   /// Begins now. Returns its number, for who knows its end only later.
   std::size_t fault(fault_band band);
   /// Faults that were to last longer end now.
   void healed();
-  /// The lane's clock is this from now on; `fresh`: the machine was switched on.
+  /// The lane's clock is this from now on; `fresh`: the computer was switched on.
   void clock(std::size_t lane, const local_clock& now, bool fresh);
 
   void line(trace_kind kind, process_id who, std::string text);

@@ -75,15 +75,15 @@ std::string call_text(const history_line& l, const call_bar& call, std::uint64_t
   return text + "}\n";
 }
 
-void write_finding(const finding& f, text_sink& out) {
+void write_finding(const reported_violation& f, text_sink& out) {
   out.write("{:sentence " + edn_string(f.sentence));
   out.write(", :where " + edn_string(f.where));
   out.write(", :time " + edn_integer(f.at) + "}");
 }
 
 void write_checks(const run_record& record, text_sink& out) {
-  std::map<std::string, std::vector<const finding*>> checks;
-  for (const finding& f : record.findings)
+  std::map<std::string, std::vector<const reported_violation*>> checks;
+  for (const reported_violation& f : record.findings)
     checks[edn_keyword(std::string(first_name_of(f.check)))].push_back(&f);
   out.write(" :checks {");
   const char* between = "";
@@ -92,7 +92,7 @@ void write_checks(const run_record& record, text_sink& out) {
     const std::string& name = findings.front()->check;
     if (first_name_of(name) != name) out.write(":name " + edn_string(name) + ", ");
     out.write(":findings [");
-    for (const finding* f : findings) {
+    for (const reported_violation* f : findings) {
       if (f != findings.front()) out.write(" ");
       write_finding(*f, out);
     }

@@ -18,7 +18,7 @@ namespace atomix::sim {
 
 enum class message_fate : std::uint8_t {
   arrived,
-  swallowed,  ///< by a partition, or by a machine without power
+  swallowed,  ///< by a partition, or by a computer without power
   lost,
   corrupted,  ///< altered on the way; the receiver's check noticed
   repeated,   ///< arrived, and was not the first copy
@@ -124,7 +124,7 @@ struct log_entry {
   std::vector<std::optional<sim_time>> committed;  ///< since when it knows that it is
 };
 
-struct finding {
+struct reported_violation {
   std::string check;     ///< short and stable: "election safety"
   std::string sentence;  ///< what was seen, for a reader who does not know the code
   std::string where;     ///< node, client or resource
@@ -139,7 +139,7 @@ struct run_record {
   std::uint64_t trace_hash = 0;
   bool valid = true;
   sim_duration duration = 0;
-  std::vector<finding> findings;
+  std::vector<reported_violation> findings;
   std::vector<lane> lanes;  ///< replicas first
   std::vector<role_span> roles;
   std::vector<message_arrow> messages;

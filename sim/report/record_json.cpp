@@ -69,7 +69,7 @@ void write_head(const run_record& r, text_sink& out) {
   out.write(r.valid ? "true" : "false");
   out.write(",\"duration\":" + show(r.duration));
   out.write(",\"calm\":" + (r.calm_from ? show(*r.calm_from) : "null") + ",\n");
-  write_rows(out, "findings", r.findings, [](const finding& f) {
+  write_rows(out, "findings", r.findings, [](const reported_violation& f) {
     return row_of(json_string(f.check), json_string(f.sentence), json_string(f.where), show(f.at));
   });
   write_rows(out, "statistics", r.statistics, [](const auto& s) {

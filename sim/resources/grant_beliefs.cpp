@@ -4,7 +4,7 @@
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/fenced_grant.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

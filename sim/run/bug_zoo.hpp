@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The catalogue of bugs that the simulator has to find, most seen in other systems. Each
-/// stands as one condition where the bug would live (`raft/base/planted.hpp`).
+/// stands as one condition where the bug would live (`instrumentation/planted.hpp`).
 #pragma once
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <span>
 #include <string_view>

@@ -4,7 +4,7 @@
 
 #include "sim/engine/violations.hpp"
 
-#include "raft/base/callback_site.hpp"
+#include "resources/handle/callback_site.hpp"
 
 #include <string>
 

@@ -15,7 +15,7 @@ scenario scenario_of(const run_options& options) {
   limits.focus = options.focus;
   limits.plan = options.plan;
   limits.steps = options.steps;
-  if (const topic* const about = options.about.get()) {
+  if (const system_description* const about = options.about.get()) {
     limits.programs = about->programs.size();
     limits.has_versions = about->has_versions;
     limits.has_upgrade = about->has_upgrade;

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t configurations_max = 20'000;
 
 // When the client saw what was wrong.
-std::optional<sim_time> moment_of(const history& book, const history_violation& o) {
+std::optional<sim_time> moment_of(const client_history& book, const history_violation& o) {
   if (!o.call) return std::nullopt;
   const recorded_call& call = book.calls()[*o.call];
   return call.returned ? call.returned_at : call.called;
@@ -25,13 +25,16 @@ std::optional<sim_time> moment_of(const history& book, const history_violation& 
 
 }  // namespace
 
-void add_violations(const history& book, const judgement& by_log, findings& found) {
+void add_violations(const client_history& book, const judgement& by_log, findings& found) {
   for (const history_violation& o : by_log.history_violations)
     found.add(o.check, o.sentence, o.client, moment_of(book, o));
 }
 
 void ask_models(
-    const history& book, const call_places& places, const more_words& words, findings& found) {
+    const client_history& book,
+    const call_places& places,
+    const more_words& words,
+    findings& found) {
   std::vector<call_bar> calls = record_calls(book, places, words);
   checker::search_limits limits;
   limits.configurations = configurations_max;

@@ -3,18 +3,21 @@
 #pragma once
 
 #include "sim/engine/violations.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/resources/operation_words.hpp"
 
 namespace atomix::sim {
 
 /// Adds a finding for each call of `book` that the order of the log does not explain.
-void add_violations(const history& book, const judgement& by_log, findings& found);
+void add_violations(const client_history& book, const judgement& by_log, findings& found);
 
 /// Adds a finding if the models of the checker cannot explain a call of `book`. They share nothing
 /// with the machines, nor with the order of the log. What they cannot decide quickly passes.
 void ask_models(
-    const history& book, const call_places& places, const more_words& words, findings& found);
+    const client_history& book,
+    const call_places& places,
+    const more_words& words,
+    findings& found);
 
 }  // namespace atomix::sim

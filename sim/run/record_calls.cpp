@@ -22,7 +22,7 @@ struct held_period {
 
 class writer {
  public:
-  writer(const history& book, const call_places& places, const more_words& more)
+  writer(const client_history& book, const call_places& places, const more_words& more)
       : book_(book), places_(places), more_(more) {}
 
   std::vector<call_bar> carry_out() && {
@@ -248,7 +248,7 @@ class writer {
     }
   }
 
-  const history& book_;
+  const client_history& book_;
   const call_places& places_;
   const more_words& more_;
   std::vector<call_bar> calls_;
@@ -261,7 +261,7 @@ class writer {
 }  // namespace
 
 std::vector<call_bar> record_calls(
-    const history& book, const call_places& places, const more_words& more) {
+    const client_history& book, const call_places& places, const more_words& more) {
   return writer{book, places, more}.carry_out();
 }
 

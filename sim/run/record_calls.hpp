@@ -3,7 +3,7 @@
 /// were answered, in the words of `sim/checker`, each at its place in the order of the log.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/report/record.hpp"
 #include "sim/resources/operation_words.hpp"
@@ -17,7 +17,7 @@ namespace atomix::sim {
 /// A call that waited (for a lock, for an office) lasts until the event that ended its waiting.
 /// What a session held when it ended is given back by calls that nobody made: `call_bar::implied`.
 [[nodiscard]] std::vector<call_bar> record_calls(
-    const history& book, const call_places& places, const more_words& more = {});
+    const client_history& book, const call_places& places, const more_words& more = {});
 
 /// Marks calls as impossible. Requires: `calls` are those of the history that was judged.
 void mark_calls(

@@ -4,7 +4,7 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/engine/numbered_names.hpp"
 #include "sim/faults/fault_injector.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/nodes/node_faults.hpp"
 #include "sim/nodes/node_injector.hpp"
@@ -48,7 +48,7 @@ class simulation {
   simulation(const scenario& what, const run_options& options)
       : options_(options),
         scenario_(what),
-        about_(options.about == nullptr ? catalog_topic() : *options.about),
+        about_(options.about == nullptr ? catalog_description() : *options.about),
         world_(what.seed),
         recorder_(recorder_if_asked()),
         book_([this] { return world_.now(); }, names_of_callers()),
@@ -336,7 +336,7 @@ class simulation {
   const run_options& options_;
   const scenario& scenario_;
   const fault_free_window quiet_ = scenario_.fault_free_window_until(scenario_.time);
-  const topic& about_;
+  const system_description& about_;
   const bool could_block_ = allow_blocking(options_.about == nullptr);
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   world world_;
@@ -345,7 +345,7 @@ class simulation {
   invariant_check invariants_{findings_};
   callback_check callbacks_{findings_};
   std::unique_ptr<system_under_test> system_ = about_.begin(findings_);
-  history book_;  // hears the last of sessions that end with the cluster
+  client_history book_;  // hears the last of sessions that end with the cluster
   network network_;
   cluster cluster_;
   workload workload_;

@@ -12,7 +12,7 @@
 #include "sim/workload/system_under_test.hpp"
 #include "sim/workload/workload.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -43,8 +43,8 @@ struct run_options {
   bool disks_lie = false;
   /// False, for tests of the checks: only the event loop of a client notices its deadlines.
   bool clients_have_timers = true;
-  std::shared_ptr<const topic> about;             ///< null: the catalog
-  std::function<void(const std::string&)> trace;  ///< gets each line, if set
+  std::shared_ptr<const system_description> about;  ///< null: the catalog
+  std::function<void(const std::string&)> trace;    ///< gets each line, if set
   /// Ends after so many events and steps of actors, as `--until` has it. 0: never.
   std::uint64_t until_event = 0;
   /// Keeps the trace hash after every `trace::checkpoint_every` events.

@@ -3,7 +3,7 @@
 /// saw, and what the checks say.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/report/record.hpp"
@@ -16,7 +16,7 @@ namespace atomix::sim {
 
 struct run_traces {
   recorder& recorded;
-  const history& book;
+  const client_history& book;
   const std::vector<committed_entry>& log;
   circumstances around;
   resources::machine_registry machines;  ///< that replicas know

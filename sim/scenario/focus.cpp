@@ -3,7 +3,7 @@
 
 #include "sim/scenario/knobs.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>

@@ -131,7 +131,7 @@ std::vector<planned_call> draw_calls(
 /// the first types.
 bool leave_first_types(std::vector<planned_call>& calls) {
   const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
-  const std::vector<std::string>& names = catalog_topic().programs;
+  const std::vector<std::string>& names = catalog_description().programs;
   const auto is_later = [&](const planned_call& c) {
     return !first.contains(names[c.program]);
   };
@@ -142,7 +142,7 @@ bool leave_first_types(std::vector<planned_call>& calls) {
 
 /// Programs with a map may store a MiB. In tiny parts, such a snapshot would take half a minute.
 bool has_long_values(const std::vector<planned_call>& calls) {
-  const std::vector<std::string>& names = catalog_topic().programs;
+  const std::vector<std::string>& names = catalog_description().programs;
   return std::ranges::any_of(calls, [&](const auto& c) {
     return names[c.program] == "map" || names[c.program] == "various";
   });
@@ -223,7 +223,7 @@ void complete(scenario_limits& limits, prng size) {
   if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
   if (limits.clients == 0) limits.clients = limits.has_calls || limits.has_processes ? clients : 1;
   if (limits.programs == 0) {
-    limits.programs = catalog_topic().programs.size() - catalog_topic().added;
+    limits.programs = catalog_description().programs.size() - catalog_description().added;
   } else if (limits.kinds.size() == all_fault_kinds().size()) {
     // Tests of users' machines have an operator only if they name its faults.
     std::erase_if(limits.kinds, needs_operator);
@@ -383,7 +383,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   if (limits.has_calls)
-    drawn.calls = draw_calls(w, limits, own_programs ? 0 : catalog_topic().added);
+    drawn.calls = draw_calls(w, limits, own_programs ? 0 : catalog_description().added);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
   if (!own_programs && has_long_values(drawn.calls)) drawn.cluster.part_bytes = 0;

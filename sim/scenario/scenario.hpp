@@ -65,7 +65,7 @@ struct scenario_limits {
   std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
   /// Empty: drawn, if all kinds of faults are allowed.
   std::optional<run_focus> focus = run_focus::none;
-  bool has_versions = false;  ///< these seven as in `topic`
+  bool has_versions = false;  ///< these seven as in `system_description`
   bool has_upgrade = false;
   bool has_processes = false;
   bool embeds_replicas = false;

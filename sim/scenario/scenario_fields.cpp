@@ -24,8 +24,8 @@ using nlohmann::json;
 constexpr std::uint64_t no_limit = ~std::uint64_t{0};
 constexpr std::uint64_t ppm_max = 1'000'000;
 constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
-constexpr std::uint64_t machines_max = 9;                  // of each kind
-constexpr std::uint64_t all_hosts = bits_of(0, 2 * machines_max + user_nodes_max);
+constexpr std::uint64_t computers_max = 9;                 // of each kind
+constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_max);
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
@@ -35,8 +35,8 @@ constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
     {"seed", 0, no_limit, needed},
     {"time_ns", 0, duration_max, needed},
-    {"replicas", 1, machines_max, needed},
-    {"clients", 1, machines_max, needed},
+    {"replicas", 1, computers_max, needed},
+    {"clients", 1, computers_max, needed},
     {"election_ticks", 5, 200, needed},
     {"heartbeat_ticks", 1, 100, needed},
     {"append_bytes_max", 0, no_limit, needed},
@@ -51,10 +51,10 @@ constexpr number_field number_fields[] = {
     {"frame_bytes_max", 0, no_limit, may_be_absent},
     {"earlier_term", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
     {"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
-    {"untold", 0, (1U << machines_max) - 1, may_be_absent},
+    {"untold", 0, (1U << computers_max) - 1, may_be_absent},
     {"format_1", 0, 1, may_be_absent},
     {"blank", 0, 1, may_be_absent},
-    {"older_programs", 0, (1U << machines_max) - 1, may_be_absent},
+    {"older_programs", 0, (1U << computers_max) - 1, may_be_absent},
     {"starts_until_cut", 0, no_limit, may_be_absent},
     {"grain_ns", 1, 5 * millisecond, may_be_absent},
     {"step_ns", 0, 200 * microsecond, may_be_absent},
@@ -69,7 +69,7 @@ constexpr number_field number_fields[] = {
     {"scripted_drill", 0, drill_of_reads, may_be_absent},
     {"older_types", 0, 1, may_be_absent},
     {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
-    {"rollbacks", 0, (1U << machines_max) - 1, may_be_absent},
+    {"rollbacks", 0, (1U << computers_max) - 1, may_be_absent},
     {"finish", finish_soon, finish_never, may_be_absent},
     {"compare_ms", 50, duration_max / millisecond, may_be_absent},
     {"compared_bytes", 1, 4U << 20U, may_be_absent},
@@ -88,7 +88,7 @@ constexpr number_field number_fields[] = {
     // Of a fault. Whom it hits is counted modulo how many there are.
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
-    {"target", 0, machines_max * (machines_max + 1) - 1, needed},
+    {"target", 0, computers_max * (computers_max + 1) - 1, needed},
     {"group", 0, all_hosts, needed},
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
@@ -98,7 +98,7 @@ constexpr number_field number_fields[] = {
     {"length_ns", 0, duration_max, needed},
     // Of a call.
     {"at_ns", 0, duration_max, needed},
-    {"client", 0, machines_max - 1, needed},
+    {"client", 0, computers_max - 1, needed},
     {"word", 0, no_limit, needed},
 };
 

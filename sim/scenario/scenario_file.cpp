@@ -4,7 +4,7 @@
 #include "sim/scenario/knobs.hpp"
 #include "sim/scenario/scenario_fields.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
@@ -85,7 +85,7 @@ ordered_json json_of(const fault& f) {
   return j;
 }
 
-ordered_json json_of(const planned_call& c, const topic& about) {
+ordered_json json_of(const planned_call& c, const system_description& about) {
   ordered_json j;
   j["at_ns"] = c.at;
   j["client"] = c.client;
@@ -164,7 +164,8 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   return f;
 }
 
-planned_call read_call(const json& j, std::string place, std::size_t clients, const topic& about) {
+planned_call read_call(
+    const json& j, std::string place, std::size_t clients, const system_description& about) {
   scenario_fields fields{j, std::move(place)};
   planned_call c;
   fields.read("at_ns", c.at);
@@ -209,7 +210,7 @@ json names_of_nodes(const std::vector<user_node>& nodes) {
   return names;
 }
 
-repro read_repro(const json& j, const topic& about) {
+repro read_repro(const json& j, const system_description& about) {
   scenario_fields fields{j, ""};
   int written = 0;
   fields.read("format", written);
@@ -245,7 +246,7 @@ repro read_repro(const json& j, const topic& about) {
 
 }  // namespace
 
-std::string to_json(const repro& r, const topic& about) {
+std::string to_json(const repro& r, const system_description& about) {
   ordered_json head;
   head["format"] = format;
   head["check"] = r.check;
@@ -266,7 +267,7 @@ std::string to_json(const repro& r, const topic& about) {
   return text;
 }
 
-absl::StatusOr<repro> parse_repro(std::string_view text, const topic& about) {
+absl::StatusOr<repro> parse_repro(std::string_view text, const system_description& about) {
   try {
     return read_repro(parse_scenario_text(text), about);
   } catch (const std::exception& wrong) {

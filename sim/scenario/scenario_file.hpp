@@ -22,12 +22,13 @@ struct repro {
 };
 
 /// JSON, one fault and one call a line.
-[[nodiscard]] std::string to_json(const repro& r, const topic& about = catalog_topic());
+[[nodiscard]] std::string to_json(
+    const repro& r, const system_description& about = catalog_description());
 
 /// `about` is what the scenario was drawn for: it names the programs.
 /// Errors: invalid_argument, with the place and what is expected there.
 [[nodiscard]] absl::StatusOr<repro> parse_repro(
-    std::string_view text, const topic& about = catalog_topic());
+    std::string_view text, const system_description& about = catalog_description());
 
 /// A GoogleTest file that plays `r` and expects it to be clean: red today, green once the bug is
 /// gone. A bug that was planted is planted there, too. `name` is the test's.

@@ -90,7 +90,7 @@ class experiment {
   experiment& program(std::string name, body each_call);
   /// As `program`, for code that uses callbacks in place of coroutines.
   experiment& callbacks(std::string name, callback_body each_call);
-  /// Runs `main` as a process on the machine of each client, with a session and a disk of its own.
+  /// Runs `main` as a process on the computer of each client, with a session and a disk of its own.
   /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
   /// asked to stop after `in_the_end`.
   experiment& process(std::string name, program_function main);

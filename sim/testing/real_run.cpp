@@ -78,7 +78,7 @@ absl::Status check_options(const options& how) {
 result run_for_real(const experiment_maker& what, const options& how, const environment& chosen) {
   const auto sums = std::make_shared<tally>();
   sim::real::torture_options real;
-  real.about = topic_of(what, sums);
+  real.about = describe_system(what, sums);
   real.report = chosen.report;
   result r;
   r.is_real = true;

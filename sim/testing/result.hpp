@@ -58,7 +58,7 @@ struct result {
   std::optional<finding> found;  ///< the violation; absent if the test passed
   std::uint64_t runs = 0;        ///< how many were played
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
-  std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every machine
+  std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every computer
   tally sums;                    ///< calls and faults of all runs
   // If one failed and was made small:
   std::optional<plan> smallest;  ///< the failing plan after shrinking

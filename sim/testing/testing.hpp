@@ -44,9 +44,9 @@ namespace atomix::testing {
 /// result says which is not.
 [[nodiscard]] result check(const experiment_maker& what, const options& how = {});
 
-/// One run against real processes on this machine, in real time: replicas and `experiment::process`
-/// are copies of this program, while clients and claims stay in it. Data are kept below the working
-/// directory, and stay after a failure, with a report. Nothing is shrunk.
+/// One run against real processes on this computer, in real time: replicas and
+/// `experiment::process` are copies of this program, while clients and claims stay in it. Data are
+/// kept below the working directory, and stay after a failure, with a report. Nothing is shrunk.
 /// Requires: this program runs no other thread.
 [[nodiscard]] result torture(const experiment_maker& what, const options& how = {});
 

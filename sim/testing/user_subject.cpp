@@ -100,11 +100,11 @@ class user_subject final : public sim::system_under_test {
     return all;
   }
 
-  void on_log(const std::string& machine, const std::string& line) override {
+  void on_log(const std::string& computer, const std::string& line) override {
     for (const claim_on<log_line>& each : experiment_.log_claims()) {
       bool holds = false;
-      resources::run_callback({"A log invariant"}, [&] { holds = each.holds({machine, line}); });
-      if (!holds) found_.add(each.claim, "does not hold at the line: " + visible(line), machine);
+      resources::run_callback({"A log invariant"}, [&] { holds = each.holds({computer, line}); });
+      if (!holds) found_.add(each.claim, "does not hold at the line: " + visible(line), computer);
     }
   }
 
@@ -126,7 +126,7 @@ class user_subject final : public sim::system_under_test {
     if (sums_->warnings.size() < warnings_max) sums_->warnings.insert(sentence);
   }
 
-  void judge(const sim::history& book) override {
+  void judge(const sim::client_history& book) override {
     for (const sim::recorded_call& call : book.calls()) {
       ++sums_->calls;
       if (call.ok()) ++sums_->acknowledged;
@@ -232,9 +232,9 @@ class user_subject final : public sim::system_under_test {
 
 }  // namespace
 
-std::shared_ptr<const sim::topic> topic_of(
+std::shared_ptr<const sim::system_description> describe_system(
     const experiment_maker& make, const std::shared_ptr<tally>& sums) {
-  const auto made = std::make_shared<sim::topic>();
+  const auto made = std::make_shared<sim::system_description>();
   experiment given = make();
   made->has_calls = !given.programs().empty() || given.roles().empty();
   if (given.mistake().empty()) made->nodes = nodes_of(given);

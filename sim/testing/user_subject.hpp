@@ -14,7 +14,7 @@ namespace atomix::testing {
 inline constexpr const char* no_model_warning = "No model checks the calls on ";
 
 /// Runs of it add up in `sums`, which outlives them.
-[[nodiscard]] std::shared_ptr<const sim::topic> topic_of(
+[[nodiscard]] std::shared_ptr<const sim::system_description> describe_system(
     const experiment_maker& make, const std::shared_ptr<tally>& sums);
 
 }  // namespace atomix::testing

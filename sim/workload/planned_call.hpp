@@ -14,7 +14,7 @@ namespace atomix::sim {
 struct planned_call {
   sim_time at = 0;
   std::size_t client = 0;
-  std::size_t program = 0;  ///< position in `topic::programs`
+  std::size_t program = 0;  ///< position in `system_description::programs`
   std::uint64_t word = 0;
   friend bool operator==(const planned_call&, const planned_call&) = default;
 };

@@ -12,8 +12,8 @@ inline constexpr sim_duration restart_after_error = 1 * second;
 
 class process_health {
  public:
-  process_health(findings& f, std::string program, std::string machine)
-      : findings_(f), program_(std::move(program)), machine_(std::move(machine)) {}
+  process_health(findings& f, std::string program, std::string computer)
+      : findings_(f), program_(std::move(program)), computer_(std::move(computer)) {}
 
   void on_start() { settles_at_ = now() + time_to_settle; }
   void on_healed() { is_healed_ = true; }
@@ -22,16 +22,16 @@ class process_health {
 
   void on_result(const absl::Status& result) {
     if (const auto broken = actors::broken_claim_in(result))
-      return findings_.add(broken->claim, broken->detail, machine_);
+      return findings_.add(broken->claim, broken->detail, computer_);
     if (result.ok()) return;
     settles_at_ = ~sim_time{0};
     const std::string text = program_ + ": " + std::string{result.message()};
     // Other errors may follow from the stop itself: calls are cancelled, and channels break.
     const bool is_bad =
         absl::IsDeadlineExceeded(result) || absl::IsDataLoss(result) || absl::IsInternal(result);
-    if (is_last_stop_ && is_bad) return findings_.add("processes stop", text, machine_);
+    if (is_last_stop_ && is_bad) return findings_.add("processes stop", text, computer_);
     if (is_healed_ && !is_last_stop_ && ++errors_ == errors_max)
-      findings_.add("processes recover", "fails at every start: " + text, machine_);
+      findings_.add("processes recover", "fails at every start: " + text, computer_);
   }
 
   /// Its present life has not failed, and is no longer new.
@@ -45,7 +45,7 @@ class process_health {
 
   findings& findings_;
   std::string program_;
-  std::string machine_;
+  std::string computer_;
   sim_time settles_at_ = ~sim_time{0};
   unsigned errors_ = 0;
   bool is_healed_ = false;

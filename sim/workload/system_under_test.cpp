@@ -33,9 +33,9 @@ class catalog_system final : public system_under_test {
   }
 };
 
-topic& catalog() {
-  static topic all = [] {
-    topic made;
+system_description& catalog() {
+  static system_description all = [] {
+    system_description made;
     for (const resource_type& each : resource_types())
       made.programs.emplace_back(each.name);
     made.programs.emplace_back("various");
@@ -50,7 +50,7 @@ topic& catalog() {
 
 }  // namespace
 
-const topic& catalog_topic() {
+const system_description& catalog_description() {
   return catalog();
 }
 

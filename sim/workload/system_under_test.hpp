@@ -7,7 +7,7 @@
 #include "sim/engine/violations.hpp"
 #include "sim/faults/run_hosts.hpp"
 #include "sim/history/checked_calls.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/recording/user_messages.hpp"
 #include "sim/resources/operation_words.hpp"
 #include "sim/workload/workload.hpp"
@@ -23,7 +23,7 @@
 
 namespace atomix::sim {
 
-/// A user's program that runs as a process on each machine of a client, of a replica, or of the
+/// A user's program that runs as a process on each computer of a client, of a replica, or of the
 /// nodes whose role is `name`.
 struct process_program {
   std::string name;
@@ -45,12 +45,12 @@ class system_under_test {
   [[nodiscard]] virtual resources::machine_registry machines() = 0;
   /// What they know before an upgrade.
   [[nodiscard]] virtual resources::machine_registry older_machines() { return machines(); }
-  /// The program at that position of `topic::programs`, for one client.
+  /// The program at that position of `system_description::programs`, for one client.
   [[nodiscard]] virtual std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) = 0;
   [[nodiscard]] virtual std::vector<process_program> processes() const { return {}; }
   /// One of them has written to its log.
-  virtual void on_log(const std::string& /*machine*/, const std::string& /*line*/) {}
+  virtual void on_log(const std::string& /*computer*/, const std::string& /*line*/) {}
   /// The process on `computer` has called `context::call`.
   [[nodiscard]] virtual observed begin_call(
       const std::string& /*computer*/,
@@ -65,7 +65,7 @@ class system_under_test {
   /// For reports: operations of types that are not of the catalog. None: all are.
   [[nodiscard]] virtual more_words words() const { return {}; }
   /// The run is over. What is added to the findings now counts, unless there are some already.
-  virtual void judge(const history& /*book*/) {}
+  virtual void judge(const client_history& /*book*/) {}
   /// Why the run that `judge` has seen shows too little; empty if it does not.
   [[nodiscard]] virtual std::string doubt() const { return {}; }
   /// For reports: the calls that users' programs have recorded. Ends their recording.
@@ -75,14 +75,14 @@ class system_under_test {
 };
 
 /// Of any number of runs.
-struct topic {
+struct system_description {
   std::vector<std::string> programs;  ///< names, in a fixed order: plans refer to positions
   /// Names of former programs in old plans, and which take their place.
   std::map<std::string, std::string> replaced = {};
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
   bool has_versions = false;     ///< a user's type has a version above 0
   bool has_upgrade = false;      ///< all runs upgrade a user's type
-  bool has_processes = false;    ///< on the machines of the clients
+  bool has_processes = false;    ///< on the computers of the clients
   bool embeds_replicas = false;  ///< processes on those of the replicas
   bool has_cluster = true;
   bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
@@ -92,7 +92,7 @@ struct topic {
 };
 
 /// The resources of the catalog: a program for each type, and one for all of them.
-[[nodiscard]] const topic& catalog_topic();
+[[nodiscard]] const system_description& catalog_description();
 
 using program_maker = std::function<std::unique_ptr<program>(program_parts, client_holdings&)>;
 /// Adds a program for code above the simulator. Some runs have it beside their other programs, and

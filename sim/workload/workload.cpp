@@ -133,22 +133,22 @@ void client_holdings::on_stall(
 
 workload::workload(
     world& w,
-    client_machines& c,
+    client_computers& c,
     findings& f,
-    history& book,
+    client_history& book,
     const std::vector<planned_call>& calls)
-    : world_(w), machines_(c), findings_(f), book_(book), calls_(calls), holdings_(f) {
+    : world_(w), computers_(c), findings_(f), book_(book), calls_(calls), holdings_(f) {
   for (std::size_t i = 0; i < c.clients(); ++i) {
     auto added = std::make_unique<client>();
     added->number = i;
     clients_.push_back(std::move(added));
   }
   book_.know_clocks([this](std::size_t one) {
-    return one < clients_.size() ? machines_.shown_to_client(one) : 0;
+    return one < clients_.size() ? computers_.shown_to_client(one) : 0;
   });
   holdings_.may_err = [this](const std::string& name) {
     return std::any_of(clients_.begin(), clients_.end(), [&](const auto& each) {
-      return machines_.name_of_client(each->number) == name && machines_.is_behind(each->number);
+      return computers_.name_of_client(each->number) == name && computers_.is_behind(each->number);
     });
   };
 }
@@ -169,9 +169,9 @@ program_parts workload::parts_of(client& c, std::size_t position) {
       world_,
       findings_,
       counts_,
-      machines_.process_of_client(c.number),
-      machines_.name_of_client(c.number)};
-  parts.host = machines_.reachable_name_of_client(c.number);
+      computers_.process_of_client(c.number),
+      computers_.name_of_client(c.number)};
+  parts.host = computers_.reachable_name_of_client(c.number);
   parts.number = c.number;
   parts.clients = clients_.size();
   parts.position = position;
@@ -201,7 +201,7 @@ void workload::start(system_under_test& about, std::size_t programs) {
 void workload::open_session(client& c) {
   ++counts_.sessions;
   c.session = std::make_shared<recording_invoker>(
-      book_, c.number, machines_.open_session(c.number), machines_.reopens_sessions(c.number));
+      book_, c.number, computers_.open_session(c.number), computers_.reopens_sessions(c.number));
   for (auto& p : c.programs)
     p->bind(c.session);
   c.session->watch_state([this, &c, generation = ++c.generation](session_state state) {
@@ -217,14 +217,14 @@ void workload::leave(client& c) {
 
 void workload::session_changed(client& c, std::uint64_t generation, session_state state) {
   if (generation != c.generation) return;
-  const process_id who = machines_.process_of_client(c.number);
+  const process_id who = computers_.process_of_client(c.number);
   world_.note(trace_kind::workload, who, static_cast<std::uint64_t>(state), [&] {
     return absl::StrCat("session is ", std::string{to_string(state)});
   });
   for (auto& p : c.programs)
     p->tell_session(state);
   if (state == session_state::connecting && c.expired) return go_on_in_next_session(c);
-  c.expired = state == session_state::expired && machines_.reopens_sessions(c.number);
+  c.expired = state == session_state::expired && computers_.reopens_sessions(c.number);
   if (c.expired || (state != session_state::expired && state != session_state::closed)) return;
   // Not from within the session that has just ended.
   world_.after(10 * millisecond, who, [this, &c, generation] {
@@ -253,7 +253,7 @@ void workload::stop() {
 
 void workload::on_stall(std::size_t number, sim_duration session_timeout) {
   holdings_.on_stall(
-      machines_.name_of_client(number), machines_.process_of_client(number), session_timeout);
+      computers_.name_of_client(number), computers_.process_of_client(number), session_timeout);
 }
 
 void workload::check_outcome() {
@@ -278,7 +278,7 @@ std::string workload::not_at_rest() const {
       absl::StrAppend(
           &text,
           text.empty() ? "" : ", ",
-          machines_.name_of_client(c->number),
+          computers_.name_of_client(c->number),
           " ",
           std::string{p->name()});
       if (!p->outcome().ok()) absl::StrAppend(&text, " (", p->outcome().message(), ")");

@@ -3,10 +3,10 @@
 /// public handles, in virtual time, checking what they see as they go.
 #pragma once
 
-#include "sim/cluster/client_machines.hpp"
+#include "sim/cluster/client_computers.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/resources/exclusive_holders.hpp"
 #include "sim/resources/grant_beliefs.hpp"
 #include "sim/workload/planned_call.hpp"
@@ -46,7 +46,7 @@ struct program_parts {
   std::string host = {};              ///< of the client
   std::size_t number = 0;             ///< of the client
   std::size_t clients = 1;            ///< how many there are
-  std::size_t position = 0;           ///< of the program, in `topic::programs`
+  std::size_t position = 0;           ///< of the program, in `system_description::programs`
   prng chance{0};                     ///< of the call under way
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
   std::function<void()> expire = {};  ///< gives it up instead
@@ -173,9 +173,9 @@ class workload {
  public:
   workload(
       world& w,
-      client_machines& c,
+      client_computers& c,
       findings& f,
-      history& book,
+      client_history& book,
       const std::vector<planned_call>& calls);
   workload(const workload&) = delete;
   workload& operator=(const workload&) = delete;
@@ -211,9 +211,9 @@ class workload {
   void go_on_in_next_session(client& c);
 
   world& world_;
-  client_machines& machines_;
+  client_computers& computers_;
   findings& findings_;
-  history& book_;
+  client_history& book_;
   workload_counts counts_;
   const std::vector<planned_call>& calls_;
   client_holdings holdings_;

@@ -5,7 +5,7 @@
 #include "actors/surviving_directory.hpp"
 #include "sim/disk/disk.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/snapshot_file.hpp"

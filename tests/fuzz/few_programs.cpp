@@ -3,7 +3,7 @@
 // whole simulator.
 #include "sim/workload/system_under_test.hpp"
 
-const atomix::sim::topic& atomix::sim::catalog_topic() {
-  static const topic some{{"counter", "lock", "various"}, {{"solo", "various"}}, {}};
+const atomix::sim::system_description& atomix::sim::catalog_description() {
+  static const system_description some{{"counter", "lock", "various"}, {{"solo", "various"}}, {}};
   return some;
 }

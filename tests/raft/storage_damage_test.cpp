@@ -11,14 +11,14 @@ namespace {
 constexpr const char* first_segment = "0000000000000001.log";
 
 /// A small log: what its files are after each batch, and what they mean.
-struct history {
+struct written_log {
   std::vector<contents> files;
   std::vector<model> models;
   std::vector<std::size_t> ends;  // of the first segment's records
 };
 
-history run(const std::vector<save_batch>& batches) {
-  history h;
+written_log run(const std::vector<save_batch>& batches) {
+  written_log h;
   sim::disk d(prng(1));
   const opened o = open_log(d);
   model expected;
@@ -66,7 +66,7 @@ void expect_usable(sim::disk& d, const model& wanted, bool repaired, const std::
 
 TEST(torn_tail, is_cut_at_every_byte_of_the_last_batch) {
   const auto batches = small_log();
-  const history h = run(batches);
+  const written_log h = run(batches);
   for (std::size_t last = 1; last < h.files.size(); ++last) {
     const contents& before = h.files[last - 1];
     const contents& after = h.files[last];
@@ -89,7 +89,7 @@ TEST(torn_tail, is_cut_at_every_byte_of_the_last_batch) {
 // It was too large for the rest of the first segment. What is written next is not.
 TEST(torn_tail, in_a_segment_that_it_began_is_cut) {
   const std::size_t room = options_for_tests().segment_bytes;
-  const history h = run({entries_of(1, 1, 1), entries_of(1, 2, 2, room)});
+  const written_log h = run({entries_of(1, 1, 1), entries_of(1, 2, 2, room)});
   constexpr const char* second_segment = "0000000000000002.log";
   const std::string& whole = h.files[2].at(second_segment);
   const std::size_t end = whole.find_last_not_of('\0') + 1;
@@ -101,7 +101,7 @@ TEST(torn_tail, in_a_segment_that_it_began_is_cut) {
 }
 
 TEST(torn_tail, of_a_file_that_ends_early_is_cut) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   for (std::size_t size = h.ends[2]; size < h.ends[3]; ++size) {
     contents shorter = h.files[3];
     shorter[first_segment].resize(size);
@@ -111,7 +111,7 @@ TEST(torn_tail, of_a_file_that_ends_early_is_cut) {
 }
 
 TEST(torn_tail, is_damage_to_verify) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   contents torn = h.files[3];
   torn[first_segment][h.ends[3] - 1] ^= 1;  // padding counts
   const auto d = disk_with(torn);
@@ -120,7 +120,7 @@ TEST(torn_tail, is_damage_to_verify) {
 }
 
 TEST(flipped_bit, is_refused_or_cuts_the_last_batch) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   const contents& whole = h.files.back();
   std::size_t refused = 0;
   std::size_t cut = 0;
@@ -161,7 +161,7 @@ std::vector<save_batch> long_log() {
 }
 
 TEST(damage, in_any_sector_before_the_last_batch_is_refused) {
-  const history h = run(long_log());
+  const written_log h = run(long_log());
   const contents& whole = h.files.back();
   std::size_t tried = 0;
   for (const auto& [name, bytes] : whole) {
@@ -182,7 +182,7 @@ TEST(damage, in_any_sector_before_the_last_batch_is_refused) {
 }
 
 TEST(damage, missing_and_exchanged_segments_are_refused) {
-  const history h = run(long_log());
+  const written_log h = run(long_log());
   const contents& whole = h.files.back();
   ASSERT_TRUE(whole.contains("0000000000000003.log"));
   contents missing = whole;
@@ -200,7 +200,7 @@ TEST(damage, missing_and_exchanged_segments_are_refused) {
 
 // A full disk, a power failure or a copy that was interrupted leave such files.
 TEST(damage, of_a_first_segment_without_a_whole_header_is_refused) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   for (const contents& files : {h.files.front(), h.files.back()}) {
     for (std::size_t size = 0; size < 128; ++size) {
       contents cut = files;
@@ -242,7 +242,7 @@ TEST(damage, of_a_segment_that_has_a_successor_and_no_records_is_refused) {
 }
 
 TEST(damage, of_the_identity_is_refused) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   contents without = h.files.back();
   without.erase("identity");
   EXPECT_TRUE(absl::IsDataLoss(open_log(*disk_with(without)).writer.status()));
@@ -267,7 +267,7 @@ TEST(damage, of_a_read_entry_is_an_error_not_a_wrong_entry) {
 }
 
 TEST(stale_data, of_another_directory_is_not_taken_for_records) {
-  const history h = run(small_log());
+  const written_log h = run(small_log());
   log_options other = options_for_tests();
   other.fresh_uuid = "6fa459ea-ee8a-3ca4-894e-db77e160355e";
   sim::disk d(prng(1));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix bench write|read|mixed|type|store|snapshot|embedded|crowd|failover`
 #include "actors/config/quantities.hpp"
-#include "sim/real/local_cluster.hpp"
+#include "launch/local_cluster.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -27,7 +27,7 @@ struct arguments : call_arguments {
   load_options load;
   std::optional<store_load_options> store;
   std::uint64_t value_bytes = 256;
-  sim::real::local_cluster_options local;
+  launch::local_cluster_options local;
   std::vector<std::string> server_flags;
   std::size_t threads = 0;  // 0: one for each session
   std::size_t trials = 30;
@@ -37,7 +37,7 @@ struct arguments : call_arguments {
 auto start_local_cluster(arguments& a) {
   const std::vector<std::string> command{std::filesystem::read_symlink("/proc/self/exe"), "server"};
   a.local.launcher = std::make_shared<server_launcher>(command, a.server_flags);
-  return sim::real::local_cluster::start(a.local);
+  return launch::local_cluster::start(a.local);
 }
 
 double micros(std::uint64_t nanoseconds) {

@@ -3,7 +3,7 @@
 
 #include "actors/config/quantities.hpp"
 #include "actors/replica.hpp"
-#include "sim/real/local_cluster.hpp"
+#include "launch/local_cluster.hpp"
 
 #include "resources/map/map.hpp"
 
@@ -11,7 +11,7 @@ namespace atomix::tools {
 
 absl::StatusOr<load_result> measure_embedded_reads(
     const std::string& servers, bool own_reads, std::chrono::milliseconds time) {
-  const auto addresses = sim::real::free_addresses(1);
+  const auto addresses = launch::free_addresses(1);
   if (!addresses.ok()) return addresses.status();
   replica_options options;
   options.name = own_reads ? "reader" : "asker";

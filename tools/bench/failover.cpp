@@ -26,7 +26,7 @@ absl::Status write_once(const counter& c) {
 }
 
 absl::StatusOr<microseconds> measure_one(
-    sim::real::local_cluster& cluster, int signal, const counter& c, prng& chance) {
+    launch::local_cluster& cluster, int signal, const counter& c, prng& chance) {
   const absl::StatusOr<std::size_t> leader = cluster.wait_until_in_sync(trial_timeout);
   if (!leader.ok()) return leader.status();
   for (int i = 0; i < 20; ++i)
@@ -49,7 +49,7 @@ absl::StatusOr<microseconds> measure_one(
 }  // namespace
 
 absl::StatusOr<std::vector<microseconds>> measure_failover(
-    sim::real::local_cluster& cluster, int signal, std::size_t trials) {
+    launch::local_cluster& cluster, int signal, std::size_t trials) {
   if (const auto leader = cluster.wait_until_in_sync(trial_timeout); !leader.ok())
     return leader.status();
   client_options options;

@@ -2,7 +2,7 @@
 /// \file How long nobody can write when the leader is gone.
 #pragma once
 
-#include "sim/real/local_cluster.hpp"
+#include "launch/local_cluster.hpp"
 
 #include <absl/status/statusor.h>
 
@@ -16,6 +16,6 @@ namespace atomix::tools {
 /// to the first acknowledged write that was issued after it. Then the member comes back, and all
 /// get in sync. Returns the durations in the order of the trials.
 [[nodiscard]] absl::StatusOr<std::vector<std::chrono::microseconds>> measure_failover(
-    sim::real::local_cluster& cluster, int signal, std::size_t trials);
+    launch::local_cluster& cluster, int signal, std::size_t trials);
 
 }  // namespace atomix::tools

@@ -2,7 +2,7 @@
 /// \file Starts the members of a local cluster as `atomix server`.
 #pragma once
 
-#include "sim/real/process_launcher.hpp"
+#include "launch/process_launcher.hpp"
 
 #include <string>
 #include <utility>
@@ -12,13 +12,13 @@
 
 namespace atomix::tools {
 
-class server_launcher final : public sim::real::process_launcher {
+class server_launcher final : public launch::process_launcher {
  public:
   /// `command` runs a server; `flags` follow the arguments that make it a member.
   server_launcher(std::vector<std::string> command, std::vector<std::string> flags)
       : command_(std::move(command)), flags_(std::move(flags)) {}
 
-  [[nodiscard]] absl::StatusOr<pid_t> start(const sim::real::local_process& p) override {
+  [[nodiscard]] absl::StatusOr<pid_t> start(const launch::local_process& p) override {
     child_setup setup;
     setup.command = command_;
     setup.command.insert(

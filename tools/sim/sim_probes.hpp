@@ -2,7 +2,7 @@
 /// \file Which probes the runs of a campaign reached.
 #pragma once
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <cstdint>
 #include <map>

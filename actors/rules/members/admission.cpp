@@ -6,7 +6,7 @@
 #include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/kinds.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/members/founding.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <algorithm>

@@ -10,7 +10,7 @@
 #include "actors/rules/members/reports.hpp"
 #include "actors/rules/space_rules.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>

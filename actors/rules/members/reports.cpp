@@ -7,7 +7,7 @@
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/members/founding.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>

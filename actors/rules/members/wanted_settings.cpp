@@ -5,8 +5,8 @@
 #include "actors/rules/members/goal.hpp"
 #include "actors/rules/space_rules.hpp"
 
+#include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
-#include "raft/base/planted.hpp"
 
 namespace atomix::actors {
 

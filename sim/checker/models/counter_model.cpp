@@ -58,7 +58,7 @@ class counter_model final : public model {
   }
   // What was certainly added before a read bounds it from one side, what was perhaps from the
   // other. Where it may have wrapped around there are no bounds.
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     std::vector<mark> calls;    // of all that add
     std::vector<mark> returns;  // of those that certainly did
     for (std::size_t i = 0; i < p.size(); ++i) {
@@ -79,7 +79,7 @@ class counter_model final : public model {
       const wide high = initial_ + perhaps_up + surely_down;
       if (wraps(initial_ + perhaps_down) || wraps(initial_ + perhaps_up)) continue;
       if (*seen >= low && *seen <= high) continue;
-      return finding{
+      return counterexample{
           p.numbers[i],
           cat("The ",
               describe(op),

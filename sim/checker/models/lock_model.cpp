@@ -54,7 +54,7 @@ class lock_model final : public model {
     if (token == nullptr) return value::of({now[0], true, op.process, value{}});
     return value::of({value{*token}, true, op.process, value{*token}});
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     if (auto found = precheck_tokens(p)) return found;
     return precheck_holders(p);
   }
@@ -66,7 +66,7 @@ class lock_model final : public model {
 
  private:
   // Tokens grow in real time.
-  [[nodiscard]] std::optional<finding> precheck_tokens(const part& p) const {
+  [[nodiscard]] std::optional<counterexample> precheck_tokens(const part& p) const {
     std::vector<std::size_t> by_return;
     for (std::size_t i = 0; i < p.size(); ++i)
       if (p.at(i).f == words_.acquire && token_of(p.at(i)) != nullptr) by_return.push_back(i);
@@ -83,7 +83,7 @@ class lock_model final : public model {
         if (highest == nullptr || *token_of(earlier) > *token_of(*highest)) highest = &earlier;
       }
       if (highest == nullptr || *token_of(op) > *token_of(*highest)) continue;
-      return finding{
+      return counterexample{
           p.numbers[i],
           cat("The ",
               describe(op),
@@ -103,7 +103,7 @@ class lock_model final : public model {
 
   // From the return of an acquisition to the call of the next release by the same process (or of
   // its token) there is no doubt who holds the lock.
-  [[nodiscard]] std::optional<finding> precheck_holders(const part& p) const {
+  [[nodiscard]] std::optional<counterexample> precheck_holders(const part& p) const {
     struct span {
       std::size_t from, to, i;
     };
@@ -129,7 +129,7 @@ class lock_model final : public model {
         spans.begin(), spans.end(), [](const span& a, const span& b) { return a.from < b.from; });
     for (std::size_t k = 1; k < spans.size(); ++k) {
       if (spans[k].from > spans[k - 1].to) continue;
-      return finding{
+      return counterexample{
           p.numbers[spans[k].i],
           cat("There are two holders: the ",
               describe(p.at(spans[k].i)),

@@ -68,7 +68,7 @@ class map_model final : public model {
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
     return state == unseen && last_put_return_ < now.position && last_get_call_ > now.position;
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     const map_precheck own{p, initial_};
     for (std::size_t i = 0; i < p.size(); ++i)
       if (auto found = own.look_at(i)) return found;

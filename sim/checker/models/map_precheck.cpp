@@ -59,7 +59,7 @@ std::vector<const operation*> map_precheck::missing(
   return missing;
 }
 
-std::optional<finding> map_precheck::look_at(std::size_t i) const {
+std::optional<counterexample> map_precheck::look_at(std::size_t i) const {
   const operation& get = part_.at(i);
   const std::string* text = text_of(get);
   if (text == nullptr) return std::nullopt;
@@ -79,11 +79,11 @@ std::optional<finding> map_precheck::look_at(std::size_t i) const {
   const bool from_the_first = replaced == replacing_.end() && text->starts_with(begins(nullptr));
   if (from_the_first && lost.empty()) return std::nullopt;
   if (lost.empty()) {
-    return finding{
+    return counterexample{
         part_.numbers[i],
         cat("The ", describe(get), " does not begin with what was there at first or was put.")};
   }
-  return finding{
+  return counterexample{
       part_.numbers[i],
       cat("The ",
           describe(get),
@@ -93,7 +93,7 @@ std::optional<finding> map_precheck::look_at(std::size_t i) const {
       {part_.whole->number_of(*lost.front())}};
 }
 
-std::optional<finding> map_precheck::different_orders() const {
+std::optional<counterexample> map_precheck::different_orders() const {
   if (!replacing_.empty()) return std::nullopt;
   const operation* longest = nullptr;
   for (std::size_t i = 0; i < part_.size(); ++i) {
@@ -106,7 +106,7 @@ std::optional<finding> map_precheck::different_orders() const {
     }
     const std::string& other = *text_of(*longest);
     if (!other.starts_with(*text) && !text->starts_with(other)) {
-      return finding{
+      return counterexample{
           part_.numbers[i],
           cat("The ",
               describe(op),

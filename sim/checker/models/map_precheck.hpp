@@ -24,9 +24,9 @@ class map_precheck {
   map_precheck(const part& p, const value& initial);
 
   /// Looks for something acknowledged that the get lacks although no put can have replaced it.
-  [[nodiscard]] std::optional<finding> look_at(std::size_t i) const;
+  [[nodiscard]] std::optional<counterexample> look_at(std::size_t i) const;
   /// Without put, of two texts one begins with the other.
-  [[nodiscard]] std::optional<finding> different_orders() const;
+  [[nodiscard]] std::optional<counterexample> different_orders() const;
 
  private:
   [[nodiscard]] const std::string* text_of(const operation& get) const;

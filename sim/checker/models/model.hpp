@@ -33,12 +33,14 @@ struct part {
 
 /// Why a history cannot be explained: an operation of it, and a sentence. Numbers are those of
 /// operations in the history.
-struct finding {
+struct counterexample {
   std::size_t number = 0;                ///< the operation that cannot be explained
   std::string sentence;                  ///< the reason, for people
   std::vector<std::size_t> others = {};  ///< that it speaks of
   std::optional<value> unknown = {};     ///< what was seen although nobody put it there
 };
+/// The name of `counterexample` in earlier releases.
+using finding = counterexample;
 
 /// Where a search is: everything that returned before `position` is in the order.
 struct outlook {
@@ -50,7 +52,8 @@ struct outlook {
 struct decision {
   bool possible = false;                ///< whether the part is linearizable
   std::vector<std::size_t> order = {};  ///< numbers of the operations, if possible
-  std::optional<finding> why_not = {};  ///< if not; without it the return to blame is looked for
+  std::optional<counterexample> why_not =
+      {};  ///< if not; without it the return to blame is looked for
 };
 
 /// Sequential specification of one object. One instance serves one check at a time.
@@ -98,7 +101,9 @@ class model {
   /// For pruning: no order leads from `state` to the end. May wrongly be false, never wrongly true.
   [[nodiscard]] virtual bool hopeless(const value&, const outlook&) const { return false; }
   /// The precheck: looks for a proof that no order exists, in about linear time. May miss one.
-  [[nodiscard]] virtual std::optional<finding> screen(const part&) const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<counterexample> screen(const part&) const {
+    return std::nullopt;
+  }
   /// Decides parts of a kind for which that is quick. Only asked if `screen` found nothing.
   [[nodiscard]] virtual std::optional<decision> decide(const part&) const { return std::nullopt; }
   /// "the register holds 3"

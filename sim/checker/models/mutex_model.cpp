@@ -24,7 +24,7 @@ class mutex_model final : public model {
     return value{!held};
   }
   // Between two acquisitions lies a release, and the other way round: so it is enough to count.
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     if (auto found = count(p, "acquire", "release", 1)) {
       const operation& second = p.whole->operations[found->number];
       const auto holder = holder_before(p, second);
@@ -72,7 +72,7 @@ class mutex_model final : public model {
   }
   // The first of the operations `f` that returned although not enough of the `others` were called:
   // the first n need n - `free` of them.
-  static std::optional<finding> count(
+  static std::optional<counterexample> count(
       const part& p, std::string_view f, std::string_view others, std::size_t free) {
     std::vector<std::size_t> returns;
     std::vector<std::size_t> calls;
@@ -87,7 +87,7 @@ class mutex_model final : public model {
       const auto called = static_cast<std::size_t>(
           std::lower_bound(calls.begin(), calls.end(), by_return[n].first) - calls.begin());
       if (called + free >= n + 1) continue;
-      return finding{
+      return counterexample{
           by_return[n].second,
           called == 0 ? cat("any ", others, " had been called.")
                       : cat("more than ",

@@ -43,7 +43,7 @@ class queue_model final : public model {
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
     return pruning_.refutes(*state.items(), now);
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     return queue_precheck{p, initial_, discipline::first_in_first_out}.look();
   }
 

@@ -29,12 +29,12 @@ void queue_precheck::blame(
     const operation& op, const std::vector<const operation*>& others, const Words&... words) {
   if (blamed_ != nullptr && blamed_->ret <= op.ret) return;
   blamed_ = &op;
-  found_ = finding{part_.whole->number_of(op), cat("The ", describe(op), words...)};
+  found_ = counterexample{part_.whole->number_of(op), cat("The ", describe(op), words...)};
   for (const operation* other : others)
     found_->others.push_back(part_.whole->number_of(*other));
 }
 
-std::optional<finding> queue_precheck::look() {
+std::optional<counterexample> queue_precheck::look() {
   for (std::size_t i = 0; i < part_.size(); ++i) {
     const operation& op = part_.at(i);
     if (op.f != "enqueue" && op.known == certainty::ok && !op.result.is_nil()) look_at(op);

@@ -16,7 +16,7 @@ namespace atomix::checker {
 class queue_precheck {
  public:
   queue_precheck(const part& p, const value& initial, discipline d);
-  [[nodiscard]] std::optional<finding> look();
+  [[nodiscard]] std::optional<counterexample> look();
 
  private:
   struct passage {
@@ -45,7 +45,7 @@ class queue_precheck {
   std::map<value, passage> passages_;
   std::size_t first_lost_ = operation::never;  // call of the first dequeue that never returned
   const operation* blamed_ = nullptr;
-  std::optional<finding> found_;
+  std::optional<counterexample> found_;
 };
 
 }  // namespace atomix::checker

@@ -78,7 +78,7 @@ class register_model final : public model {
       return sees_[i] != nothing && sees_[i] != holds && !can_be_set(i, now);
     });
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     register_view view;
     view.initial = &initial_;
     view.accesses.reserve(p.size());

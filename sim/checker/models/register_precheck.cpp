@@ -23,7 +23,7 @@ class register_precheck {
  public:
   register_precheck(const history& h, const register_view& view) : history_(h), view_(view) {}
 
-  std::optional<finding> look() {
+  std::optional<counterexample> look() {
     const std::uint32_t first = number_of(*view_.initial);
     for (const register_access& a : view_.accesses)
       if (a.sets != nullptr) setters_.push_back({&op(a), number_of(*a.sets)});
@@ -77,7 +77,7 @@ class register_precheck {
       certain_[i].merge(certain_[i - 1]);
   }
 
-  [[nodiscard]] std::optional<finding> look_at(
+  [[nodiscard]] std::optional<counterexample> look_at(
       const register_access& a, std::uint32_t first) const {
     const operation& reader = op(a);
     const std::uint32_t id = find(*a.sees);
@@ -122,8 +122,8 @@ class register_precheck {
     return l.has_other ? l.other.op : nullptr;
   }
 
-  [[nodiscard]] finding say(const register_access& a, std::string_view why) const {
-    return finding{
+  [[nodiscard]] counterexample say(const register_access& a, std::string_view why) const {
+    return counterexample{
         a.number, cat("The ", describe(op(a)), " cannot have seen ", brief(*a.sees), ": ", why)};
   }
 
@@ -162,7 +162,7 @@ class register_precheck {
 
 }  // namespace
 
-std::optional<finding> precheck_register(const history& h, const register_view& view) {
+std::optional<counterexample> precheck_register(const history& h, const register_view& view) {
   return register_precheck{h, view}.look();
 }
 

@@ -25,6 +25,7 @@ struct register_view {
 /// Values that nobody set, values from the future, values that were replaced before the read began.
 /// Source: the zones of Gibbons and Korach (Testing shared memories, 1997), without their
 /// requirement that each value is written once.
-[[nodiscard]] std::optional<finding> precheck_register(const history& h, const register_view& view);
+[[nodiscard]] std::optional<counterexample> precheck_register(
+    const history& h, const register_view& view);
 
 }  // namespace atomix::checker

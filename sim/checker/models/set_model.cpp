@@ -74,13 +74,13 @@ class set_model final : public model {
     if (told != nullptr && *told != changes && op.argument != op.result) return std::nullopt;
     return changes ? changed(state, op.argument, !present) : state;
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     const std::map<value, element_fate> fates = fates_of(p);
     for (std::size_t i = 0; i < p.size(); ++i) {
       const operation& op = p.at(i);
       if (op.f != "read" || op.known != certainty::ok || unobserved(op.result)) continue;
       if (const value* item = repeated(op.result)) {
-        return finding{
+        return counterexample{
             p.numbers[i],
             cat("The ",
                 describe(op),
@@ -93,7 +93,7 @@ class set_model final : public model {
         const auto known = fates.find(item);
         if (has(initial_, item) || (known != fates.end() && known->second.first_call < op.ret))
           continue;
-        return finding{
+        return counterexample{
             p.numbers[i],
             cat("The ",
                 describe(op),
@@ -106,7 +106,7 @@ class set_model final : public model {
       }
       for (const auto& [item, f] : fates) {
         if (f.removed || f.first_return >= op.call || has(seen, item)) continue;
-        return finding{
+        return counterexample{
             p.numbers[i],
             cat("The ",
                 describe(op),

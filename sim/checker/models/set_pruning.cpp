@@ -55,13 +55,13 @@ std::vector<growing_set::seen_set> growing_set::reads() const {
   return reads;
 }
 
-std::optional<finding> growing_set::outside_chain(const std::vector<seen_set>& reads) const {
+std::optional<counterexample> growing_set::outside_chain(const std::vector<seen_set>& reads) const {
   const value* smaller = &initial_;
   std::size_t by = part_.size();
   for (const seen_set& r : reads) {
     const std::string read = cat("The ", describe(part_.at(r.i)));
     if (const value* item = lacking(*smaller, r.items)) {
-      return finding{
+      return counterexample{
           part_.numbers[r.i],
           by == part_.size()
               ? cat(read, " lacks ", brief(*item), ", which was there from the beginning.")
@@ -78,14 +78,14 @@ std::optional<finding> growing_set::outside_chain(const std::vector<seen_set>& r
   return std::nullopt;
 }
 
-std::optional<finding> growing_set::out_of_order(const std::vector<placed>& all) const {
+std::optional<counterexample> growing_set::out_of_order(const std::vector<placed>& all) const {
   std::size_t latest = part_.size();  // of the layers before: called last
   std::size_t candidate = part_.size();
   for (std::size_t k = 0; k < all.size(); ++k) {
     if (k > 0 && all[k].layer != all[k - 1].layer) latest = candidate;
     const operation& op = part_.at(all[k].i);
     if (latest != part_.size() && op.ret < part_.at(latest).call) {
-      return finding{
+      return counterexample{
           part_.numbers[all[k].i],
           cat("The ",
               describe(op),

@@ -43,8 +43,9 @@ class growing_set {
   // By item; nothing if this set is of another kind.
   [[nodiscard]] std::optional<std::map<value, std::size_t>> adds() const;
   [[nodiscard]] std::vector<seen_set> reads() const;  // the smallest first
-  [[nodiscard]] std::optional<finding> outside_chain(const std::vector<seen_set>& reads) const;
-  [[nodiscard]] std::optional<finding> out_of_order(const std::vector<placed>& all) const;
+  [[nodiscard]] std::optional<counterexample> outside_chain(
+      const std::vector<seen_set>& reads) const;
+  [[nodiscard]] std::optional<counterexample> out_of_order(const std::vector<placed>& all) const;
   [[nodiscard]] std::vector<std::size_t> with_silent_reads(const std::vector<placed>& all) const;
 
   const part& part_;

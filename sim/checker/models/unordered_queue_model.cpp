@@ -39,7 +39,7 @@ class unordered_queue_model final : public model {
     items.erase(found);
     return state_of(std::move(items), gone);
   }
-  [[nodiscard]] std::optional<finding> screen(const part& p) const override {
+  [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     return queue_precheck{p, initial_, discipline::any}.look();
   }
   [[nodiscard]] std::optional<decision> decide(const part& p) const override {

@@ -121,7 +121,7 @@ void rule_administrator::check_intruder() {
     context_.report(
         "certificates of members",
         "accepts a server that has a client's certificate",
-        c.machine_of(i).name());
+        c.computer_of(i).name());
   }
   intruder_.reset();
 }

@@ -58,7 +58,7 @@ class rule_administrator {
   prng chance_;
   std::uint64_t produced_ = 0;
   const std::shared_ptr<accepted_work> accepted_ = std::make_shared<accepted_work>();
-  refused_client client_;
+  standalone_client client_;
   const access_control rules_{client_.shared_session()};
   const value<std::string> value_{client_.shared_session(), guarded::value};
   const counter disputed_{client_.shared_session(), guarded::disputed};

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/operator/access/audited_session.hpp"
-#include "sim/operator/context/refused_client.hpp"
+#include "sim/operator/context/standalone_client.hpp"
 
 #include "resources/election/election.hpp"
 #include "resources/group/group.hpp"
@@ -75,7 +75,7 @@ class tenant {
   prng chance_;
   std::uint64_t writes_ = 0;
   const std::shared_ptr<progress> state_ = std::make_shared<progress>();
-  refused_client client_;
+  standalone_client client_;
   const std::shared_ptr<audited_session> session_;
   const atomix::value<std::string> value_{session_, guarded::value};
   const atomix::value<std::string> disputed_{session_, guarded::disputed};

@@ -3,7 +3,7 @@
 
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/base/parse.hpp"
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 #include "actors/surviving_directory.hpp"
 #include "sim/operator/context/extra_server.hpp"
 #include "sim/operator/disaster/backup_download.hpp"
@@ -85,7 +85,7 @@ class disaster {
  private:
   [[nodiscard]] extra_server& first() const { return *servers_.front(); }
   void report(const char* check, std::string sentence) const {
-    context_.report(check, std::move(sentence), cluster_.machine_of(replica_).name());
+    context_.report(check, std::move(sentence), cluster_.computer_of(replica_).name());
   }
   [[nodiscard]] sim_duration time_limit() const {
     return 20 * second + 40 * cluster_.election_timeout();
@@ -94,7 +94,7 @@ class disaster {
   /// Ends all members and clients, but for one client of the operator.
   bool lose_cluster() {
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
-      cluster_.all_clients().machine_of(i).pause();
+      cluster_.all_clients().computer_of(i).pause();
     actors::session_options options;
     for (const actors::member& m : cluster_.members())
       options.servers.push_back(m.address);
@@ -227,7 +227,7 @@ class disaster {
     }
   }
 
-  /// Two servers join, while machines fail and the client writes.
+  /// Two servers join, while computers fail and the client writes.
   void grow() {
     for (const char* name : {"m2", "m3"}) {
       actors::replica_setup setup = cluster_.setup_for({name, context_.new_address()});

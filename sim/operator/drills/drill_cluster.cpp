@@ -69,9 +69,9 @@ extra_server& drill_cluster::member(std::size_t i) const {
   return *servers_[(leader_ + i) % addresses_.size()];
 }
 
-refused_client& drill_cluster::start_client(actors::session_options options) {
+standalone_client& drill_cluster::start_client(actors::session_options options) {
   options.servers = addresses_;
-  clients_.push_back(std::make_unique<refused_client>(context_, options));
+  clients_.push_back(std::make_unique<standalone_client>(context_, options));
   const auto& session = clients_.back()->shared_session();
   if (to_string(session->state()) != "connecting") fail("a new session is not connecting");
   if (!wait_until([&] { return session->state() != session_state::connecting; }))

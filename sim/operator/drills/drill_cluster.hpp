@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/operator/context/extra_server.hpp"
-#include "sim/operator/context/refused_client.hpp"
+#include "sim/operator/context/standalone_client.hpp"
 
 #include "resources/handle/future.hpp"
 
@@ -48,7 +48,7 @@ class drill_cluster {
 
   // Clients. These let the world run.
   /// Returns when its session is open or refused.
-  [[nodiscard]] refused_client& start_client(actors::session_options options);
+  [[nodiscard]] standalone_client& start_client(actors::session_options options);
   /// The same, for a session that outlasts the drill.
   [[nodiscard]] std::shared_ptr<actors::session> connect(actors::session_options options = {});
   /// The answer, or why the connection has ended.
@@ -69,7 +69,7 @@ class drill_cluster {
   std::vector<std::unique_ptr<extra_server>> servers_;  // the members first
   std::vector<net::address> addresses_;                 // of the members
   std::size_t leader_ = 0;
-  std::vector<std::unique_ptr<refused_client>> clients_;
+  std::vector<std::unique_ptr<standalone_client>> clients_;
 };
 
 }  // namespace atomix::sim

@@ -74,7 +74,7 @@ class reads_drill {
     actors::session_options options;
     options.servers = cluster_.addresses();
     options.read_from = other.addresses().front();
-    refused_client misled{context(), options, context().host(), operator_name, "misled"};
+    standalone_client misled{context(), options, context().host(), operator_name, "misled"};
     const counter number{misled.shared_session(), "other number"};
     cluster_.value_of("a write", number.increment_and_get());
     cluster_.expect_error(
@@ -131,9 +131,9 @@ class reads_drill {
     actors::session_options options;
     options.servers = cluster_.addresses();
     options.calls_for_others = true;
-    refused_client member{context(), options};
+    standalone_client member{context(), options};
     member.show(certificate_for(member_.setup()));
-    const auto as = [](const refused_client& by, const char* principal) {
+    const auto as = [](const standalone_client& by, const char* principal) {
       return atomix::store<>{by.session().on_behalf_of(principal), "keys"};
     };
     cluster_.value_of("a member's put for an owner", as(member, "writer").put("a", ""));
@@ -158,7 +158,7 @@ class reads_drill {
 
  private:
   [[nodiscard]] operator_context& context() const { return cluster_.context(); }
-  [[nodiscard]] refused_client client_called(const std::string& name) const {
+  [[nodiscard]] standalone_client client_called(const std::string& name) const {
     actors::session_options options;
     options.servers = cluster_.addresses();
     options.timeout_ms = 2'500;
@@ -189,8 +189,8 @@ class reads_drill {
   checked_cluster& cluster_;
   extra_server& member_;
   const bool is_embedded_;
-  refused_client writer_ = client_called("writer");
-  refused_client reader_ = client_called("t3");
+  standalone_client writer_ = client_called("writer");
+  standalone_client reader_ = client_called("t3");
   counter of_writer_{writer_.shared_session(), "number"};
   counter of_reader_{reader_.shared_session(), "number"};
   std::int64_t latest_ = 0;

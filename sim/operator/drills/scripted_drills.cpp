@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/drills/scripted_drills.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 namespace atomix::sim {
 
@@ -10,9 +10,9 @@ void run_scripted_drill(operator_context& context) {
   const std::uint64_t number = c.options().scripted_drill;
   if ((number != drill_of_kinds && number != drill_of_reads) || context.world.halted()) return;
   for (std::size_t i = 0; i < c.replicas(); ++i)
-    c.machine_of(i).pause();
+    c.computer_of(i).pause();
   for (std::size_t i = 0; i < c.clients(); ++i)
-    c.all_clients().machine_of(i).pause();
+    c.all_clients().computer_of(i).pause();
   // Probes say what the faults have reached.
   const uncounted scripted;
   const prng chance = context.world.chance_for("scripted drill");

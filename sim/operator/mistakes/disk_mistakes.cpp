@@ -196,7 +196,7 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
   context_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
     if (founder_->start().ok()) {
       context_.report(
-          "one cluster", "starts its second cluster again", c.machine_of(replica).name());
+          "one cluster", "starts its second cluster again", c.computer_of(replica).name());
     }
     founder_.reset();
     block(to_clients, false);

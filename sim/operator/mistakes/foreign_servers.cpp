@@ -93,7 +93,7 @@ void foreign_servers::start_foreign_client(
   options.cluster = name_of_cluster;
   options.reopen = false;
   committed_before_ = context_.cluster.properties().committed();
-  client_ = std::make_unique<refused_client>(context_, options);
+  client_ = std::make_unique<standalone_client>(context_, options);
 }
 
 void foreign_servers::end_second_cluster(sim_time until) {

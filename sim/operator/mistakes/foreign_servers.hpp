@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/operator/context/extra_server.hpp"
-#include "sim/operator/context/refused_client.hpp"
+#include "sim/operator/context/standalone_client.hpp"
 
 #include <memory>
 #include <string>
@@ -31,8 +31,8 @@ class foreign_servers {
 
   operator_context& context_;
   std::unique_ptr<extra_server> second_;
-  std::unique_ptr<refused_client> client_;  // of the second cluster
-  index_t committed_before_;                // in our cluster: later sessions have higher ids
+  std::unique_ptr<standalone_client> client_;  // of the second cluster
+  index_t committed_before_;                   // in our cluster: later sessions have higher ids
   std::unique_ptr<extra_server> older_;
 };
 

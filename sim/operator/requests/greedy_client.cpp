@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/requests/greedy_client.hpp"
 
-#include "sim/operator/context/refused_client.hpp"
+#include "sim/operator/context/standalone_client.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/queue/queue.hpp"
@@ -60,8 +60,8 @@ class greedy_run {
   }
 
   operator_context& context_;
-  refused_client greedy_{context_, client_options_for(context_.cluster)};
-  refused_client modest_{context_, client_options_for(context_.cluster)};
+  standalone_client greedy_{context_, client_options_for(context_.cluster)};
+  standalone_client modest_{context_, client_options_for(context_.cluster)};
   queue<> list_{greedy_.shared_session(), "greedy"};
   counter number_{modest_.shared_session(), "modest"};
 };

@@ -53,7 +53,7 @@ class maintenance_task {
   }
   void report(std::string sentence) const {
     context_.report(
-        "maintenance succeeds", std::move(sentence), cluster_.machine_of(leader_).name());
+        "maintenance succeeds", std::move(sentence), cluster_.computer_of(leader_).name());
   }
 
   void expect(std::size_t server, const admin_request& request, absl::StatusCode code) {

@@ -25,7 +25,7 @@ auto contained_in(const std::set<std::string>& features) {
 }  // namespace
 
 rolling_upgrade::rolling_upgrade(
-    operator_context& context, admin_client& admin, const history& book)
+    operator_context& context, admin_client& admin, const client_history& book)
     : context_(context), admin_(admin), book_(book), chance_(context.world.chance_for("upgrade")) {
   const cluster_options& options = context_.cluster.options();
   if (!options.has_upgrade()) return;
@@ -74,7 +74,7 @@ void rolling_upgrade::restart_with(std::size_t replica, program_age which) {
   cluster& c = context_.cluster;
   const bool is_older = which == program_age::older;
   const char* const words = is_older ? " goes back to the older program" : " is upgraded";
-  context_.world.remark(trace_kind::fault, c.machine_of(replica).name() + words);
+  context_.world.remark(trace_kind::fault, c.computer_of(replica).name() + words);
   c.install(replica, which);
   if (!c.is_running(replica) || c.is_old(replica) == is_older) return;
   c.end(replica, ending::stopped);
@@ -153,7 +153,7 @@ void rolling_upgrade::stepped(const core_step& step) {
   check_members(added, step);
   if (!step.after.members().successors.empty()) added.erase(actors::feature_successors);
   cluster& c = context_.cluster;
-  if (finishes_ == 0) check_need(added, c.machine_of(c.replica_of(step.now.self)).name());
+  if (finishes_ == 0) check_need(added, c.computer_of(c.replica_of(step.now.self)).name());
 }
 
 /// By all calls so far: a call that has failed may still be on its way.
@@ -205,8 +205,8 @@ void rolling_upgrade::check_members(
     if (c.ever_ran_newer(i) && !(c.is_old(i) && is_known)) continue;
     return context_.report(
         "members have all features",
-        absl::StrCat("turns on '", *lacked, "', which ", c.machine_of(i).name(), " lacks"),
-        c.machine_of(c.replica_of(step.now.self)).name());
+        absl::StrCat("turns on '", *lacked, "', which ", c.computer_of(i).name(), " lacks"),
+        c.computer_of(c.replica_of(step.now.self)).name());
   }
 }
 

@@ -3,7 +3,7 @@
 /// program, lets some go back, and finishes the upgrade. Checks each feature that comes on.
 #pragma once
 
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/operator/requests/admin_client.hpp"
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace atomix::sim {
 class rolling_upgrade {
  public:
   /// Does nothing unless the cluster's options have an upgrade.
-  rolling_upgrade(operator_context& context, admin_client& admin, const history& book);
+  rolling_upgrade(operator_context& context, admin_client& admin, const client_history& book);
 
   void stepped(const core_step& step);
   /// After the faults the upgrade must succeed, if all members run. Lets the world run.
@@ -44,7 +44,7 @@ class rolling_upgrade {
 
   operator_context& context_;
   admin_client& admin_;
-  const history& book_;
+  const client_history& book_;
   prng chance_;
   std::set<std::size_t> to_go_back_;
   std::uint64_t finishes_ = 0;  // requests that were not refused

@@ -172,7 +172,7 @@ void campaign::on_failure(const options& how) {
 
 void campaign::judge_seeds(const options& how, extent played) {
   // Experiments with neither processes nor a plan have always passed in this case, and still do.
-  const sim::topic& about = runs_.about();
+  const sim::system_description& about = runs_.about();
   const bool is_strict =
       runs_.has_plan() || about.has_processes || about.embeds_replicas || !about.nodes.empty();
   if (played == extent::campaign) judge_faults(result_, how, runs_.kinds());

@@ -17,7 +17,7 @@ namespace {
 
 using kind_set = std::set<sim::fault_kind>;
 
-absl::Status check_can_hit(sim::fault_kind kind, const sim::topic& about) {
+absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& about) {
   const std::string name{to_string(kind)};
   if (sim::needs_processes(kind) && !about.has_processes) {
     return absl::InvalidArgumentError(
@@ -37,7 +37,7 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::topic& about) {
 }
 
 // What "all" stands for in a list.
-kind_set usual_kinds(const sim::topic& about) {
+kind_set usual_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {
     if (!sim::needs_operator(kind) && kind != sim::fault_kind::cut
@@ -47,7 +47,8 @@ kind_set usual_kinds(const sim::topic& about) {
   return all;
 }
 
-absl::StatusOr<kind_set> parse_kinds(const std::string& text, const sim::topic& about) {
+absl::StatusOr<kind_set> parse_kinds(
+    const std::string& text, const sim::system_description& about) {
   if (text == "all" || text == "none") return sim::parse_fault_kinds(text);
   kind_set chosen;
   for (const absl::string_view part : absl::StrSplit(text, ',')) {
@@ -105,7 +106,7 @@ std::string steps_as_toml(const std::vector<fault_step>& steps) {
 }
 
 absl::StatusOr<chosen_faults> choose_faults(
-    const sim::topic& about, const options& how, bool is_real) {
+    const sim::system_description& about, const options& how, bool is_real) {
   auto kinds = parse_kinds(how.faults, about);
   if (!kinds.ok()) return kinds.status();
   chosen_faults chosen{*std::move(kinds), nullptr, nullptr};

@@ -22,9 +22,9 @@ struct chosen_faults {
 
 /// Errors: invalid_argument – a name is unknown, or a kind or a step can hit nobody.
 [[nodiscard]] absl::StatusOr<chosen_faults> choose_faults(
-    const sim::topic& about, const options& how, bool is_real);
+    const sim::system_description& about, const options& how, bool is_real);
 
-/// For `sim::topic::steps`. Each step is one line.
+/// For `sim::system_description::steps`. Each step is one line.
 [[nodiscard]] std::string steps_as_toml(const std::vector<fault_step>& steps);
 
 }  // namespace atomix::testing

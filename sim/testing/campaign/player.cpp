@@ -26,7 +26,7 @@ void add_report_to(tally& sums, const sim::run_report& report) {
 }  // namespace
 
 player::player(const experiment_maker& what) {
-  options_.about = topic_of(what, sums_);
+  options_.about = describe_system(what, sums_);
   options_.checkpoints = true;
 }
 

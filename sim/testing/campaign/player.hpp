@@ -19,7 +19,7 @@ class player {
  public:
   explicit player(const experiment_maker& what);
 
-  [[nodiscard]] const sim::topic& about() const { return *options_.about; }
+  [[nodiscard]] const sim::system_description& about() const { return *options_.about; }
   /// For runs whose sums do not count.
   [[nodiscard]] sim::run_options plain_options() const;
 

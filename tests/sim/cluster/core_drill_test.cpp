@@ -2,7 +2,7 @@
 // The core drill has no false alarms, and finds bugs of raft/core that whole clusters rarely show.
 #include "sim/cluster/core_drill.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <gtest/gtest.h>
 

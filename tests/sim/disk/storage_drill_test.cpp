@@ -2,7 +2,7 @@
 // The storage drill has no false alarms, and finds the bugs that are planted in raft/storage.
 #include "sim/disk/storage_drill.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <gtest/gtest.h>
 

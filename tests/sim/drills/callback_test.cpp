@@ -2,10 +2,10 @@
 // A user's callbacks throw. Each exception is reported, and fails only the work of its callback.
 #include "resources/bus/bus.hpp"
 #include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callback_site.hpp"
 #include "resources/tasks/tasks.hpp"
 #include "resources/value/value.hpp"
 
-#include "raft/base/callback_site.hpp"
 #include "raft/base/check.hpp"
 
 #include <stdexcept>

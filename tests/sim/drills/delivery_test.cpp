@@ -33,7 +33,7 @@ class delivery_drill : public drill {
 
   void let_messages_arrive() const { context().wait(150 * millisecond); }
 
-  refused_client& client_ = start_client({});
+  standalone_client& client_ = start_client({});
   response_filter& filter_ = client_.filter();
   const std::shared_ptr<actors::session> session_ = client_.shared_session();
   const std::shared_ptr<actors::session> other_ = connect();

@@ -49,7 +49,7 @@ class expiry_drill : public drill {
     return made;
   }
 
-  refused_client& client_ = start_client(with_timeout(timeout_ms));
+  standalone_client& client_ = start_client(with_timeout(timeout_ms));
   const std::shared_ptr<actors::session> session_ = client_.shared_session();
   const std::shared_ptr<actors::session> other_ = connect();
 };
@@ -88,7 +88,7 @@ TEST_P(expiry_drill, a_sender_knows_the_new_consumers) {
 }
 
 TEST_P(expiry_drill, events_handled_waits_for_the_writes_of_the_earlier_session) {
-  refused_client& reader = start_client(with_timeout(60 * timeout_ms));
+  standalone_client& reader = start_client(with_timeout(60 * timeout_ms));
   const subscription slow = map<>{reader.shared_session(), "map"}.on_change([](const auto&) {});
   ASSERT_TRUE(succeeds(slow.ready()));
   reader.filter().hold(wire::Response::kEvent);

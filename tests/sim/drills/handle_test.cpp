@@ -13,7 +13,7 @@
 #include "resources/topic/topic.hpp"
 #include "resources/value/value.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

@@ -7,7 +7,7 @@
 #include "resources/group/machine.hpp"
 #include "resources/handle/direct_errors.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <set>
 #include <string>

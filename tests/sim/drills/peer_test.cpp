@@ -11,7 +11,7 @@
 #include "net/wire_codec.hpp"
 #include "resources/counter/counter.hpp"
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/snapshot_file.hpp"
 

@@ -2,7 +2,7 @@
 // A rolling upgrade of three members, step by step: what is refused at each step, what turns a
 // feature on, and what status and the log say.
 #include "actors/rules/features.hpp"
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 #include "actors/surviving_directory.hpp"
 #include "sim/cluster/score_machines.hpp"
 

@@ -59,7 +59,7 @@ TEST_P(waiting_drill, a_take_that_is_cancelled_loses_no_element) {
 TEST_P(waiting_drill, the_element_of_a_lost_client_goes_to_the_next_one) {
   actors::session_options brief;
   brief.timeout_ms = 1'000;
-  refused_client& client = start_client(brief);
+  standalone_client& client = start_client(brief);
   const future<std::string> taken = queue<>{client.shared_session(), "waiting"}.take();
   let_messages_arrive();
   const future<std::string> next = waiter_.take();

@@ -5,7 +5,7 @@
 #include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
 
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #include <chrono>
 #include <memory>

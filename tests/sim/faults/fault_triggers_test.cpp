@@ -2,7 +2,7 @@
 // Faults that wait for a probe begin there, and hit the host that they aim at.
 #include "sim/scenario/scenario_file.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <cstdint>
 

@@ -134,7 +134,7 @@ class judged_history : public testing::Test {
   fault_free_window quiet;
   sim_time now_ = 0;
   std::uint64_t shown_ms = 0;  // by the client's clock
-  history book{[this] { return now_; }, {"c1"}};
+  client_history book{[this] { return now_; }, {"c1"}};
 
  private:
   recorded_call blank() const {

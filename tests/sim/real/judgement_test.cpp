@@ -21,7 +21,7 @@ using resources::encode_op;
 /// Clients whose calls never overlap.
 struct clients {
   sim::sim_time time = 0;
-  sim::history book{[this] { return time; }, {"c1", "c2"}};
+  sim::client_history book{[this] { return time; }, {"c1", "c2"}};
   torture_report report;
   const std::size_t one = session(0);
   const std::size_t other = session(1);

@@ -15,7 +15,7 @@ constexpr std::uint64_t seeds = 3;
 
 /// Three clients use only this type. They stall in turn, for twice the session timeout.
 scenario stalls_of(const std::string& type, std::uint64_t seed) {
-  const std::vector<std::string>& names = catalog_topic().programs;
+  const std::vector<std::string>& names = catalog_description().programs;
   std::size_t program = 0;
   while (names.at(program) != type && names.at(program) != "atomix." + type)
     ++program;

@@ -4,7 +4,7 @@
 
 #include "sim/scenario/scenario_file.hpp"
 
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <cstdint>
 #include <map>

@@ -80,7 +80,7 @@ TEST(knobs, tiny_parts_of_snapshots_are_not_drawn_with_the_program_of_the_map) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const scenario drawn = draw_scenario({seed, 1 * second, 5, 3, {}, false});
     const bool uses_map = std::ranges::any_of(drawn.calls, [](const planned_call& c) {
-      return catalog_topic().programs[c.program] == "map";
+      return catalog_description().programs[c.program] == "map";
     });
     EXPECT_TRUE(drawn.cluster.part_bytes == 0 || !uses_map) << "seed " << seed;
   }

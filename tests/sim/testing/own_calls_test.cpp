@@ -44,7 +44,7 @@ result run_once(const experiment& what, int seconds = 1) {
 
 sim::run_report recorded(const experiment& what, int seconds = 2) {
   sim::run_options how;
-  how.about = topic_of([what] { return what; }, std::make_shared<tally>());
+  how.about = describe_system([what] { return what; }, std::make_shared<tally>());
   how.steps = choose_faults(*how.about, one_run(seconds), false).value().steps;
   how.time = static_cast<sim::sim_duration>(seconds) * sim::second;
   how.faults.clear();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs with large containers and tiny limits.
 
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <cstddef>
 #include <cstdint>

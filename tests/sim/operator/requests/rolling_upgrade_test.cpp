@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Upgrades without other faults: replicas go back and forth, and features wait.
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #include <absl/strings/match.h>
 

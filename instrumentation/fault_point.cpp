@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "raft/base/fault_point.hpp"
+#include "instrumentation/fault_point.hpp"
 
 #ifdef ATOMIX_SIMULATION
 

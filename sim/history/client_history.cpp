@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/history/history.hpp"
+#include "sim/history/client_history.hpp"
 
 #include <algorithm>
 
 namespace atomix::sim {
 
-history::history(std::function<sim_time()> now, std::vector<std::string> clients)
+client_history::client_history(std::function<sim_time()> now, std::vector<std::string> clients)
     : now_(std::move(now)), clients_(std::move(clients)), processes_(clients_.size()) {}
 
-std::size_t history::add_session(std::size_t client) {
+std::size_t client_history::add_session(std::size_t client) {
   sessions_.emplace_back().client = client;
   return sessions_.size() - 1;
 }
 
-void history::session_changed(std::size_t session, session_id id, session_state state) {
+void client_history::session_changed(std::size_t session, session_id id, session_state state) {
   if (closed_) return;
   recorded_session& s = sessions_[session];
   if (!id.is_none()) s.id = id;
@@ -23,14 +23,14 @@ void history::session_changed(std::size_t session, session_id id, session_state 
   s.states.emplace_back(s.state_since, state);
 }
 
-void history::session_left(std::size_t session) {
+void client_history::session_left(std::size_t session) {
   recorded_session& s = sessions_[session];
   if (s.left) return;
   s.left = now_();
   s.left_ms = shown_to(s.client);
 }
 
-std::uint64_t history::take_process(std::size_t client) {
+std::uint64_t client_history::take_process(std::size_t client) {
   client_processes& mine = processes_[client];
   if (mine.idle.empty()) return client + clients_.size() * mine.made++;
   const std::uint64_t smallest = mine.idle.back();
@@ -38,12 +38,12 @@ std::uint64_t history::take_process(std::size_t client) {
   return smallest;
 }
 
-void history::give_back(std::size_t client, std::uint64_t process) {
+void client_history::give_back(std::size_t client, std::uint64_t process) {
   auto& idle = processes_[client].idle;
   idle.insert(std::upper_bound(idle.begin(), idle.end(), process, std::greater<>{}), process);
 }
 
-std::size_t history::add_call(recorded_call call) {
+std::size_t client_history::add_call(recorded_call call) {
   recorded_session& s = sessions_[call.session];
   call.process = take_process(s.client);
   call.called = now_();
@@ -56,7 +56,7 @@ std::size_t history::add_call(recorded_call call) {
   return calls_.size() - 1;
 }
 
-void history::add_return(std::size_t position, const absl::StatusOr<outcome>& answer) {
+void client_history::add_return(std::size_t position, const absl::StatusOr<outcome>& answer) {
   if (closed_) return;
   recorded_call& call = calls_[position];
   recorded_session& s = sessions_[call.session];
@@ -79,7 +79,7 @@ void history::add_return(std::size_t position, const absl::StatusOr<outcome>& an
   told_first_ = position;
 }
 
-void history::add_event(std::size_t session, recorded_event heard) {
+void client_history::add_event(std::size_t session, recorded_event heard) {
   if (closed_) return;
   recorded_session& s = sessions_[session];
   heard.order = ++order_;
@@ -89,7 +89,7 @@ void history::add_event(std::size_t session, recorded_event heard) {
 }
 
 // Clients that are idle, or still wait for the first election, are no reason.
-std::string history::lack_of_successes(sim_time end) const {
+std::string client_history::lack_of_successes(sim_time end) const {
   constexpr sim_duration usual_wait = 3 * second;
   std::vector<sim_time> told{0, end};
   for (const recorded_call& c : calls_)
@@ -106,7 +106,7 @@ std::string history::lack_of_successes(sim_time end) const {
          + ", which is over nine tenths of the time with faults";
 }
 
-void history::add_barrier(std::size_t session, client_writes covers, index_t index) {
+void client_history::add_barrier(std::size_t session, client_writes covers, index_t index) {
   if (!closed_) barriers_.push_back({session, std::move(covers), index, order_, now_()});
 }
 

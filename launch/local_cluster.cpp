@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/real/local_cluster.hpp"
+#include "launch/local_cluster.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -17,7 +17,7 @@
 #include <thread>
 #include <utility>
 
-namespace atomix::sim::real {
+namespace atomix::launch {
 namespace {
 
 using std::chrono::milliseconds;
@@ -198,4 +198,4 @@ std::optional<int> local_cluster::exit_code(std::size_t place) {
   return m.exit_code;
 }
 
-}  // namespace atomix::sim::real
+}  // namespace atomix::launch

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace atomix::sim::real {
+namespace atomix::launch {
 
 struct local_process {
   std::string name;
@@ -39,4 +39,4 @@ class process_launcher {
   }
 };
 
-}  // namespace atomix::sim::real
+}  // namespace atomix::launch

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/rules/replica_state.hpp"
+#include "actors/state/replica_state.hpp"
 
 #include "actors/rules/features.hpp"
 
 #include "resources/state/state.hpp"
 
-#include "raft/base/fault_point.hpp"
-#include "raft/base/limit.hpp"
-#include "raft/base/planted.hpp"
-#include "raft/base/probe.hpp"
+#include "instrumentation/fault_point.hpp"
+#include "instrumentation/limit.hpp"
+#include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/storage/text_file.hpp"
 
 #include <absl/strings/str_cat.h>

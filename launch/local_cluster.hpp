@@ -4,7 +4,7 @@
 #pragma once
 
 #include "actors/client.hpp"
-#include "sim/real/process_launcher.hpp"
+#include "launch/process_launcher.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace atomix::sim::real {
+namespace atomix::launch {
 
 struct local_cluster_options {
   std::size_t members = 3;
@@ -90,4 +90,4 @@ class local_cluster {
   std::vector<member> members_;
 };
 
-}  // namespace atomix::sim::real
+}  // namespace atomix::launch

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "raft/base/limit.hpp"
+#include "instrumentation/limit.hpp"
 
 #ifdef ATOMIX_SIMULATION
 

@@ -24,12 +24,12 @@ namespace atomix::sim {
   return options;
 }
 
-class refused_client {
+class standalone_client {
  public:
-  refused_client(operator_context& context, const actors::session_options& options)
-      : refused_client(context, options, context.host(), operator_name, {}) {}
+  standalone_client(operator_context& context, const actors::session_options& options)
+      : standalone_client(context, options, context.host(), operator_name, {}) {}
   /// On another host, whose lane is `lane`. `principal` is empty for the usual one.
-  refused_client(
+  standalone_client(
       operator_context& context,
       const actors::session_options& options,
       host_id host,
@@ -45,9 +45,9 @@ class refused_client {
     where.seed = context.world.chance_of_life(process_.id(), "client").next();
     session_ = actors::start_session(process_.system(), where, options);
   }
-  refused_client(const refused_client&) = delete;
-  refused_client& operator=(const refused_client&) = delete;
-  ~refused_client() {
+  standalone_client(const standalone_client&) = delete;
+  standalone_client& operator=(const standalone_client&) = delete;
+  ~standalone_client() {
     port_->detach_now(true);
     process_.kill();
   }

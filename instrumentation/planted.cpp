@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "raft/base/planted.hpp"
+#include "instrumentation/planted.hpp"
 
 #ifdef ATOMIX_SIMULATION
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/operator/bounds/memory_bounds.hpp"
+#include "sim/operator/invariants/memory_bounds.hpp"
 
 #include "raft/core/log_view.hpp"
 
@@ -30,7 +30,7 @@ std::string overfull_queue(const member_status& status, bool with_events) {
 
 void memory_bounds::report(node_id node, const std::string& sentence) const {
   cluster& c = context_.cluster;
-  context_.report("memory is bounded", sentence, c.machine_of(c.replica_of(node)).name());
+  context_.report("memory is bounded", sentence, c.computer_of(c.replica_of(node)).name());
 }
 
 void memory_bounds::stepped(const core_step& step) {

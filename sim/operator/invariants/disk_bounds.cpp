@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/operator/bounds/disk_bounds.hpp"
+#include "sim/operator/invariants/disk_bounds.hpp"
 
 #include "actors/base/parse.hpp"
 #include "actors/rules/peer_hello.hpp"
@@ -104,7 +104,7 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
           " further snapshots; no member was fetching that snapshot during ",
           cuts.unexplained,
           " of them"),
-      context_.cluster.machine_of(replica).name());
+      context_.cluster.computer_of(replica).name());
 }
 
 /// A damaged one that was skipped at the start stays until a newer one is taken.
@@ -123,7 +123,7 @@ std::string disk_bounds::excess_segments(std::size_t replica, const file_names& 
   cluster& c = context_.cluster;
   const due_cut& due = cuts_[c.number_of(replica)].due;
   disk& media = c.disk_of(replica);
-  if (!c.machine_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
+  if (!c.computer_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
   std::set<std::uint64_t> segments;
   for (const std::string& name : names)
     if (const auto sequence = raft::sequence_of(name)) segments.insert(*sequence);
@@ -193,7 +193,7 @@ void disk_bounds::check_at_rest() {
       excess = excess_of(replica);
     }
     if (!excess.empty())
-      context_.report("disk use is bounded", excess, context_.cluster.machine_of(replica).name());
+      context_.report("disk use is bounded", excess, context_.cluster.computer_of(replica).name());
   }
 }
 

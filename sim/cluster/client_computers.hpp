@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where the clients of a workload are: machines of the simulated cluster, or this process.
+/// \file Where the clients of a workload are: computers of the simulated cluster, or this process.
 #pragma once
 
 #include "actors/session/session.hpp"
@@ -12,12 +12,12 @@
 
 namespace atomix::sim {
 
-class client_machines {
+class client_computers {
  public:
-  client_machines() = default;
-  client_machines(const client_machines&) = delete;
-  client_machines& operator=(const client_machines&) = delete;
-  virtual ~client_machines() = default;
+  client_computers() = default;
+  client_computers(const client_computers&) = delete;
+  client_computers& operator=(const client_computers&) = delete;
+  virtual ~client_computers() = default;
 
   [[nodiscard]] virtual std::size_t clients() const = 0;
   /// A new session of client `i`; an earlier one is forgotten by the caller.
@@ -30,7 +30,7 @@ class client_machines {
   [[nodiscard]] virtual std::string reachable_name_of_client(std::size_t client) const {
     return name_of_client(client);
   }
-  /// What the clock of its machine shows, in milliseconds.
+  /// What the clock of its computer shows, in milliseconds.
   [[nodiscard]] virtual std::uint64_t shown_to_client(std::size_t client) const = 0;
   /// It is paused or stalled, or was a moment ago: it may not know yet that its session has ended.
   [[nodiscard]] virtual bool is_behind(std::size_t /*client*/) const { return false; }

@@ -15,7 +15,7 @@ namespace atomix::sim {
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
 
-enum class machine_event : std::uint8_t {
+enum class computer_event : std::uint8_t {
   started,
   stopping,
   killed,
@@ -26,21 +26,22 @@ enum class machine_event : std::uint8_t {
   unstalled
 };
 
-class machine {
+class computer {
  public:
   /// Its clock is up to `drift_ppm` slow or fast.
-  machine(world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm);
+  computer(
+      world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm);
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] host_id host() const { return host_; }
-  /// Its own generator: what happens to other machines does not shift what it draws.
+  /// Its own generator: what happens to other computers does not shift what it draws.
   [[nodiscard]] prng& chance() { return chance_; }
   /// What its clock is when a process starts.
   [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
 
   /// `watcher` hears what happens to the process. Null: nobody does.
-  void watch(std::function<void(machine_event)> watcher) { watcher_ = std::move(watcher); }
-  void announce(machine_event what) const {
+  void watch(std::function<void(computer_event)> watcher) { watcher_ = std::move(watcher); }
+  void announce(computer_event what) const {
     if (watcher_) watcher_(what);
   }
   [[nodiscard]] bool is_paused() const { return is_paused_; }
@@ -94,7 +95,7 @@ class machine {
   prng chance_;
   std::uint64_t drift_ppm_;
   local_clock clock_;
-  std::function<void(machine_event)> watcher_;
+  std::function<void(computer_event)> watcher_;
   bool is_paused_ = false;
   sim_time paused_at_ = 0;
   unsigned stalls_ = 0;

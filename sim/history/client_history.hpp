@@ -27,7 +27,7 @@
 namespace atomix::sim {
 
 struct recorded_call {
-  std::size_t session = 0;    ///< position in `history::sessions`
+  std::size_t session = 0;    ///< position in `client_history::sessions`
   std::uint64_t process = 0;  ///< has one call at a time; another one after an unknown outcome
   bool is_query = false;
   consistency level = consistency::atomic;  ///< of a query
@@ -64,7 +64,7 @@ using client_writes = std::map<index_t, std::string>;
 
 /// A call of `events_handled` that succeeded.
 struct recorded_barrier {
-  std::size_t session = 0;  ///< position in `history::sessions`
+  std::size_t session = 0;  ///< position in `client_history::sessions`
   client_writes covers;     ///< answered before the call, also in earlier sessions
   index_t index;            ///< of the answer
   std::uint64_t order = 0;  ///< of the last call, return or event before the answer
@@ -84,16 +84,17 @@ struct recorded_session {
   /// It may end at any time, by a test or with its process. Only its answers are checked.
   bool is_disturbed = false;
   index_t seen;
-  std::vector<std::size_t> calls;  ///< positions in `history::calls`, in the order of the calls
+  std::vector<std::size_t>
+      calls;  ///< positions in `client_history::calls`, in the order of the calls
   std::vector<recorded_event> events;
 };
 
 /// Used by one thread. Outlives the sessions that are recorded.
-class history {
+class client_history {
  public:
-  history(std::function<sim_time()> now, std::vector<std::string> clients);
-  history(const history&) = delete;
-  history& operator=(const history&) = delete;
+  client_history(std::function<sim_time()> now, std::vector<std::string> clients);
+  client_history(const client_history&) = delete;
+  client_history& operator=(const client_history&) = delete;
 
   /// What the clock of each client shows, in milliseconds. Null: nobody knows.
   void know_clocks(std::function<std::uint64_t(std::size_t client)> shown) {

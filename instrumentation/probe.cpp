@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "raft/base/probe.hpp"
+#include "instrumentation/probe.hpp"
 
 #ifdef ATOMIX_SIMULATION
 

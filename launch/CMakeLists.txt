@@ -1,0 +1,1 @@
+atomix_library(atomix_local_cluster SOURCES local_cluster.cpp DEPENDS atomix_client)
