@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bank and a client of it in the simulated world: what docs/learn/testing_resources.md tells.
+// The bank and a client of it in the simulated world: what docs/learn/testing_types.md tells.
 #include "bank.hpp"
 
 #include <atomix/testing.hpp>

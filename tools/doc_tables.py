@@ -31,6 +31,6 @@ def with_table(text: str, name: str, table: Sequence[str]) -> str:
 
 def write_table(page: str, name: str, header: Sequence[str], rows: Sequence[Sequence[str]]) -> None:
     """Replaces a table of `docs/PAGE`."""
-    path = DOCS / page
+    path = (DOCS / page).resolve()
     path.write_text(with_table(path.read_text(encoding="utf-8"), name, as_markdown(header, rows)), encoding="utf-8")
-    print(f"written: table '{name}' of docs/{page}")
+    print(f"written: table '{name}' of {path.relative_to(DOCS.parent)}")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Links and anchors lead somewhere, the index has every page, and the page of a server's options is complete.
+"""Links and anchors lead somewhere, the index has every page, rows are short, and the page of a server's options is complete.
 
 The program is named by ATOMIX_PROGRAM.
 """
@@ -39,6 +39,11 @@ class Pages(unittest.TestCase):
     def test_every_page_is_in_an_index(self) -> None:
         listed = {target for index in MANUAL if index.name == "README.md" for target, _ in links(index)}
         self.assertFalse(set(MANUAL) - listed - {ROOT / "docs/README.md"})
+
+    def test_no_row_of_a_table_for_users_holds_a_paragraph(self) -> None:
+        pages = [ROOT / "README.md", *(page for page in MANUAL if page.parent != ROOT / "docs/internals")]
+        self.assertFalse([f"{page}: {row}" for page in pages for row in re.findall(r"^\|.{250,}", prose(page), re.M)],
+                         "a row has more than 250 characters: move its details below the table")
 
     def test_the_options_of_a_server(self) -> None:
         usage = subprocess.check_output([os.environ["ATOMIX_PROGRAM"], "server", "--help"], text=True)

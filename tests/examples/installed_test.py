@@ -67,9 +67,9 @@ def write_project(name, texts):
 
 
 def write_documented_project():
-    """The CMakeLists.txt of docs/learn/testing_resources.md, beside the files of examples/ that it names."""
+    """The CMakeLists.txt of docs/learn/testing_types.md, beside the files of examples/ that it names."""
     # examples/ has a target bank_test too.
-    renamed = only_block("docs/learn/testing_resources.md", "cmake").replace("bank_test ", "documented ").replace("bank_test)", "documented)")
+    renamed = only_block("docs/learn/testing_types.md", "cmake").replace("bank_test ", "documented ").replace("bank_test)", "documented)")
     sources = {name: Path(SOURCE, "examples", name).read_text(encoding="utf-8") for name in ("bank.hpp", "bank.proto", "bank_test.cpp")}
     write_project("documented", {"CMakeLists.txt": f"{renamed}set_target_properties(documented PROPERTIES OUTPUT_NAME bank_test)\n", **sources})
 
@@ -206,7 +206,7 @@ class Examples(unittest.TestCase):
         self.assertIn("lock: ", run(os.path.join(USER_PROJECT, "app")))
 
     def test_a_test_of_a_resource_of_ones_own(self):
-        document = os.path.join(SOURCE, "docs", "learn", "testing_resources.md")
+        document = os.path.join(SOURCE, "docs", "learn", "testing_types.md")
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             said = subprocess.run(
                 [sys.executable, "-B", os.path.join(SOURCE, "tests", "docs", "run_readme.py"), document,
@@ -223,14 +223,14 @@ class Examples(unittest.TestCase):
             self.assertEqual((done.returncode, done.stdout.count('"no money comes from nowhere" is violated')), (1, 1))
 
     def test_what_the_document_shows_is_what_is_compiled(self):
-        with open(os.path.join(SOURCE, "docs", "learn", "testing_resources.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs", "learn", "testing_types.md"), encoding="utf-8") as file:
             shown = re.findall(r"^```cpp\n(.*?)^```$", file.read(), re.S | re.M)
         with open(os.path.join(SOURCE, "examples", "bank_test.cpp"), encoding="utf-8") as file:
             compiled = file.read()
         self.assertGreater(len(shown), 3)
         for piece in shown:
             self.assertIn(piece, compiled)
-        lines = only_block("docs/learn/testing_resources.md", "cmake")
+        lines = only_block("docs/learn/testing_types.md", "cmake")
         with open(os.path.join(SOURCE, "examples", "CMakeLists.txt"), encoding="utf-8") as file:
             self.assertIn(lines[lines.index("add_executable"):], file.read())
 
