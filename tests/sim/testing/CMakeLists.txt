@@ -42,4 +42,4 @@ target_link_libraries(testing_failures PRIVATE atomix_testing atomix_options GTe
 atomix_compile_as(testing_failures test)
 add_test(NAME testing.replay COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/replay_test.py")
 set_tests_properties(testing.replay PROPERTIES LABELS "e2e;sim" TIMEOUT 120
-                                               ENVIRONMENT "ATOMIX_FAILING=$<TARGET_FILE:testing_failures>")
+                                               ENVIRONMENT "ATOMIX_FAILING=$<TARGET_FILE:testing_failures>;SANITIZER=${ATOMIX_SANITIZER}")

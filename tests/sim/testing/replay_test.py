@@ -18,6 +18,8 @@ import unittest
 
 PROGRAM = os.environ["ATOMIX_FAILING"]
 ENVIRONMENT = {k: v for k, v in os.environ.items() if not k.startswith(("ATOMIX_", "GTEST_"))}
+# With the thread sanitizer, no signal handler runs after the stack has overflowed.
+SEES_OVERFLOWS = os.environ.get("SANITIZER") != "thread"
 CLAIMS = {
     "shop.opens": ["it opens"],
     "shop.opens_and_closes": ["it closes", "it opens once more"],
@@ -129,6 +131,8 @@ class Dying(InAFolder):
     def test_each_crash_names_its_seed_once(self) -> None:
         deaths = {each: each.name for each in (signal.SIGSEGV, signal.SIGABRT, signal.SIGFPE, signal.SIGILL, signal.SIGBUS)}
         for death, words in {**deaths, "overflow": "SIGSEGV", "terminate": "std::terminate", "exit": "exit()"}.items():
+            if death == "overflow" and not SEES_OVERFLOWS:
+                continue
             with self.subTest(death):
                 started = self.doom("in_check", death)
                 text = started.stdout.read()
@@ -183,6 +187,8 @@ class Dying(InAFolder):
         for death, claim, words in ((signal.SIGSEGV, "crash", "SIGSEGV"), ("overflow", "crash", "overflow_the_stack"),
                                     ("exit", "crash", "called exit()"), (signal.SIGKILL, "crash", "killed by signal 9"),
                                     ("loop", "endless loop", "loop_for_ever"), ("expect", "test assertion", "GoogleTest")):
+            if death == "overflow" and not SEES_OVERFLOWS:
+                continue
             with self.subTest(death):
                 started = self.doom("in_check", death, ATOMIX_JOBS="2", ATOMIX_HANG_MS="300" if death == "loop" else "")
                 text = started.stdout.read()
