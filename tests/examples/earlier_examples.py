@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The examples of earlier releases, read from the history of the repository."""
+
+import io
+import os
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+# Programs that were written for these commits must keep working: docs/operate/versions.md. The oldest is first.
+PROMISED = ("a8c318c", "21483d5", "d13935c8")
+SKIPPED = 77  # SKIP_RETURN_CODE of the tests
+
+
+def git(*arguments: str) -> bytes:
+    return subprocess.run(["git", "-C", os.environ["ATOMIX_SOURCE"], *arguments], capture_output=True, check=True).stdout
+
+
+def exit_unless_there_is_history() -> None:
+    """A source archive or a shallow clone lacks the commits. Then the test is skipped."""
+    for commit in PROMISED:
+        try:
+            git("cat-file", "-e", f"{commit}^{{commit}}")
+        except (FileNotFoundError, subprocess.CalledProcessError):
+            print(f"Skipped: git cannot read the commit {commit} in {os.environ['ATOMIX_SOURCE']}. "
+                  "This test needs git, and a clone with the whole history.")
+            sys.exit(SKIPPED)
+
+
+def write_examples(commit: str, folder: Path) -> None:
+    """Makes `folder` equal to examples/ of the commit. Equal files are left alone, so that they are not compiled again."""
+    with tarfile.open(fileobj=io.BytesIO(git("archive", f"{commit}:examples"))) as archive:
+        files = {folder / member.name: file.read() for member in archive if (file := archive.extractfile(member))}
+    for path in [path for path in folder.rglob("*") if path.is_file() and path not in files]:
+        path.unlink()
+    for path, content in files.items():
+        if not path.exists() or path.read_bytes() != content:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
