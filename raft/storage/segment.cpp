@@ -18,7 +18,8 @@ constexpr std::string_view segment_magic = "ATOMIXWL";
 constexpr std::string_view segment_suffix = ".log";
 constexpr std::size_t sequence_digits = 16;
 constexpr std::size_t header_uuid_bytes = 36;
-constexpr std::uint64_t zero_chunk_bytes = 1U << 20U;
+// Linux may cache a whole write as one large page. Each later append and sync walks all its blocks.
+constexpr std::uint64_t zero_chunk_bytes = 64U << 10U;
 
 constexpr std::size_t at_format = 8;
 constexpr std::size_t at_sequence = 16;
