@@ -327,9 +327,13 @@ std::uint64_t leader_link::leader_deadline_ms() const {
 std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
   if (!has_hello()) return no_deadline;
   const std::uint64_t last = std::max(at_.received_ms, at_.last_ping_ms);
-  const std::uint64_t idle = last + options_.ping_ms;
-  if (calls_since_ms == no_deadline) return idle;
-  return std::min(idle, std::max(last, calls_since_ms) + options_.ping_ms / 3);
+  const std::uint64_t usual = last + options_.ping_ms;
+  if (calls_since_ms != no_deadline)
+    return std::min(usual, std::max(last, calls_since_ms) + options_.ping_ms / 3);
+  if (!is_attached()) return usual;
+  // Pings are most of what an idle client costs. A long session has the time for a later one.
+  constexpr std::uint64_t idle_ping_ms_max = 500;
+  return std::max(usual, last + std::min(options_.timeout_ms / 10, idle_ping_ms_max));
 }
 
 }  // namespace atomix::actors

@@ -101,13 +101,23 @@ TEST_F(session_time, counts_its_lease_from_the_keep_alive_however_late_the_answe
 
 // By then the followers of a stopped leader have elected the next one.
 TEST_F(session_time, leaves_a_stopped_server_450_ms_after_a_call) {
-  pass(160);  // just after a ping was answered
+  pass(210);  // just after a ping was answered
   server.ignore_pings();
   subject->command({"r", "t"}, "write", [](const auto&) {});
   pass(440);
   EXPECT_EQ(server.dials.all().size(), 1U);
   pass(11);
   EXPECT_EQ(server.dials.all().size(), 2U);
+}
+
+TEST_F(session_time, pings_after_a_tenth_of_its_timeout_while_no_call_waits) {
+  const auto pings = [this] {
+    return std::ranges::count_if(server.requests.all(), &wire::Request::has_ping);
+  };
+  pass(195);
+  EXPECT_EQ(pings(), 0);
+  pass(10);
+  EXPECT_EQ(pings(), 1);
 }
 
 // It sent no pings during the pause.
