@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a store is read. Ranges and changes come in slices, so that no query delays the others.
 #include "resources/store/machine.hpp"
+#include "resources/store/packed_entries.hpp"
 #include "resources/store/selection.hpp"
 
 namespace atomix::resources::store {
@@ -21,15 +22,22 @@ void machine::query(query_context& c, const proto::Scan& op) const {
   const std::uint64_t weight = op.is_sequel() ? 1 : first_slice_divisor;
   std::uint64_t visited = 0;
   std::uint64_t bytes = 0;
+  const auto is_beyond_limit = [&] {
+    return op.has_limit() && std::cmp_greater(reply.count(), op.limit());
+  };
+  proto::Entry unpacked;
+  if (op.packs() && op.is_sequel() && !op.has_limit()) reply.mutable_packed()->reserve(slice_bytes);
   keys_.scan(range_of(op), op.revision(), [&](const std::string& key, const record* entry) {
-    if (weight * visited++ >= limits_.slice_keys_max || weight * bytes >= slice_bytes) {
+    if (weight * visited++ >= limits_.slice_keys_max || weight * bytes >= slice_bytes
+        || (op.stops_at_limit() && is_beyond_limit())) {
       reply.set_next(key);
       return false;
     }
     if (entry == nullptr) return true;
     reply.set_count(reply.count() + 1);
-    if (op.has_limit() && std::cmp_greater(reply.count(), op.limit())) return true;
-    copy_entry(*entry, *reply.add_kvs(), !op.keys_only());
+    if (is_beyond_limit()) return true;
+    copy_entry(*entry, op.packs() ? unpacked : *reply.add_kvs(), !op.keys_only());
+    if (op.packs()) pack_entry(unpacked, *reply.mutable_packed());
     bytes += op.keys_only() ? key.size() : entry->second.bytes();
     return true;
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/store/range_read.hpp"
 
+#include "resources/store/packed_entries.hpp"
 #include "resources/store/requests.hpp"
 #include "resources/store/selection.hpp"
 
@@ -21,17 +22,35 @@ class range_read : public std::enable_shared_from_this<range_read> {
     bytes_ = 0;
     passed_.clear();
     known_rest_.reset();
+    known_count_.reset();
+    packed_.clear();
     scan_.Clear();
     scan_.set_key(range.key());
     if (!range.range_end().empty()) scan_.set_range_end(range.range_end());
     scan_.set_revision(range.revision());
     scan_.set_keys_only(!chosen_->needs_values());
+    scan_.set_packs(request_.packs && chosen_->is_plain());
     ask(request_.level);
   }
 
  private:
+  [[nodiscard]] std::int64_t limit() const { return request_.range.limit(); }
+  [[nodiscard]] std::int64_t packed_entries() const {
+    if (!scan_.packs()) return 0;
+    return limit() > 0 ? std::min(count_, limit()) : count_;
+  }
+  // It has its entries, and knows whether there are more.
+  [[nodiscard]] bool has_enough() const {
+    return scan_.packs() ? limit() > 0 && count_ > limit() : chosen_->wanted() == 0U;
+  }
+  [[nodiscard]] bool must_count() const { return request_.counts_all && !known_count_; }
+
   void ask(consistency level) {
-    if (const auto wanted = chosen_->wanted()) scan_.set_limit(*wanted);
+    if (const auto wanted = chosen_->wanted()) {
+      scan_.set_limit(
+          scan_.packs() ? static_cast<std::uint64_t>(limit() - packed_entries()) : *wanted);
+      scan_.set_stops_at_limit(!must_count());
+    }
     from_.query<proto::Scanned>(
         scan_, level, [self = shared_from_this()](absl::StatusOr<proto::Scanned> slice) {
           slice.ok() ? self->add(*slice) : self->fail(slice.status());
@@ -45,17 +64,29 @@ class range_read : public std::enable_shared_from_this<range_read> {
     done_(why);
   }
 
-  void add(proto::Scanned& slice) {
-    if (!scan_.is_sequel()) present_ = slice.revision();
+  void take_entries_of(proto::Scanned& slice) {
+    const std::int64_t packed_before = packed_entries();
     count_ += slice.count();
     for (proto::Entry& entry : *slice.mutable_kvs()) {
-      bytes_ += sizeof entry + entry.key().size() + entry.value().size();
-      chosen_->add(std::move(entry));
+      if (scan_.packs()) {
+        pack_entry(entry, *slice.mutable_packed());  // the server is older
+      } else {
+        bytes_ += sizeof entry + entry.key().size() + entry.value().size();
+        chosen_->add(std::move(entry));
+      }
     }
-    if (slice.next().empty() || (!request_.counts_all && chosen_->wanted() == 0U))
-      return finish(slice);
-    if (request_.counts != nullptr && chosen_->wanted() == 0U && knows_rest_after(slice))
-      return finish(slice);
+    if (slice.packed().empty()) return;
+    // The same bound holds for both forms.
+    bytes_ += slice.packed().size()
+              + static_cast<std::uint64_t>(packed_entries() - packed_before) * sizeof(proto::Entry);
+    packed_.push_back(std::move(*slice.mutable_packed()));
+  }
+
+  void add(proto::Scanned& slice) {
+    if (!scan_.is_sequel()) begin_with(slice);
+    take_entries_of(slice);
+    if (slice.next().empty() || (has_enough() && !must_count())) return finish(slice);
+    if (request_.counts != nullptr && has_enough() && knows_rest_after(slice)) return finish(slice);
     const absl::Status goes_on = request_.may_go_on ? request_.may_go_on(bytes_) : absl::OkStatus();
     if (!goes_on.ok()) return done_(goes_on);
     if (scan_.revision() <= 0 && !planted(bug::range_mixes_revisions)) scan_.set_revision(present_);
@@ -71,6 +102,13 @@ class range_read : public std::enable_shared_from_this<range_read> {
     return {slice.store(), range.revision() > 0 ? range.revision() : present_, range.range_end()};
   }
 
+  void begin_with(const proto::Scanned& first) {
+    present_ = first.revision();
+    if (request_.counts == nullptr || first.next().empty()) return;
+    const auto* const known = request_.counts->find(ranges_of(first), request_.range.key());
+    if (known != nullptr && known->first == request_.range.key()) known_count_ = known->second;
+  }
+
   // Otherwise it shortens the scan to the part whose count is not known.
   bool knows_rest_after(const proto::Scanned& slice) {
     if (scan_.is_sequel()) passed_.emplace(slice.next(), count_);
@@ -81,12 +119,24 @@ class range_read : public std::enable_shared_from_this<range_read> {
     return rest->first == slice.next();
   }
 
+  // The next page of a long range begins right behind the last key of this one.
+  void note_next_page() {
+    if (request_.counts == nullptr || !request_.counts_all || packed_.empty()) return;
+    if (scan_.is_sequel() || known_count_)
+      passed_.emplace(last_key_in(packed_.back()) + '\0', limit());
+  }
+
   void finish(const proto::Scanned& last) {
-    count_ += known_rest_.value_or(0);
+    count_ = known_count_.value_or(count_ + known_rest_.value_or(0));
+    const bool is_cut = scan_.packs() && has_enough();
+    if (is_cut) note_next_page();
     for (auto& [key, count] : passed_)
       count = count_ - count;
     if (!passed_.empty()) request_.counts->add(ranges_of(last), std::move(passed_));
-    done_(range_answer{chosen_->finish(count_, present_), last.store()});
+    range_answer answer{chosen_->finish(count_, present_), last.store(), std::move(packed_)};
+    answer.packed_entries = static_cast<std::size_t>(packed_entries());
+    if (is_cut) answer.result.set_more(true);
+    done_(std::move(answer));
   }
 
   remote from_;
@@ -98,8 +148,10 @@ class range_read : public std::enable_shared_from_this<range_read> {
   std::int64_t present_ = 0;
   std::int64_t count_ = 0;
   std::uint64_t bytes_ = 0;
-  known_counts::by_first_key passed_;       // where slices ended, and the count before
-  std::optional<std::int64_t> known_rest_;  // the count beyond the end of `scan_`
+  known_counts::by_first_key passed_;        // where slices ended, and the count before
+  std::optional<std::int64_t> known_rest_;   // the count beyond the end of `scan_`
+  std::optional<std::int64_t> known_count_;  // of the whole range
+  std::vector<std::string> packed_;
 };
 
 }  // namespace

@@ -14,11 +14,14 @@ struct range_request {
   /// Asked before each further slice, with the bytes read so far. An error ends the read.
   std::function<absl::Status(std::uint64_t bytes)> may_go_on = nullptr;
   std::shared_ptr<known_counts> counts = nullptr;  ///< used on the session's thread
+  bool packs = false;  ///< unless entries are filtered or sorted, they come as `packed`
 };
 
 struct range_answer {
   proto::RangeResult result;  ///< its header has the present revision at the first slice
   std::uint64_t store = 0;
+  std::vector<std::string> packed = {};  ///< in place of `result.kvs`: see packed_entries.hpp
+  std::size_t packed_entries = 0;
 };
 
 /// A read of the present starts again, a few times, if a compaction overtakes it.

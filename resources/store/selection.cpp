@@ -28,15 +28,20 @@ bool selection::needs_values() const {
   return !request_.keys_only() || request_.sort_target() == proto::Range::VALUE;
 }
 
+bool selection::is_plain() const {
+  const proto::Range& r = request_;
+  return is_in_key_order() && !r.count_only() && r.min_mod_revision() == 0
+         && r.max_mod_revision() == 0 && r.min_create_revision() == 0
+         && r.max_create_revision() == 0;
+}
+
 // One entry beyond the limit shows that there are more.
 std::optional<std::uint64_t> selection::wanted() const {
   const proto::Range& r = request_;
   if (r.count_only()) return 0;
   if (r.limit() <= 0 || !is_in_key_order()) return std::nullopt;
   if (result_.more() || result_.kvs_size() > r.limit()) return 0;
-  const bool filters = r.min_mod_revision() != 0 || r.max_mod_revision() != 0
-                       || r.min_create_revision() != 0 || r.max_create_revision() != 0;
-  if (filters) return std::nullopt;
+  if (!is_plain()) return std::nullopt;
   return static_cast<std::uint64_t>(r.limit() - result_.kvs_size()) + 1;
 }
 

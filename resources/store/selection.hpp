@@ -18,6 +18,8 @@ class selection {
   /// How many more entries it needs, in the order of their keys. None: all.
   [[nodiscard]] std::optional<std::uint64_t> wanted() const;
   [[nodiscard]] bool needs_values() const;
+  /// The result has the first entries of the range, as they come.
+  [[nodiscard]] bool is_plain() const;
   /// Requires: keys ascend.
   void add(proto::Entry&& entry);
   /// `count` is the number of all entries of the range.

@@ -3,6 +3,7 @@
 
 #include "resources/handle/resource_names.hpp"
 #include "resources/store/conversions.hpp"
+#include "resources/store/packed_entries.hpp"
 #include "resources/store/range_read.hpp"
 #include "resources/store/requests.hpp"
 
@@ -37,6 +38,20 @@ stores::range_request range_request_for(
   return request;
 }
 
+absl::StatusOr<store_range<>> unpacked_range(stores::range_answer& answer, store_revision at) {
+  store_range<> found{{}, at == 0 ? answer.result.header().revision() : at, answer.result.more()};
+  found.entries.reserve(answer.packed_entries);
+  const auto take = [&found](stores::proto::Entry& each) {
+    found.entries.push_back(stores::take_entry(each));
+  };
+  for (std::string& slice : answer.packed) {
+    if (!stores::unpack_entries(std::exchange(slice, {}), take))
+      return absl::InternalError(
+          "The reply could not be read. The server may be of another version.");
+  }
+  return found;
+}
+
 }  // namespace
 
 store_base::store_base(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -53,17 +68,13 @@ future<store_range<>> store_base::read(
   stores::range_request request = range_request_for(keys, options, default_level());
   request.range.set_keys_only(keys_only);
   request.counts_all = false;
+  request.packs = true;
   read_range(
       {session(), name()},
       std::move(request),
       [result, at = options.revision](absl::StatusOr<stores::range_answer> answer) {
         if (!answer.ok()) return result.set(answer.status());
-        stores::proto::RangeResult& found = answer->result;
-        result.set(
-            store_range<>{
-                stores::take_entries(found),
-                at == 0 ? found.header().revision() : at,
-                found.more()});
+        result.set(unpacked_range(*answer, at));
       });
   return result.get_future();
 }

@@ -4,6 +4,7 @@
 #include "resources/store/conversions.hpp"
 #include "resources/store/remote.hpp"
 #include "resources/store/requests.hpp"
+#include "resources/store/shared_waits.hpp"
 #include "resources/store/store_base.hpp"
 
 namespace atomix {
@@ -33,8 +34,12 @@ class running_watch : public std::enable_shared_from_this<running_watch> {
     std::function<void(store_revision)> on_progress;
   };
 
-  running_watch(const remote& from, proto::Changes start, listeners to)
-      : from_(from.patient()), cursor_(std::move(start)), to_(std::move(to)) {}
+  running_watch(
+      const remote& from, std::shared_ptr<shared_waits> waits, proto::Changes start, listeners to)
+      : from_(from.patient()),
+        waits_(std::move(waits)),
+        cursor_(std::move(start)),
+        to_(std::move(to)) {}
 
   [[nodiscard]] future<store_revision> ready() const { return ready_.get_future(); }
   [[nodiscard]] future<void> ended() const { return ended_.get_future(); }
@@ -45,12 +50,11 @@ class running_watch : public std::enable_shared_from_this<running_watch> {
 
   void ask() {
     if (ended().is_ready()) return;
-    const consistency level =
-        cursor_.next().waits() ? consistency::sequential : consistency::atomic;
-    from_.query<proto::Changed>(
-        cursor_.next(), level, [weak = weak_from_this()](absl::StatusOr<proto::Changed> answer) {
-          if (const auto self = weak.lock()) self->on_answer(answer);
-        });
+    auto receive = [weak = weak_from_this()](absl::StatusOr<proto::Changed> answer) {
+      if (const auto self = weak.lock()) self->on_answer(answer);
+    };
+    if (cursor_.next().waits()) return waits_->ask(from_, cursor_.next(), std::move(receive));
+    from_.query<proto::Changed>(cursor_.next(), consistency::atomic, std::move(receive));
   }
 
  private:
@@ -84,6 +88,7 @@ class running_watch : public std::enable_shared_from_this<running_watch> {
   }
 
   const remote from_;
+  const std::shared_ptr<shared_waits> waits_;
   change_cursor cursor_;
   const listeners to_;
   const promise<store_revision> ready_{to_.queue};
@@ -121,8 +126,11 @@ store_watch store_base::watch_bytes(
     const key_range& keys, raw_listener listener, const watch_options& options) const {
   using resources::store::running_watch;
   const auto start = resources::store::changes_of(keys, options.from, options.with_previous);
+  const auto waits = session()->observers().find_or_add(
+      "watches " + name(), [] { return std::make_shared<resources::store::shared_waits>(); });
   const auto running = std::make_shared<running_watch>(
       resources::store::remote{session(), name()},
+      std::static_pointer_cast<resources::store::shared_waits>(waits),
       start,
       running_watch::listeners{
           callbacks(),
