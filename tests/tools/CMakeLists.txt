@@ -39,6 +39,7 @@ atomix_test(
           admin/resource_tables_test.cpp
           bench/histogram_test.cpp
           etcd/logins_test.cpp
+          etcd/renewals_test.cpp
           jobs/job_front_test.cpp
           jobs/lock_loss_test.cpp
           cli/quantities_test.cpp

@@ -14,7 +14,6 @@ namespace {
 constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t request_ms_max = 30'000;
 constexpr std::uint64_t answer_ms_max = 7'000;
-constexpr std::size_t unread_bytes_max = 1U << 20U;
 constexpr std::size_t response_overhead_bytes = 160;
 
 // Up to eight digits, and a unit.
@@ -238,7 +237,7 @@ call::trailer_list call::trailers() const {
 }
 
 bool call::has_room() const {
-  return !end_ && output_bytes_ < unread_bytes_max;
+  return !end_ && output_bytes_ < list_.unread_bytes_max;
 }
 
 void call::if_late(std::uint64_t delay_ms, std::function<void()> act) {

@@ -24,6 +24,7 @@ struct call_list {
   std::size_t held_bytes = 0;
   std::uint64_t now_ms = 0;
   std::size_t message_bytes_max = 2U << 20U;  ///< of a request
+  std::size_t unread_bytes_max = 1U << 20U;   ///< of a call
 };
 
 /// How the calls of one method have ended, by the code of their status.

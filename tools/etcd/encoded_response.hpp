@@ -2,11 +2,12 @@
 /// \file A response that its client has not taken yet. Responses may share a part of their bytes.
 #pragma once
 
+#include <absl/container/inlined_vector.h>
+
 #include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace atomix::tools::etcd {
 
@@ -36,7 +37,7 @@ class encoded_response {
     [[nodiscard]] std::string_view bytes() const { return shared ? *shared : own; }
   };
 
-  std::vector<piece> pieces_;
+  absl::InlinedVector<piece, 1> pieces_;
   std::size_t first_ = 0;
   std::size_t consumed_ = 0;  // of that piece
   std::size_t all_consumed_ = 0;

@@ -6,7 +6,7 @@
 #include <absl/strings/str_cat.h>
 
 #include "tools/etcd/backup_stream.hpp"
-#include "tools/etcd/watch_stream.hpp"
+#include "tools/etcd/watches/watch_stream.hpp"
 
 namespace atomix::tools::etcd {
 namespace {
@@ -69,6 +69,7 @@ front_end::front_end(cluster_access cluster, member_identity self, const service
     : backend_(std::move(cluster), std::move(self), limits) {
   constexpr std::size_t margin_bytes = 512U << 10U;  // so that most large writes get etcd's error
   calls_.message_bytes_max = limits.request_bytes + margin_bytes;
+  calls_.unread_bytes_max = limits.unread_bytes;
   add_route("KV/Range", {"kv/range"}, single(keys_, &kv_service::range));
   add_route("KV/Put", {"kv/put"}, single(keys_, &kv_service::put));
   add_route("KV/DeleteRange", {"kv/deleterange"}, single(keys_, &kv_service::remove));
@@ -237,6 +238,7 @@ void front_end::tick(std::uint64_t now_ms) {
   known_.tick(now_ms);
   members_.tick(now_ms);
   feed_.tick(now_ms);
+  leases_.tick(now_ms);
   std::erase_if(early_, [](const early_call& each) { return each.opened.expired(); });
   for (call* each : calls_.all) {
     if (each->is_stream() && has_outdated_token(*each)) each->finish(no_leader());

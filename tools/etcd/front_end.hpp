@@ -9,7 +9,7 @@
 #include "tools/etcd/lock_service.hpp"
 #include "tools/etcd/logins/auth_service.hpp"
 #include "tools/etcd/metrics_page.hpp"
-#include "tools/etcd/watch_feed.hpp"
+#include "tools/etcd/watches/watch_feed.hpp"
 
 namespace atomix::tools::etcd {
 

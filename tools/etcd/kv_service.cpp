@@ -34,6 +34,25 @@ bool is_serializable(const kv::Txn& request) {
          && std::ranges::all_of(request.failure(), is_such_range);
 }
 
+// The entries go out as the store has encoded them, between the other fields. Only for gRPC.
+void send_packed(call& to, resources::store::range_answer& answer) {
+  constexpr std::size_t copied_bytes_max = 4'096;
+  kv::RangeResult before;
+  before.mutable_header()->Swap(answer.result.mutable_header());
+  answer.result.clear_header();
+  const std::string after = answer.result.SerializeAsString();
+  std::size_t size = before.ByteSizeLong() + after.size();
+  for (const std::string& slice : answer.packed)
+    size += slice.size();
+  encoded_response response{grpc_prefix(size) + before.SerializeAsString()};
+  for (std::string& slice : answer.packed) {
+    size <= copied_bytes_max ? response.append(slice)
+                             : response.share(to.hold_for_all(std::move(slice)));
+  }
+  response.append(after);
+  to.send(std::move(response));
+}
+
 }  // namespace
 
 void kv_service::long_reads::release() {
@@ -62,7 +81,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     };
     read_range(
         backend_.store(traffic::reads, c.principal()),
-        {request_, level_, true, may_go_on, counts_},
+        {request_, level_, true, may_go_on, counts_, c.body() == encoding::grpc},
         [self = shared_from_this()](absl::StatusOr<resources::store::range_answer> answer) {
           self->end(answer);
         });
@@ -114,7 +133,8 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     }
     if (!answer.ok()) return c->finish(translate(answer.status()));
     if (is_behind && level_ == consistency::atomic) backend_.forget_revisions();
-    backend_.respond(*c, answer->result, answer->result.header().revision());
+    backend_.fill(*answer->result.mutable_header(), answer->result.header().revision());
+    answer->packed.empty() ? c->send(answer->result) : send_packed(*c, *answer);
   }
 
   backend& backend_;

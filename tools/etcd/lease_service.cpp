@@ -9,15 +9,16 @@ std::int64_t granted_seconds(const kv::Leases::Lease& lease) {
   return std::max<std::int64_t>(1, static_cast<std::int64_t>(lease.ttl_ms() / 1'000));
 }
 
-// One command at a time renews all leases that were asked for meanwhile.
+// One request at a time renews all leases that were asked for meanwhile.
 class renewal_stream final : public call_handler {
  public:
-  renewal_stream(backend& cluster, call& c) : backend_(cluster), call_(c) {}
+  /// All arguments outlive it.
+  renewal_stream(backend& cluster, shared_renewals& renewals, const std::uint64_t& now_ms, call& c)
+      : backend_(cluster), renewals_(renewals), now_ms_(now_ms), call_(c) {}
 
   [[nodiscard]] message& request() override { return request_; }
   void on_request() override {
-    constexpr int waiting_max = 100'000;
-    if (waiting_.ids_size() == waiting_max) return call_.finish(too_many_requests());
+    if (waiting_.ids_size() == shared_renewals::ids_max) return call_.finish(too_many_requests());
     waiting_.add_ids(request_.id());
     call_.hold(id_bytes);
     proceed();
@@ -36,12 +37,22 @@ class renewal_stream final : public call_handler {
     call_.await_cluster(!waiting_.ids().empty());
     if (waiting_.ids().empty()) return is_closed_ ? call_.finish(absl::OkStatus()) : void();
     sent_.Swap(&waiting_);
-    backend_.store(traffic::renewals, call_.principal())
-        .command<kv::Leases>(
-            sent_, while_open(call_, [this](const kv::Leases& known) { answer(known); }));
+    const bool may_wait = is_routine();
+    sent_ms_ = now_ms_;
+    const auto receive = while_open(call_, [this](const kv::Leases& known) { answer(known); });
+    renewals_.add({call_.weak_from_this(), sent_, receive, may_wait});
+  }
+
+  // A client that keeps a lease renews it after a pause, and long before its end. Such a renewal
+  // loses nothing if it waits a tenth of a second for others.
+  [[nodiscard]] bool is_routine() const {
+    constexpr std::uint64_t pause_ms_min = 300;
+    return sent_.ids_size() == 1 && sent_.ids(0) == last_.id() && now_ms_ >= sent_ms_ + pause_ms_min
+           && now_ms_ < sent_ms_ + last_.ttl_ms() / 2;
   }
 
   void answer(const kv::Leases& known) {
+    last_ = known.leases().empty() ? kv::Leases::Lease{} : known.leases(0);
     auto next = known.leases().begin();
     for (const std::int64_t id : sent_.ids()) {
       api::LeaseResponse response;
@@ -56,10 +67,14 @@ class renewal_stream final : public call_handler {
   }
 
   backend& backend_;
+  shared_renewals& renewals_;
+  const std::uint64_t& now_ms_;
   call& call_;
   api::LeaseRequest request_;
   kv::Renew waiting_;
   kv::Renew sent_;
+  std::uint64_t sent_ms_ = 0;
+  kv::Leases::Lease last_;  // that the last request has renewed
   bool is_closed_ = false;
 };
 
@@ -121,7 +136,16 @@ void lease_service::list(call& c, const api::Empty& /*request*/) {
 }
 
 std::shared_ptr<call_handler> lease_service::open_renewals(call& c) {
-  return std::make_shared<renewal_stream>(backend_, c);
+  std::shared_ptr<shared_renewals>& shared = renewals_[c.principal()];
+  if (shared == nullptr)
+    shared = std::make_shared<shared_renewals>(backend_.store(traffic::renewals, c.principal()));
+  return std::make_shared<renewal_stream>(backend_, *shared, now_ms_, c);
+}
+
+void lease_service::tick(std::uint64_t now_ms) {
+  now_ms_ = now_ms;
+  for (const auto& [principal, shared] : renewals_)
+    shared->flush();
 }
 
 }  // namespace atomix::tools::etcd

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint32_t streams_max = 10'000;  // each watch may take one
 constexpr std::int32_t window_bytes = 2 << 20;
+constexpr std::uint16_t frame_bytes = 16U << 10U;
 
 using field_list = absl::InlinedVector<nghttp2_nv, 4>;
 
@@ -58,6 +59,8 @@ class http2 final : public protocol {
       const auto size = nghttp2_session_mem_send(session_, &data);
       has_failed_ = size < 0;
       if (size <= 0) return;
+      // A full frame begins a long response. Growing step by step would copy it twice.
+      if (size >= frame_bytes) output.reserve(write_bytes + (std::size_t{2} * frame_bytes));
       output += text_at(data, static_cast<std::size_t>(size));
     }
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/watch_feed.hpp"
+#include "tools/etcd/watches/watch_feed.hpp"
 
 #include "resources/store/requests.hpp"
 
@@ -84,10 +84,17 @@ void watch_feed::on_answer(absl::StatusOr<kv::Changed>& answer) {
 void watch_feed::hand_out(std::vector<kv::Event> events, std::int64_t revision) {
   std::vector<shared_event> all(
       std::make_move_iterator(events.begin()), std::make_move_iterator(events.end()));
-  std::map<ticket, event_refs> shares;
+  // Sorted, these are the events of each follower in their order.
+  std::vector<std::pair<ticket, shared_event*>> matches;
   for (shared_event& event : all)
-    ranges_.find(event.get().kv().key(), [&](ticket joined) { shares[joined].push_back(&event); });
-  for (const auto& [joined, share] : shares) {
+    ranges_.find(
+        event.get().kv().key(), [&](ticket joined) { matches.emplace_back(joined, &event); });
+  if (!std::ranges::is_sorted(matches)) std::ranges::sort(matches);
+  event_refs share;
+  for (auto next = matches.begin(); next != matches.end(); share.clear()) {
+    const ticket joined = next->first;
+    for (; next != matches.end() && next->first == joined; ++next)
+      share.push_back(next->second);
     const auto to = followers_.find(joined);
     if (to != followers_.end()) to->second.reader->on_events(to->second.watcher, share, revision);
   }

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "tools/etcd/backend.hpp"
-#include "tools/etcd/shared_event.hpp"
+#include "tools/etcd/watches/shared_event.hpp"
 
 namespace atomix::tools::etcd {
 

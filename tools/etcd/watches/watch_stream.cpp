@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/watch_stream.hpp"
+#include "tools/etcd/watches/watch_stream.hpp"
 
 #include "resources/store/requests.hpp"
 
+#include <absl/container/inlined_vector.h>
+
 #include <list>
 
-#include "tools/etcd/watch_queries.hpp"
+#include "tools/etcd/watches/watch_queries.hpp"
 
 namespace atomix::tools::etcd {
 namespace {
@@ -13,8 +15,6 @@ namespace {
 using creation = api::WatchRequest::Create;
 
 constexpr std::int64_t all_watchers = -1;
-constexpr std::size_t response_bytes = 1U << 20U;  // many clients take no more than four times this
-constexpr std::size_t fragment_bytes = 2U << 20U;
 constexpr std::size_t watchers_max = 100'000;  // with the requests that wait
 
 std::ptrdiff_t memory_for(const creation& request) {
@@ -231,14 +231,14 @@ class watch_stream final : public call_handler, private feed_reader {
   void send_events(std::int64_t id, const event_refs& events, std::int64_t revision) {
     watcher& w = watchers_.at(id);
     const bool with_previous = w.request.prev_kv();
-    event_refs gathered;
+    absl::InlinedVector<shared_event*, 8> gathered;
     std::size_t bytes = 0;
     const auto send_gathered = [&](bool is_fragment) {
-      api::WatchResponse head;
-      backend_.fill(*head.mutable_header(), revision);
-      head.set_watch_id(id);
-      head.set_fragment(is_fragment);
-      send_with_events(call_, head, std::exchange(gathered, {}), with_previous);
+      backend_.fill(*head_.mutable_header(), revision);
+      head_.set_watch_id(id);
+      head_.set_fragment(is_fragment);
+      send_with_events(call_, head_, gathered, with_previous);
+      gathered.clear();
       bytes = 0;
       w.is_idle = false;
     };
@@ -246,8 +246,9 @@ class watch_stream final : public call_handler, private feed_reader {
       if (!w.wants(event->get())) continue;
       const std::size_t size = event->size(with_previous);
       const bool continues = bytes > 0 && gathered.back()->revision() == event->revision();
-      const bool is_full = continues ? w.request.fragment() && bytes + size > fragment_bytes
-                                     : bytes + size > response_bytes;
+      const bool is_full =
+          continues ? w.request.fragment() && bytes + size > backend_.limits().fragment_bytes
+                    : bytes + size > backend_.limits().response_bytes;
       if (bytes > 0 && is_full) send_gathered(continues);
       bytes += size;
       gathered.push_back(event);
@@ -309,6 +310,7 @@ class watch_stream final : public call_handler, private feed_reader {
   call& call_;
   watch_queries queries_{backend_, call_};
   api::WatchRequest request_;
+  api::WatchResponse head_;  // of the last events; the next ones reuse its memory
   std::list<api::WatchRequest> requests_;
   std::map<std::int64_t, watcher> watchers_;
   std::set<std::int64_t> behind_;  // those with a cursor

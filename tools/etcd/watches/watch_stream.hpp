@@ -2,7 +2,7 @@
 /// \file The watchers of one client stream.
 #pragma once
 
-#include "tools/etcd/watch_feed.hpp"
+#include "tools/etcd/watches/watch_feed.hpp"
 
 namespace atomix::tools::etcd {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/shared_event.hpp"
+#include "tools/etcd/watches/shared_event.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -37,15 +37,19 @@ void send_with_events(
     std::span<shared_event* const> events,
     bool with_previous) {
   const bool is_json = to.body() == encoding::json;
-  std::string first = is_json ? json_of(head) : head.SerializeAsString();
+  std::string first;
   if (is_json) {
+    first = json_of(head);
     first.pop_back();
     first = absl::StrCat(R"({"result":)", first, R"(,"events":[)");
   } else {
-    std::size_t size = first.size();
+    std::size_t size = head.ByteSizeLong();
     for (shared_event* each : events)
       size += each->bytes_for(to, with_previous)->size();
-    first.insert(0, grpc_prefix(size));
+    constexpr std::size_t usual_bytes_max = 256;  // a small event is copied, not shared
+    first = grpc_prefix(size);
+    first.reserve(std::min(first.size() + size, usual_bytes_max));
+    static_cast<void>(head.AppendToString(&first));
   }
   encoded_response response{std::move(first)};
   for (shared_event* each : events) {

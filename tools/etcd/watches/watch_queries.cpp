@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/etcd/watch_queries.hpp"
+#include "tools/etcd/watches/watch_queries.hpp"
 
 namespace atomix::tools::etcd {
 

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The renewals of one principal share log entries. One command is under way at a time, and
+/// the next one takes all that were asked for meanwhile.
+#pragma once
+
+#include <deque>
+#include <vector>
+
+#include "tools/etcd/backend.hpp"
+
+namespace atomix::tools::etcd {
+
+class shared_renewals : public std::enable_shared_from_this<shared_renewals> {
+ public:
+  /// The most ids of a command, and so of a request.
+  static constexpr int ids_max = 100'000;
+
+  struct request {
+    std::weak_ptr<call> from;  ///< it is not sent once this has ended
+    kv::Renew ids;
+    resources::store::receiver<kv::Leases> done;  ///< gets what a command of its own would
+    bool may_wait = false;                        ///< until the next `flush`
+  };
+
+  explicit shared_renewals(remote store) : store_(std::move(store)) {}
+
+  void add(request asked);
+  /// Ends the wait of those that may wait.
+  void flush();
+
+ private:
+  void send_next();
+  void hand_out(const std::vector<request>& sent, const absl::StatusOr<kv::Leases>& known) const;
+
+  const remote store_;
+  std::deque<request> waiting_;
+  bool is_due_ = false;
+  bool is_under_way_ = false;
+};
+
+}  // namespace atomix::tools::etcd
