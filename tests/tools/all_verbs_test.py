@@ -91,6 +91,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "recover": ("--data d", None, "--data d --above -1", "--data d --above 9007199254740992"), "log verify": ("d", None, "''"),
     "bench write": ("", None, "--time 0", "--size 4MiB", "--local 1 --tls require", "--tls require"),
     "bench read": ("", None), "bench mixed": ("", None), "bench type": ("map", None, "tree"), "bench store": ("", None),
+    "bench work": ("lock", None, "sleep"),
     "bench crowd": ("", None, "--clients 0", "--time 0"),
     "bench snapshot": ("", None), "bench embedded": ("", None, "--time 0"), "bench failover": ("", None, "--local 2"),
     "sim": ("", None, "--faults nonsense"), "check": ("f", None, "f"), "torture": ("", None, "--servers 100"),

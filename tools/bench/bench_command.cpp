@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix bench write|read|mixed|type|store|snapshot|embedded|crowd|failover`
+// `atomix bench write|read|mixed|type|store|work|snapshot|embedded|crowd|failover`
 #include "actors/config/quantities.hpp"
 #include "launch/local_cluster.hpp"
 
@@ -7,6 +7,7 @@
 #include <csignal>
 #include <filesystem>
 
+#include "tools/bench/coordination.hpp"
 #include "tools/bench/crowd.hpp"
 #include "tools/bench/embedded.hpp"
 #include "tools/bench/failover.hpp"
@@ -17,6 +18,7 @@
 #include "tools/cli/members.hpp"
 #include "tools/cli/server_launcher.hpp"
 #include "tools/cli/strict_arguments.hpp"
+#include "tools/os/open_files.hpp"
 
 namespace atomix::tools::bench_command {
 namespace {
@@ -26,6 +28,8 @@ using std::chrono::milliseconds;
 struct arguments : call_arguments {
   load_options load;
   std::optional<store_load_options> store;
+  std::string work;  // empty: the command is another one
+  std::uint64_t clients_max = 1000;
   std::uint64_t value_bytes = 256;
   launch::local_cluster_options local;
   std::vector<std::string> server_flags;
@@ -106,7 +110,18 @@ int run_store(const std::vector<client>& writers, const arguments& a) {
   return done.ok() ? exit_ok : fail(done);
 }
 
+int run_work(const std::vector<client>& clients, const arguments& a) {
+  const absl::StatusOr<load_result> result = measure_work(a.work, clients, a.load);
+  if (!result.ok()) return fail(result.status());
+  record line = report_of(a.work, a, *result);
+  line.push_back({"server_cores", {}});
+  if (!a.load.pids.empty()) line.back().value = result->server_cpu_seconds / result->seconds;
+  print_one(a.output, line);
+  return exit_ok;
+}
+
 int run_with_servers(const std::string& op, arguments& a) {
+  allow_all_open_files();
   std::vector<client> clients;
   clients.reserve(a.load.clients);
   const std::size_t threads = a.threads == 0 ? a.load.clients : a.threads;
@@ -116,6 +131,7 @@ int run_with_servers(const std::string& op, arguments& a) {
     clients.push_back(*std::move(opened));
   }
   if (a.store) return run_store(clients, a);
+  if (!a.work.empty()) return run_work(clients, a);
   const absl::StatusOr<load_result> result = run_load(clients, a.load);
   if (!result.ok()) return fail(result.status());
   if (a.load.in_snapshot) {
@@ -224,9 +240,10 @@ CLI::App& add_load(
   add_connect(*command, *a);
   add_cluster_name(*command, *a);
   add_local(*command, *a);
-  command->add_option("--clients", a->load.clients, "Sessions, 1 to 1000")
+  command
+      ->add_option("--clients", a->load.clients, "Sessions, 1 to " + std::to_string(a->clients_max))
       ->capture_default_str()
-      ->check(in_range(1, 1000));
+      ->check(in_range(1, a->clients_max));
   command
       ->add_option(
           "--threads", a->threads, "Threads that the sessions share, at most 64; 0: one for each")
@@ -313,6 +330,20 @@ void add_store(CLI::App& noun, int& exit_code) {
       ->check(in_range(0, 5'000'000));
 }
 
+void add_work(CLI::App& noun, int& exit_code) {
+  const auto a = std::make_shared<arguments>();
+  a->clients_max = 100'000;
+  a->load.clients = a->load.outstanding = 30;
+  a->load.keys = 30'000;
+  a->threads = 1;
+  a->value_bytes = 100;
+  add_load(noun, exit_code, "work", "Do what coordination is for, or keep idle clients", a)
+      .add_option(
+          "KIND", a->work, "Lists have --keys keys; a watched key has --outstanding watchers")
+      ->required()
+      ->check(one_of(kinds_of_work()));
+}
+
 void add_embedded(CLI::App& noun, int& exit_code) {
   const auto a = std::make_shared<arguments>();
   CLI::App& command = *noun.add_subcommand(
@@ -334,6 +365,7 @@ void add_to(CLI::App& app, int& exit_code) {
   add_load_of(noun, exit_code, "mixed", "Half writes, half reads", load_kind::mixed);
   add_type(noun, exit_code);
   add_store(noun, exit_code);
+  add_work(noun, exit_code);
   add_snapshot(noun, exit_code);
   add_embedded(noun, exit_code);
   add_crowd_bench(noun, exit_code);

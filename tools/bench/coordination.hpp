@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file `atomix bench work`: locks, leases, transactions, lists, watches and idle clients.
+/// tools/competitors/etcd_load does the same work through etcd's client.
+#pragma once
+
+#include "tools/bench/load.hpp"
+
+namespace atomix::tools {
+
+[[nodiscard]] std::vector<std::string> kinds_of_work();
+
+/// The first error of a call ends it. Only idle clients that lose their locks count as `errors`.
+/// Requires: `kind` is one of `kinds_of_work`.
+[[nodiscard]] absl::StatusOr<load_result> measure_work(
+    const std::string& kind, const std::vector<client>& clients, const load_options& options);
+
+}  // namespace atomix::tools
