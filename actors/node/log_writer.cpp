@@ -96,6 +96,18 @@ void start_write(log_writer_self self) {
   prepare_ahead(self);
 }
 
+// If it fails, more is kept than need be, until the next snapshot.
+void cut(log_writer_self self, const cut_order& order) {
+  auto& s = self->state;
+  // A leader applies what a majority has saved, so its snapshot can overtake its own log.
+  const bool is_early = s.writing && s.saved < order.newest.index;
+  s.early_cut = is_early ? std::optional{order} : std::nullopt;
+  s.disk->run(
+      disk_lane::background,
+      [log = s.log, order] { (void)log->cut(order.upto, order.newest); },
+      [] {});
+}
+
 void finish_write(log_writer_self self, const write_done& done) {
   auto& s = self->state;
   s.writing = false;
@@ -108,6 +120,8 @@ void finish_write(log_writer_self self, const write_done& done) {
   }
   if (std::exchange(s.has_warned, false)) s.say(severity::info, "the log has room again.");
   self->send(s.actors.node, log_saved{done.orders, done.last});
+  if (!done.last.index.is_none()) s.saved = done.last.index;
+  if (s.early_cut && s.saved >= s.early_cut->newest.index) cut(self, cut_order{*s.early_cut});
   start_write(self);
 }
 
@@ -125,14 +139,6 @@ void load(log_writer_self self, const raft::load_request& what) {
           caf::anon_send(node, log_failed{result->status()});
         }
       });
-}
-
-// If it fails, more is kept than need be, until the next snapshot.
-void cut(log_writer_self self, const cut_order& order) {
-  self->state.disk->run(
-      disk_lane::background,
-      [log = self->state.log, order] { (void)log->cut(order.upto, order.newest); },
-      [] {});
 }
 
 }  // namespace

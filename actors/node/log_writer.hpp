@@ -19,7 +19,9 @@ struct log_writer_state {
   std::vector<raft::save_batch> waiting;  // arrived while a write is on its way
   bool writing = false;
   bool failed = false;
-  write_postponed postponed;  // until `write_due`
+  write_postponed postponed;           // until `write_due`
+  index_t saved;                       // the last entry that was written
+  std::optional<cut_order> early_cut;  // its snapshot was ahead of the log
   bool has_warned = false;
   bool preparing = false;
   std::uint64_t prepare_distance = 0;

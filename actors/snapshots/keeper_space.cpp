@@ -15,6 +15,8 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
   auto& s = self->state;
   if (!s.bytes_in_newest && applier.applied >= s.parts.newest.index)
     s.bytes_in_newest = applier.bytes_applied;
+  const std::uint64_t between_snapshots = std::max(s.parts.log_bytes, s.parts.newest_bytes);
+  s.applied.note(applier.applied, applier.bytes_applied, between_snapshots / 16);
   const std::uint64_t covered = s.bytes_in_newest.value_or(applier.bytes_applied);
   s.is_disk_full = disk.free_bytes.value_or(data_room::unlimited) < s.parts.margin_bytes / 2;
   if (!s.fetcher->is_receiving() && s.taking != snapshot_keeper_state::stage::writing)

@@ -96,6 +96,7 @@ void adopt(
     if (!s.sender->is_newest_damaged()) s.parts.older = s.parts.newest;
     s.parts.newest = last;
     s.bytes_covered = s.bytes_due;
+    s.applied.forget_upto(last.index);
     s.failed_attempts = 0;
     s.parts.newest_bytes = bytes;
     plan_next(self);
@@ -130,6 +131,7 @@ void on_due(snapshots_self self, const snapshot_due& due) {
   if (s.taking == stage::encoding) return self->send(s.actors.applier, encode_state{});
   if (s.taking == stage::writing) return;
   s.bytes_due = due.bytes_applied;
+  s.applied.note(due.applied, due.bytes_applied, 1);
   if (!ask_others(self, due)) request_snapshot(self, index_t{});
 }
 
@@ -160,9 +162,7 @@ void on_fetched(snapshots_self self, snapshot_fetched& done) {
   const bool is_installed = done.state != nullptr;
   auto& covered = self->state.bytes_in_newest;
   if (is_installed) covered.reset();
-  // A leader's copy has at least half of what was applied since its last snapshot.
-  if (covered && done.last.index > self->state.parts.newest.index)
-    *covered += (std::max(self->state.bytes_due, *covered) - *covered) / 2;
+  if (covered) covered = std::max(*covered, self->state.applied.covered_by(done.last.index));
   adopt(self, done.last, *done.bytes, std::move(done.state));
   if (!is_installed) distrust_copy(self->state);
 }
@@ -199,6 +199,7 @@ void on_frame(snapshot_keeper_state& s, const snapshot_said& in) {
 void on_client_request(snapshots_self self, part_wanted what) {
   auto& s = self->state;
   const bool has_it = s.parts.newest.index >= what.at_least && !s.parts.newest.index.is_none();
+  if (what.cuts_log) s.sender->release_finished_transfers();
   if (what.cuts_log && has_it && !s.sender->is_newest_damaged()) {
     remove_old_files(self, s.parts.newest, nullptr);
   } else if (what.cuts_log) {

@@ -11,6 +11,7 @@
 
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/snapshots/applied_bytes.hpp"
 #include "actors/snapshots/snapshot_fetcher.hpp"
 #include "actors/snapshots/snapshot_sender.hpp"
 #include "actors/snapshots/space_watch.hpp"
@@ -73,6 +74,7 @@ struct snapshot_keeper_state {
   std::shared_ptr<raft::file_system> copy;           // not null: it is being written to this memory
   std::uint64_t looks = 0;                           // at the space
   std::optional<std::uint64_t> bytes_in_newest = 0;  // of the log; none: up to the next look
+  applied_bytes applied;                             // since the newest one
   index_t trimmed_to;                                // the log was cut up to this snapshot
   std::optional<index_t> trim_wanted;                // with a snapshot that has this entry
 };

@@ -339,6 +339,11 @@ void snapshot_sender::close_idle_files() {
   }
 }
 
+void snapshot_sender::release_finished_transfers() {
+  for (auto& [to, up] : uploads_)
+    up.age_at_rest = catch_up_age_max;
+}
+
 raft::entry_id snapshot_sender::cut_point(raft::entry_id wanted) {
   for (auto& [to, up] : uploads_) {
     if (to.is_client) continue;

@@ -48,6 +48,8 @@ class snapshot_sender {
   /// The log is about to be cut after a new snapshot. Returns `wanted`, or an earlier entry if a
   /// member that fetches a snapshot, or has just done so, needs what follows it.
   [[nodiscard]] raft::entry_id cut_point(raft::entry_id wanted);
+  /// An operator wants the log cut: only transfers that still run keep it.
+  void release_finished_transfers();
 
  private:
   struct receiver {

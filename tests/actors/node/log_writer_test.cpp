@@ -45,7 +45,10 @@ class unreadable_log final : public raft::log {
   absl::StatusOr<std::vector<raft::entry>> read(index_t, std::size_t) override {
     return absl::DataLossError("bad sector");
   }
-  absl::Status cut(raft::entry_id, raft::entry_id) override { return absl::OkStatus(); }
+  absl::Status cut(raft::entry_id, raft::entry_id) override {
+    writes_before_cuts.push_back(writes.size());
+    return absl::OkStatus();
+  }
   [[nodiscard]] std::uint64_t bytes() const override { return 0; }
   absl::Status prepare() override {
     ++times_prepared;
@@ -54,6 +57,7 @@ class unreadable_log final : public raft::log {
 
   int times_prepared = 0;
   std::vector<std::size_t> writes;  // of how many saves each
+  std::vector<std::size_t> writes_before_cuts;
   absl::Status outcome;
 };
 
@@ -98,6 +102,18 @@ struct log_writer_test : testing::Test {
     settle();
   }
 };
+
+TEST_F(log_writer_test, a_cut_is_repeated_when_the_log_has_reached_its_snapshot) {
+  entry(1);
+  entry(2);
+  const raft::entry_id snapshot{term_t{1}, index_t{2}};
+  tell(cut_order{snapshot, snapshot});
+  write_ends();
+  write_ends();
+  entry(3);
+  write_ends();
+  EXPECT_EQ(log->writes_before_cuts, (std::vector<std::size_t>{0, 2}));
+}
 
 TEST_F(log_writer_test, what_came_during_a_write_is_written_together) {
   entry(1);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A fetcher and a sender, connected to each other without actors.
 #include "actors/base/parse.hpp"
+#include "actors/snapshots/applied_bytes.hpp"
 #include "actors/snapshots/snapshot_fetcher.hpp"
 #include "actors/snapshots/snapshot_sender.hpp"
 #include "sim/disk/disk.hpp"
@@ -78,6 +79,25 @@ TEST_F(snapshot_transfer, a_finished_transfer_keeps_the_log_for_one_more_snapsho
   const raft::entry_id wanted{term_t{1}, index_t{9}};
   EXPECT_EQ(sender.cut_point(wanted), last);
   EXPECT_EQ(sender.cut_point(wanted), wanted);
+}
+
+TEST_F(snapshot_transfer, a_finished_transfer_keeps_no_log_that_an_operator_wants_cut) {
+  fetch(last.index);
+  sender.release_finished_transfers();
+  const raft::entry_id wanted{term_t{1}, index_t{9}};
+  EXPECT_EQ(sender.cut_point(wanted), wanted);
+}
+
+TEST(applied_bytes, a_snapshot_covers_no_large_entries_behind_its_index) {
+  applied_bytes log;
+  log.note(index_t{100}, 1'000, 500);
+  log.note(index_t{110}, 1'100, 500);
+  log.note(index_t{112}, 900'000, 500);
+  EXPECT_EQ(log.covered_by(index_t{99}), 0U);
+  EXPECT_EQ(log.covered_by(index_t{111}), 1'000U);
+  EXPECT_EQ(log.covered_by(index_t{112}), 900'000U);
+  log.forget_upto(index_t{111});
+  EXPECT_EQ(log.covered_by(index_t{111}), 0U);
 }
 
 TEST_F(snapshot_transfer, a_running_transfer_keeps_the_log_for_eight_snapshots) {
