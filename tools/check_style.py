@@ -29,8 +29,8 @@ ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/invariants/",
-             "operator/disaster/", "operator/access/", "operator/drills/", "operator/", "workload/", "nodes/", "scenario/",
-             "run/", "real/", "testing/")
+             "operator/disaster/", "operator/access/", "operator/drills/", "operator/audits/", "operator/", "workload/", "nodes/",
+             "scenario/", "run/", "real/", "testing/")
 LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),

@@ -73,6 +73,7 @@ struct cluster_options {
   std::uint64_t storage_steps = 0;   ///< of the storage drill. 0: there is none
   std::uint64_t core_rounds = 0;     ///< of the core drill. 0: there is none
   std::uint64_t scripted_drill = 0;  ///< `drill_of_kinds`, `drill_of_reads`, or 0 for none
+  std::uint64_t audit_rounds = 0;    ///< of the audit after the run. 0: there is none
   std::uint64_t starts_until_cut = 0;  ///< one start in so many loses power. 0: none
   sim_duration grain = 1;              ///< time passes in steps of so much
   sim_duration step = 0;               ///< what a step of an actor takes, about

@@ -6,11 +6,13 @@
 
 #include "raft/base/check.hpp"
 #include "raft/storage/little_endian.hpp"
+#include "raft/storage/segment.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 
 namespace atomix::sim {
 
@@ -25,6 +27,19 @@ std::vector<std::string> data_files(disk& media) {
 std::string read_data_file(disk& media, const std::string& name) {
   const auto file = media.open(data_path(name), raft::open_mode::existing);
   return file.ok() ? (*file)->read(0, std::size_t{1} << 30U).value_or("") : "";
+}
+
+std::string segment_before(disk& media, index_t index) {
+  std::set<std::uint64_t> segments;
+  for (const std::string& name : data_files(media))
+    if (const auto sequence = raft::sequence_of(name)) segments.insert(*sequence);
+  if (segments.size() < 2) return {};
+  const std::string next = data_path(raft::segment_name(*std::next(segments.begin())));
+  const auto file = media.open(next, raft::open_mode::existing);
+  if (!file.ok()) return {};
+  const auto header =
+      raft::decode_segment_header((*file)->read(0, raft::segment_header_bytes).value_or(""));
+  return header && header->first_index <= index ? raft::segment_name(*segments.begin()) : "";
 }
 
 void write_data_file(disk& media, const std::string& name, std::string_view bytes) {

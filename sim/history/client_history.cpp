@@ -27,6 +27,7 @@ void client_history::session_left(std::size_t session) {
   recorded_session& s = sessions_[session];
   if (s.left) return;
   s.left = now_();
+  s.left_order = order_;
   s.left_ms = shown_to(s.client);
 }
 

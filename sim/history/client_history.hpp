@@ -78,6 +78,7 @@ struct recorded_session {
   sim_time state_since = 0;
   std::vector<std::pair<sim_time, session_state>> states;  ///< by time, from the first one told
   std::optional<sim_time> left;                            ///< when its client closed it first
+  std::uint64_t left_order = 0;                            ///< of the last call before that
   // By its client's clock, if that is known:
   std::uint64_t state_since_ms = 0;
   std::uint64_t left_ms = 0;

@@ -6,6 +6,7 @@
 #include "sim/history/fault_free_checks.hpp"
 #include "sim/history/log_time.hpp"
 #include "sim/history/needed_features.hpp"
+#include "sim/history/session_calls.hpp"
 #include "sim/history/session_end.hpp"
 #include "sim/history/session_events.hpp"
 
@@ -55,6 +56,9 @@ class log_order_check {
       if (found == replayed_.sessions().end()) continue;
       check_commands(s, found->second);
       if (s.is_disturbed) continue;
+      for (history_violation& o :
+           judge_session_calls(book_, s, found->second, places_, around_.frames))
+        add(std::move(o));
       for (history_violation& o : judge_events(book_, s, found->second, log_, around_))
         add(std::move(o));
       for (history_violation& o : judge_end(book_, s, found->second, log_, around_))

@@ -2,6 +2,7 @@
 #include "sim/operator/cluster_operator.hpp"
 
 #include "sim/operator/access/rule_administrator.hpp"
+#include "sim/operator/audits/audit.hpp"
 #include "sim/operator/disaster/disaster.hpp"
 #include "sim/operator/drills/scripted_drills.hpp"
 #include "sim/operator/mistakes/older_snapshot.hpp"
@@ -121,6 +122,7 @@ void cluster_operator::after_judgement() {
   if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
   if (disaster_ && !context_.world.halted()) play_disaster();
   run_scripted_drill(context_);
+  run_audit(context_);
 }
 
 void cluster_operator::play_disaster() {

@@ -115,6 +115,7 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (!omits_drill && chance.chance(1, 8))
     drawn.scripted_drill = chance.below(2) == 0 ? drill_of_reads : drill_of_kinds;
   if (chance.chance(1, 4)) drawn.member_readers = chance.below(512) | 1U;
+  if (chance.chance(1, 3)) drawn.audit_rounds = 16;
 }
 
 void draw_slices(prng chance, cluster_options& drawn) {

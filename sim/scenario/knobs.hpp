@@ -56,6 +56,7 @@ void each_knob(Options& o, Visit visit) {
   visit("machine_thread", o.machine_thread);
   visit("access_rules", o.access_rules);
   visit("member_readers", o.member_readers);
+  visit("audit_rounds", o.audit_rounds);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

@@ -67,6 +67,7 @@ constexpr number_field number_fields[] = {
     {"storage_steps", 0, 10'000, may_be_absent},
     {"core_rounds", 0, 100'000, may_be_absent},
     {"scripted_drill", 0, drill_of_reads, may_be_absent},
+    {"audit_rounds", 0, 1'000, may_be_absent},
     {"older_types", 0, 1, may_be_absent},
     {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
     {"rollbacks", 0, (1U << computers_max) - 1, may_be_absent},

@@ -39,5 +39,8 @@ set_tests_properties(
 add_test(NAME docs.pages COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py")
 set_tests_properties(docs.pages PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 
+add_test(NAME docs.promises COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/promises_test.py")
+set_tests_properties(docs.promises PROPERTIES LABELS style TIMEOUT 120)
+
 add_test(NAME docs.versions COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py")
 set_tests_properties(docs.versions PROPERTIES LABELS style TIMEOUT 120)

@@ -7,7 +7,6 @@
 
 #include "net/wire.pb.h"
 
-#include "raft/storage/segment.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -118,27 +117,14 @@ std::string disk_bounds::excess_snapshots(std::size_t replica, const file_names&
   return intact <= 2 ? "" : absl::StrCat("keeps ", intact, " snapshots");
 }
 
-/// The first segment is not needed if the second one begins before the cut.
-std::string disk_bounds::excess_segments(std::size_t replica, const file_names& names) {
+std::string disk_bounds::excess_segments(std::size_t replica) {
   cluster& c = context_.cluster;
   const due_cut& due = cuts_[c.number_of(replica)].due;
   disk& media = c.disk_of(replica);
   if (!c.computer_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
-  std::set<std::uint64_t> segments;
-  for (const std::string& name : names)
-    if (const auto sequence = raft::sequence_of(name)) segments.insert(*sequence);
-  if (segments.size() < 2) return {};
-  const std::string next = data_path(raft::segment_name(*std::next(segments.begin())));
-  const auto file = media.open(next, raft::open_mode::existing);
-  if (!file.ok()) return {};
-  const auto header =
-      raft::decode_segment_header((*file)->read(0, raft::segment_header_bytes).value_or(""));
-  if (!header || header->first_index > due.upto) return {};
-  return absl::StrCat(
-      "keeps ",
-      raft::segment_name(*segments.begin()),
-      ", although its log is cut at index ",
-      due.upto.value());
+  const std::string unneeded = segment_before(media, due.upto);
+  if (unneeded.empty()) return {};
+  return absl::StrCat("keeps ", unneeded, ", although its log is cut at index ", due.upto.value());
 }
 
 std::string disk_bounds::excess_entries(std::size_t replica, const file_names& names) {
@@ -176,7 +162,7 @@ std::string disk_bounds::excess_of(std::size_t replica) {
   if (!context_.faults.in_core(replica) || !context_.cluster.is_running(replica)) return {};
   const file_names names = data_files(context_.cluster.disk_of(replica));
   std::string excess = excess_snapshots(replica, names);
-  if (excess.empty()) excess = excess_segments(replica, names);
+  if (excess.empty()) excess = excess_segments(replica);
   if (excess.empty()) excess = excess_entries(replica, names);
   if (excess.empty()) excess = excess_drafts(replica, names);
   return excess;

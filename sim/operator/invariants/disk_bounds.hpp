@@ -51,7 +51,7 @@ class disk_bounds {
   // Each says what is wrong, or nothing.
   [[nodiscard]] std::string excess_of(std::size_t replica);
   [[nodiscard]] std::string excess_snapshots(std::size_t replica, const file_names& names) const;
-  [[nodiscard]] std::string excess_segments(std::size_t replica, const file_names& names);
+  [[nodiscard]] std::string excess_segments(std::size_t replica);
   [[nodiscard]] std::string excess_entries(std::size_t replica, const file_names& names);
   [[nodiscard]] std::string excess_drafts(std::size_t replica, const file_names& names);
 

@@ -79,6 +79,17 @@ TEST(cluster_operator, the_drills_of_kinds_and_reads_pass_with_more_seeds) {
     clean_run(scenario_with_drill(seed, seed % 2 == 0 ? drill_of_reads : drill_of_kinds));
 }
 
+TEST(cluster_operator, audits_run_and_pass) {
+  for (std::uint64_t seed = 1; seed <= 24; ++seed) {
+    scenario s = scenario_with_drill(seed, 0);
+    s.cluster.audit_rounds = 16;
+    const sim_duration with = clean_run(s).simulated;
+    if (seed == 1) {
+      EXPECT_GT(with, clean_run(scenario_with_drill(seed, 0)).simulated + 2 * second);
+    }
+  }
+}
+
 TEST(cluster_operator, lower_numbers_of_drills_are_accepted_and_run_nothing) {
   const std::uint64_t without = clean_run(scenario_with_drill(1, 0)).trace_hash;
   for (std::uint64_t drill = 1; drill < drill_of_kinds; ++drill) {

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/history/session_calls.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+class calls_of_session {
+ public:
+  calls_of_session(const client_history& book, const recorded_session& s) : book_(book), s_(s) {}
+
+  void check_states() {
+    const auto wrong = std::ranges::adjacent_find(
+        s_.states, [](const auto& a, const auto& b) { return a.second != b.second && !may_follow(a.second, b.second); });
+    if (wrong == s_.states.end()) return;
+    found_.push_back(
+        {"session",
+         absl::StrCat(
+             "session ",
+             s_.id.value(),
+             " is ",
+             std::string{to_string(wrong[1].second)},
+             " at ",
+             show_time(wrong[1].first),
+             ", after it was ",
+             std::string{to_string(wrong->second)}),
+         book_.client_of(s_),
+         {}});
+  }
+
+  void check_order_of_answers() {
+    std::uint64_t last = 0;
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      if (call.is_query || !call.ok()) continue;
+      if (std::exchange(last, call.return_order) > call.return_order)
+        return object("session", position, "is answered before an earlier command");
+    }
+  }
+
+  // A query has no effect. Only the end of its session aborts a call that is not in the log.
+  void check_errors(const call_places& places) {
+    const bool is_over = s_.state == session_state::expired || s_.state == session_state::closed;
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      if (!call.returned || call.ok()) continue;
+      const bool is_at_end = is_over && call.returned_at >= s_.state_since;
+      const bool is_aborted = call.code == absl::StatusCode::kAborted;
+      if (call.is_query && call.outcome == certainty::unknown)
+        return object("errors have causes", position, "has an unknown outcome: " + call.error);
+      if (is_aborted && !is_at_end && !call.is_query && places.calls[position].is_none())
+        return object("errors have causes", position, "is aborted in an open session");
+    }
+  }
+
+  /// `is_complete`: the close is in the log, and has not overtaken a lost frame.
+  void check_close(const call_places& places, bool is_complete) {
+    if (!s_.left) return;
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      const bool is_later = call.call_order > s_.left_order;
+      const bool is_in_log = !places.calls[position].is_none();
+      if (is_later && is_in_log)
+        return object("closing keeps order", position, "is carried out after the close");
+      const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
+      if (is_complete && !is_later && is_cut_short && !is_in_log)
+        return object("closing keeps order", position, "is overtaken by the close of its session");
+    }
+  }
+
+  [[nodiscard]] std::vector<history_violation> take_violations() { return std::move(found_); }
+
+ private:
+  void object(const char* check, std::size_t position, const std::string& reason) {
+    found_.push_back(violation_by_call(book_, check, position, reason));
+  }
+
+  const client_history& book_;
+  const recorded_session& s_;
+  std::vector<history_violation> found_;
+};
+
+}  // namespace
+
+bool may_follow(session_state before, session_state next) {
+  using enum session_state;
+  switch (before) {
+    case connecting:
+      return next == connected || next == closed;
+    case connected:
+    case suspended:
+      return next != before && next != connecting;
+    case expired:
+      return next == connecting || next == closed;
+    case closed:
+      return false;
+  }
+  return false;
+}
+
+std::vector<history_violation> judge_session_calls(
+    const client_history& book,
+    const recorded_session& s,
+    const reference_session& log,
+    const call_places& places,
+    frame_order frames) {
+  calls_of_session calls{book, s};
+  calls.check_states();
+  calls.check_order_of_answers();
+  calls.check_errors(places);
+  const bool is_closed = !log.ended.is_none() && !log.expired && !log.let_go;
+  calls.check_close(places, is_closed && frames == frame_order::kept);
+  return calls.take_violations();
+}
+
+}  // namespace atomix::sim
