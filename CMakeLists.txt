@@ -10,7 +10,7 @@ option(ATOMIX_OWN_CAF "Build a private copy of CAF, so that programs may use ano
 include(CMakeDependentOption)
 # Some tests have actors of their own.
 cmake_dependent_option(ATOMIX_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL} "NOT ATOMIX_OWN_CAF" OFF)
-option(ATOMIX_PEERS "Build the load generators for etcd and ZooKeeper, if their libraries are here" OFF)
+option(ATOMIX_PEERS "Build the load generator for ZooKeeper, if its library is here" OFF)
 option(ATOMIX_UNITY "Compile several sources as one: faster from nothing, slower after a change of one source" OFF)
 option(ATOMIX_SHARE_OBJECTS "Compile sources once for production and simulator; OFF is faster if only one is built" ON)
 set(ATOMIX_SANITIZER "" CACHE STRING "Value of -fsanitize=, empty for none")

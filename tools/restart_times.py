@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 import socket
+import statistics
 import sys
 import time
 from pathlib import Path
@@ -16,7 +17,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests/tools"))
 from cluster import Cluster, wait_until  # noqa: E402
 
-HEADER = ["state", "writes before", "entries after the snapshot", "data directory", "most memory at start", "ready after"]
+HEADER = ["state", "entries after the snapshot", "data directory", "most memory at start", "ready after"]
 TRIALS = 3
 NAME = "n1"
 
@@ -62,29 +63,15 @@ def row(server: Server, state: str) -> list[str]:
         server.start_and_read()
         seconds.append(time.monotonic() - began)
         memory = max(memory, server.most_memory())
-    return [state, f"{last / 1e6:.1f} million", f"{last - snapshot:,}", f"{on_disk / 1e6:,.0f} MB", f"{memory / 1e6:,.0f} MB",
-            f"{min(seconds):.1f} to {max(seconds):.1f} s"]
+    return [state, f"{last - snapshot:,}", f"{on_disk / 1e6:,.0f} MB", f"{memory / 1e6:,.0f} MB",
+            f"{statistics.median(seconds):.1f} s"]
 
 
-def long_history(server: Server) -> list[list[str]]:
-    while server.index("last") < 20_000_000:
-        server.write(keys=10_000, size=100, seconds=5)
-    return [row(server, "10,000 keys of 100 bytes")]
-
-
-def large_state(server: Server) -> list[list[str]]:
-    server.write(keys=1_000_000, size=1000, seconds=1)
-    backup = Path(server.directory, "backup")
-    server.output("snapshot", "save", backup, timeout=None)  # makes the server take a snapshot of the whole state
-    backup.unlink()
-    after_snapshot = row(server, "a million keys of 1,000 bytes")
-    server.write(keys=500_000, size=1000, seconds=7)
-    return [after_snapshot, row(server, "the same, with a long log")]
-
-
-def rows(program: str) -> list[list[str]]:
-    found = []
-    for measure in (long_history, large_state):
-        with Server(program) as server:
-            found += measure(server)
-    return found
+def rows(program: str, scale: float) -> list[list[str]]:
+    keys = max(2, round(1_000_000 * scale))
+    with Server(program) as server:
+        server.write(keys, size=1000, seconds=0.1)
+        server.output("snapshot", "take", "--timeout", "60s", timeout=None)
+        after_snapshot = row(server, f"{keys:,} keys of 1,000 bytes")
+        server.write(keys // 2, size=1000, seconds=0.1)
+        return [after_snapshot, row(server, "the same, with a long log")]

@@ -67,5 +67,5 @@ def row(program: str, megabytes: int) -> list[str]:
         return [f"{megabytes} MB", to_client, rate(link, megabytes)]
 
 
-def rows(program: str) -> list[list[str]]:
-    return [row(program, megabytes) for megabytes in (8, 32, 128)]
+def rows(program: str, scale: float) -> list[list[str]]:
+    return [row(program, megabytes) for megabytes in sorted({max(2, round(size * scale)) for size in (8, 128)})]

@@ -1,40 +1,39 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/compare_peers, with our servers and etcd's.
-
-The real load generators need gRPC, which the project does not require. A script stands in for that of etcd.
-"""
+"""tools/compare_peers: every kind of work, briefly, with our own client, on our port and on etcd."""
 
 import json
 import os
 import unittest
+from pathlib import Path
 
-from scratch_project import output_of, scratch_project
+from scratch_project import output_of, run_script, scratch_project
 
-# Writes one key through each endpoint.
-ETCD_LOAD = """#!/usr/bin/env python3
-import http.client, json, sys
-endpoints = sys.argv[sys.argv.index("--endpoints") + 1].split(",")
-for endpoint in endpoints:
-    connection = http.client.HTTPConnection(endpoint, timeout=30)
-    connection.request("POST", "/v3/kv/put", json.dumps({"key": "aw==", "value": "dg=="}))
-    assert int(json.load(connection.getresponse())["header"]["revision"]) > 1
-print(json.dumps({"rate": len(endpoints)}))
-"""
+SYSTEMS = ("atomix", "atomix-etcd", "etcd")
+CASES = "write:1,read:2,lock:3,renew:3,txn:3,list:2,pages:2,watch:6,idle:5"
+BUILD = Path(os.environ["ATOMIX_PROGRAM"]).parents[1]  # the generator stays there: Go takes half a minute
 
 
 class ComparePeers(unittest.TestCase):
     def test_one_round(self):
-        build = scratch_project(self, (), {"tools/competitors/etcd_load": ETCD_LOAD})
-        (build / "tools/atomix").symlink_to(os.environ["ATOMIX_PROGRAM"])
-        said = output_of("compare_peers", "--systems=atomix,atomix-etcd,etcd", "--cases=write:1", "--rounds=1", "--seconds=1",
-                         "--warmup=0", "--keys=10", "--connections=1", "--build", build, "--data", build / "data",
-                         "--json", build / "results")
-        rates = {row.split()[0]: int(row.split()[4]) for row in said.splitlines()[1:4]}
-        self.assertGreater(rates.pop("atomix"), 0, said)
-        self.assertEqual(rates, {"atomix-etcd": 3, "etcd": 3}, "the layout with the higher rate: all three servers")
-        results = [json.loads(line) for line in (build / "results").read_text(encoding="utf-8").splitlines()]
-        self.assertEqual([result["server_memory_bytes"] > 0 for result in results], [True] * 3)
-        self.assertEqual(os.listdir(build / "data"), [])
+        folder = scratch_project(self, (), {})
+        said = output_of("compare_peers", "--systems", ",".join(SYSTEMS), "--cases", CASES, "--rounds=1", "--seconds=0.1",
+                         "--warmup=0.01", "--keys=10", "--listed=600", "--connections=1", "--build", BUILD,
+                         "--program", os.environ["ATOMIX_PROGRAM"], "--data", folder / "data", "--json", folder / "results")
+        results = [json.loads(line) for line in (folder / "results").read_text(encoding="utf-8").splitlines()]
+        self.assertEqual([(result["system"], result["op"]) for result in results],
+                         [(system, case.split(":")[0]) for system in SYSTEMS for case in CASES.split(",")])
+        for result in results:
+            self.assertEqual((result["errors"], result["ops"] > 0), (0, result["op"] != "idle"), result)
+            self.assertGreater(result["server_memory_bytes"], 0, result)
+        self.assertRegex(said, r"\| one lock, 3 contenders \| atomix \| .* \| \*\*[\d.]+\*\* \|")
+        self.assertRegex(said, r"\| the floor: .* \| [1-9][\d,]* \|")
+        self.assertRegex(said, r"\| a hand-over of the lock, etcd \| [\d,]+ \| [\d.]+ \|")
+        self.assertEqual(os.listdir(folder / "data"), [])
+
+    def test_the_page_is_not_written_without_etcd(self):
+        done = run_script("compare_peers", "--docs", "--systems=etcd", "--etcd=no-such-program")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("--docs needs etcd: no program no-such-program", done.stderr)
 
 
 if __name__ == "__main__":
