@@ -10,13 +10,7 @@ TABLE = (ROOT / "docs/internals/checks.md").read_text().split("## Promises of th
 ROWS = [line.strip("|").split("|") for line in TABLE.splitlines() if line.startswith("| ")][1:]
 # tests/sim/report/words_test.py keeps these names equal to those that the simulator reports.
 WORDS = re.search(r"^const CHECK_WORDS = \{$(.*?)^\};$", (ROOT / "sim/report/page/words.js").read_text(), re.M | re.S)[1]
-CHECKS = set(re.findall(r"^  '([^']+)':", WORDS, re.M))
-# The checks of etcd's port are above the simulator.
-PORT = "".join(path.read_text() for path in (ROOT / "tools/sim").glob("port_*"))
-
-
-def exists(name):
-    return name in CHECKS or f'"{name}"' in PORT or (ROOT / "tests" / name).is_file()
+CHECKS = {name for _, name in re.findall(r"""^  (['"])(.+?)\1:""", WORDS, re.M)}
 
 
 class Promises(unittest.TestCase):
@@ -26,7 +20,7 @@ class Promises(unittest.TestCase):
             with self.subTest(promise.strip()):
                 names = re.findall(r"`([^`]+)`", guards)
                 self.assertTrue(names)
-                self.assertEqual([name for name in names if not exists(name)], [])
+                self.assertEqual([name for name in names if name not in CHECKS and not (ROOT / "tests" / name).is_file()], [])
 
 
 if __name__ == "__main__":
