@@ -12,6 +12,7 @@
 #include "tools/bench/embedded.hpp"
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
+#include "tools/bench/many_clients.hpp"
 #include "tools/bench/store_load.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
@@ -110,8 +111,9 @@ int run_store(const std::vector<client>& writers, const arguments& a) {
   return done.ok() ? exit_ok : fail(done);
 }
 
-int run_work(const std::vector<client>& clients, const arguments& a) {
+int run_work(std::vector<client>& clients, const arguments& a) {
   const absl::StatusOr<load_result> result = measure_work(a.work, clients, a.load);
+  close_all(clients);
   if (!result.ok()) return fail(result.status());
   record line = report_of(a.work, a, *result);
   line.push_back({"server_cores", {}});
@@ -125,11 +127,12 @@ int run_with_servers(const std::string& op, arguments& a) {
   std::vector<client> clients;
   clients.reserve(a.load.clients);
   const std::size_t threads = a.threads == 0 ? a.load.clients : a.threads;
-  for (std::size_t i = 0; i < a.load.clients; ++i) {
-    absl::StatusOr<client> opened = i < threads ? open_client(a) : clients[i % threads].another();
+  while (clients.size() < std::min(threads, a.load.clients)) {
+    absl::StatusOr<client> opened = open_client(a);
     if (!opened.ok()) return fail(opened.status());
     clients.push_back(*std::move(opened));
   }
+  if (const absl::Status all = open_more(clients, a.load.clients); !all.ok()) return fail(all);
   if (a.store) return run_store(clients, a);
   if (!a.work.empty()) return run_work(clients, a);
   const absl::StatusOr<load_result> result = run_load(clients, a.load);

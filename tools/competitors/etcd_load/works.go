@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
@@ -163,16 +164,26 @@ func watch(clients []*clientv3.Client) []operation {
 	}}
 }
 
-// Each client keeps a session, and holds a lock of its own.
+// Each client keeps a session, and holds a lock of its own. So many may overload the servers:
+// a client that does not get its lock in time counts as one that has lost it.
 func idle(clients []*clientv3.Client) []operation {
+	deadline := time.Now().Add(30 * time.Second)
 	forEach(len(clients), func(i int) {
-		session, err := concurrency.NewSession(clients[i], concurrency.WithTTL(idleSeconds))
-		check(err)
-		check(concurrency.NewMutex(session, ownName(i)).Lock(background))
-		go func() {
-			<-session.Done()
+		if time.Now().After(deadline) || !holdLock(clients[i], ownName(i)) {
 			atomic.AddInt64(&lostSessions, 1)
-		}()
+		}
 	})
 	return nil
+}
+
+func holdLock(client *clientv3.Client, name string) bool {
+	session, err := concurrency.NewSession(client, concurrency.WithTTL(idleSeconds))
+	if err != nil || concurrency.NewMutex(session, name).Lock(background) != nil {
+		return false
+	}
+	go func() {
+		<-session.Done()
+		atomic.AddInt64(&lostSessions, 1)
+	}()
+	return true
 }
