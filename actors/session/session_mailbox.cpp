@@ -244,15 +244,24 @@ void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
   }
 }
 
-// Half of the limits must be free: several calls may wait, and they are small.
+// Watches may keep most places for ever, so each free one is offered, to the oldest call. Half of
+// the bytes must be free: several calls may wait, and they are small.
 void session_mailbox::offer_room(std::size_t pending, std::size_t pending_bytes) {
   std::unique_lock lock{mutex_};
   const auto calls = pending + calls_.size();
   const auto bytes = pending_bytes + calls_bytes_;
-  const bool is_half_full =
-      2 * calls >= options_.outstanding_max || 2 * bytes >= options_.outstanding_bytes_max;
-  if (calls != 0 && is_half_full) return;
-  const auto waiting = std::exchange(waiting_for_room_, {});
+  const bool is_full =
+      calls >= options_.outstanding_max || 2 * bytes >= options_.outstanding_bytes_max;
+  if (calls != 0 && is_full) return;
+  const bool is_half_free = calls == 0 || 2 * calls < options_.outstanding_max;
+  auto waiting = std::exchange(waiting_for_room_, {});
+  if (!is_half_free && waiting.size() > options_.outstanding_max - calls) {
+    const auto end =
+        waiting.end()
+        - static_cast<std::ptrdiff_t>(waiting.size() + calls - options_.outstanding_max);
+    waiting_for_room_.assign(std::make_move_iterator(end), std::make_move_iterator(waiting.end()));
+    waiting.erase(end, waiting.end());
+  }
   lock.unlock();
   for (const auto& then : waiting)
     then(absl::OkStatus());

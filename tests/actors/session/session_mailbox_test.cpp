@@ -55,5 +55,24 @@ TEST(session_mailbox_alone, forgets_only_the_named_listener_also_twice_and_after
   EXPECT_EQ(heard, "24");
 }
 
+TEST(session_mailbox_alone, calls_that_wait_get_the_places_that_watches_leave) {
+  session_options options;
+  options.outstanding_max = 8;
+  session_mailbox mailbox{options};
+  std::string woken;
+  for (const char name : {'a', 'b', 'c', 'd', 'e'})
+    mailbox.wait_for_room([&woken, name](const absl::Status&) { woken += name; }, [] {});
+  mailbox.offer_room(8, 0);
+  EXPECT_EQ(woken, "");
+  mailbox.offer_room(6, 0);
+  EXPECT_EQ(woken, "ab");
+  mailbox.offer_room(7, 0);
+  EXPECT_EQ(woken, "abc");
+  mailbox.offer_room(3, options.outstanding_bytes_max / 2);
+  EXPECT_EQ(woken, "abc");
+  mailbox.offer_room(3, 0);
+  EXPECT_EQ(woken, "abcde");
+}
+
 }  // namespace
 }  // namespace atomix::actors
