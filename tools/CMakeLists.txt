@@ -47,7 +47,7 @@ add_library(atomix_etcd STATIC ${of_etcd})
 target_include_directories(atomix_etcd PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(atomix_etcd PRIVATE ATOMIX_COMMON)
 target_link_libraries(
-  atomix_etcd PUBLIC atomix_etcd_protos atomix_net_protos atomix_http absl::statusor absl::str_format
+  atomix_etcd PUBLIC atomix_etcd_protos atomix_net_protos atomix_http absl::inlined_vector absl::statusor absl::str_format
   PRIVATE atomix_options atomix::asio ${ATOMIX_CAF} nlohmann_json::nlohmann_json OpenSSL::SSL)
 # Tests link the logic without the port.
 set_source_files_properties(etcd/port.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -96,8 +96,15 @@ target_link_libraries(
 # The simulator: the same libraries, built with fault points and planted bugs.
 # It runs real servers too, of either kind.
 file(GLOB simulator_commands CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" sim/*.cpp)
+set(of_simulated_port ${simulator_commands})
+list(FILTER of_simulated_port INCLUDE REGEX "^sim/(port_|simulated_port)")
+list(REMOVE_ITEM simulator_commands ${of_simulated_port})
+# The clients of etcd's port in campaigns, which a test runs too.
+add_library(atomix_simulated_port STATIC ${of_simulated_port})
+target_link_libraries(atomix_simulated_port PUBLIC atomix_etcd atomix_sim PRIVATE atomix_options nlohmann_json::nlohmann_json)
+atomix_compile_as(atomix_simulated_port program)
 add_executable(atomix-sim simulator_main.cpp ${simulator_commands})
-target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_etcd atomix_command_line atomix_checker atomix_real atomix_options atomix::asio
+target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_simulated_port atomix_etcd atomix_command_line atomix_checker atomix_real atomix_options atomix::asio
                                          Threads::Threads)
 atomix_compile_as(${program} program)
 atomix_compile_as(atomix-sim program)

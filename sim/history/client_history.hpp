@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sim/engine/time.hpp"
+#include "sim/resources/store/store_claim.hpp"
 
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/invoker.hpp"
@@ -113,12 +114,14 @@ class client_history {
   void add_barrier(std::size_t session, client_writes covers, index_t index);
   /// A client calls `events_handled` of a resource of this type.
   void add_barrier_type(const std::string& type) { barrier_types_.insert(type); }
+  void add_claim(store_claim made) { claims_.push_back(std::move(made)); }
   /// Nothing is written down any more: what ends because the run does is no news.
   void close() { closed_ = true; }
 
   [[nodiscard]] const std::vector<recorded_call>& calls() const { return calls_; }
   [[nodiscard]] const std::vector<recorded_session>& sessions() const { return sessions_; }
   [[nodiscard]] const std::vector<recorded_barrier>& barriers() const { return barriers_; }
+  [[nodiscard]] const std::vector<store_claim>& claims() const { return claims_; }
   [[nodiscard]] const std::set<std::string>& barrier_types() const { return barrier_types_; }
   [[nodiscard]] const std::string& client_of(const recorded_call& call) const {
     return clients_[sessions_[call.session].client];
@@ -152,6 +155,7 @@ class client_history {
   std::vector<recorded_call> calls_;
   std::vector<recorded_barrier> barriers_;
   std::set<std::string> barrier_types_;
+  std::vector<store_claim> claims_;
   std::uint64_t order_ = 0;
   bool closed_ = false;
   std::shared_ptr<void> life_ = std::make_shared<bool>();

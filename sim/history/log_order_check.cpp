@@ -68,6 +68,7 @@ class log_order_check {
     for (history_violation& o : quiet_.take_violations(replayed_.sessions()))
       add(std::move(o));
     check_machines();
+    check_claims();
     std::stable_sort(
         found_.begin(), found_.end(), [](const history_violation& a, const history_violation& b) {
           return a.call.value_or(~std::size_t{0}) < b.call.value_or(~std::size_t{0});
@@ -269,6 +270,13 @@ class log_order_check {
     return std::count_if(s.given_up.begin(), s.given_up.end(), [&](index_t again) {
       return at(again) > at(s.given_up.front()) + time_to_apply;
     });
+  }
+
+  void check_claims() {
+    for (const store_claim& each : book_.claims()) {
+      const std::string fault = each.find_fault(replayed_.keys_of(each.store));
+      if (!fault.empty()) return add({each.check, each.store + ": " + fault, each.client, {}});
+    }
   }
 
   void check_machines() {

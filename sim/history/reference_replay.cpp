@@ -2,6 +2,7 @@
 #include "sim/history/reference_replay.hpp"
 
 #include "actors/rules/session_token.hpp"
+#include "sim/resources/store/specified_keys.hpp"
 
 #include "resources/access/machine.hpp"
 #include "resources/handle/deletion_notice.hpp"
@@ -191,7 +192,7 @@ void reference_replay::carry_out(const log::Command& c) {
 
 void reference_replay::perform(
     session_id session, const log::Command& c, reference_command& answer) {
-  const access_level level = level_of(session, c.resource());
+  const access_level level = is_tenant(session, c) ? access_level::write : level_of(session, c);
   if (!is_permitted(level, c)) {
     answer.code = absl::StatusCode::kPermissionDenied;
     return;
@@ -246,45 +247,6 @@ void reference_replay::remove(resource& r) {
   r.tasks.push_back({resources::task_kind::deleted, applied_, {}, 0, {}});
 }
 
-access_level reference_replay::level_of(session_id session, const std::string& name) const {
-  const char* const rules = resources::access::system_name;
-  if (name == rules || version_of(rules) == 0) return access_level::own;
-  return rules_.after(applied_, sessions_.at(session).principal, name);
-}
-
-bool reference_replay::is_permitted(access_level level, const log::Command& c) const {
-  if (level == access_level::own) return true;
-  const auto sample = make(c.type());
-  if (sample == nullptr) return true;  // it fails for that reason
-  if (c.operation().empty()) return false;
-  if (level == access_level::write) return true;
-  return sample->only_reads(c.operation())
-         && (level == access_level::read || sample->undoes(c.operation()));
-}
-
-// The machine of the rules says whether it takes the change.
-void reference_replay::change_rules(resource& r, const reference_command& c) {
-  namespace proto = resources::access::proto;
-  using commands = resources::access::machine::commands;
-  run(r);
-  if (c.code != absl::StatusCode::kOk) return;
-  if (resources::decode_as<commands, proto::Clear>(c.operation)) return rules_.clear(applied_);
-  const auto op = resources::decode_as<commands, proto::Set>(c.operation);
-  if (!op) return;
-  const proto::Rule& rule = op->rule();
-  rules_.set(applied_, {rule.principal(), static_cast<access_level>(rule.level()), rule.prefix()});
-  for (const auto& each : resources_) {
-    for (const session_id user : each->deleted ? std::set<session_id>{} : each->users) {
-      const reference_session& s = sessions_.at(user);
-      const std::string principal = s.let_go ? "" : s.principal;
-      const access_level now = rules_.after(applied_, principal, each->name);
-      if (each.get() == &r || now >= access_level::write) continue;
-      if (now < rules_.before(applied_, principal, each->name))
-        each->tasks.push_back({resources::task_kind::revoked, applied_, user, 0, {}});
-    }
-  }
-}
-
 std::unique_ptr<resources::machine_host> reference_replay::make(const std::string& type) const {
   const bool is_on = features_ ? features_->contains("type " + type) : exists_in_format_1(type);
   return is_on ? registry_.make(type, version_of(type)) : nullptr;
@@ -297,7 +259,8 @@ resources::task reference_replay::task_of(session_id session, const log::Command
       session,
       c.sequence(),
       shared_bytes{std::string(c.operation())}};
-  made.principal = std::make_shared<std::string>(sessions_.at(session).principal);
+  made.principal = std::make_shared<std::string>(principal_of(session, c));
+  if (is_tenant(session, c)) made.tenant = made.principal;
   made.used_revision = used_revision_;
   return made;
 }
@@ -307,6 +270,12 @@ reference_replay::resource* reference_replay::find(const std::string& name) {
     if (!r->deleted && r->name == name) return r.get();
   }
   return nullptr;
+}
+
+const specified_keys& reference_replay::keys_of(const std::string& store) {
+  static const specified_keys none;
+  const resource* const r = find(store);
+  return r == nullptr || r->machine.keys() == nullptr ? none : *r->machine.keys();
 }
 
 void reference_replay::run_machines() {

@@ -78,6 +78,8 @@ class reference_replay {
     const resource* const r = find(name);
     return r != nullptr && r->machine.also_allows(operation, result);
   }
+  /// All revisions of that store.
+  [[nodiscard]] const specified_keys& keys_of(const std::string& store);
   /// When a session ends, or something in a resource has its time, if no other entry comes.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// The earliest one that a resource awaits.
@@ -134,8 +136,12 @@ class reference_replay {
   [[nodiscard]] resource* create(
       session_id session, const log::Command& c, reference_command& answer);
   void remove(resource& r);
+  // These five in reference_replay_rules.cpp.
+  [[nodiscard]] const std::string& principal_of(session_id session, const log::Command& c) const;
   /// `own` while the rules are not enforced in log order.
-  [[nodiscard]] access_level level_of(session_id session, const std::string& name) const;
+  [[nodiscard]] access_level level_of(session_id session, const log::Command& c) const;
+  /// Only rules for some keys of a store admit the command.
+  [[nodiscard]] bool is_tenant(session_id session, const log::Command& c) const;
   [[nodiscard]] bool is_permitted(access_level level, const log::Command& c) const;
   void change_rules(resource& r, const reference_command& c);
   [[nodiscard]] resources::task task_of(session_id session, const log::Command& c) const;

@@ -34,6 +34,18 @@ class reference_rules {
     }
     return highest;
   }
+  /// The levels of one principal by prefix, when the entry `at` has been applied.
+  [[nodiscard]] std::map<std::string, access_level> of(
+      index_t at, const std::string& principal) const {
+    std::map<std::string, access_level> own;
+    for (const auto& [key, level] : std::prev(versions_.upper_bound(at))->second)
+      if (key.first == principal) own[key.second] = level;
+    return own;
+  }
+  /// Whether no entry behind `first`, up to `last`, has set or cleared rules.
+  [[nodiscard]] bool are_unchanged(index_t first, index_t last) const {
+    return versions_.upper_bound(first) == versions_.upper_bound(std::max(first, last));
+  }
   /// Requires: `at` is not none.
   [[nodiscard]] access_level before(
       index_t at, const std::string& principal, const std::string& resource) const {

@@ -6,6 +6,7 @@
 
 #include "sim/engine/time.hpp"
 #include "sim/resources/grant_beliefs.hpp"
+#include "sim/resources/store/store_claim.hpp"
 
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/future.hpp"
@@ -97,6 +98,7 @@ struct generator_parts {
   client_notes& notes;         ///< of all clients
   calling_client& by;
   prng noise{0};  ///< for what happens between the planned calls
+  claim_sink claim = {};
 };
 
 class call_generator {

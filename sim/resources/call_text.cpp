@@ -6,6 +6,8 @@
 #include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
 
+#include <google/protobuf/reflection.h>
+
 namespace atomix::sim {
 namespace {
 
@@ -14,6 +16,8 @@ using google::protobuf::FieldDescriptor;
 std::string text_of_repeated(const google::protobuf::Message& m, const FieldDescriptor* field) {
   const google::protobuf::Reflection& fields = *m.GetReflection();
   const bool has_messages = field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE;
+  if (field->cpp_type() == FieldDescriptor::CPPTYPE_INT64)
+    return as_text(fields.GetRepeatedFieldRef<std::int64_t>(m, field));
   std::string text;
   std::string scratch;
   for (int i = 0; i < fields.FieldSize(m, field); ++i) {
@@ -40,10 +44,13 @@ std::string text_of_field(const google::protobuf::Message& m, const FieldDescrip
       return as_text(fields.GetBool(m, field));
     case FieldDescriptor::CPPTYPE_ENUM:
       return as_text(fields.GetEnumValue(m, field));
+    case FieldDescriptor::CPPTYPE_UINT32:
+      return as_text(fields.GetUInt32(m, field));
     case FieldDescriptor::CPPTYPE_INT64:
       return as_text(fields.GetInt64(m, field));
     default:
-      ATOMIX_CHECK(field->cpp_type() == FieldDescriptor::CPPTYPE_UINT64, "numbers have 64 bits");
+      ATOMIX_CHECK(
+          field->cpp_type() == FieldDescriptor::CPPTYPE_UINT64, "other numbers have 64 bits");
       return as_text(fields.GetUInt64(m, field));
   }
 }

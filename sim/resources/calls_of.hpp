@@ -64,6 +64,9 @@ class calls_of : public call_generator {
     return made;
   }
   [[nodiscard]] bool is_temporary() const { return is_temporary_; }
+  [[nodiscard]] consistency level_for(freshness level) const {
+    return level.value_or(default_level_);
+  }
   /// For generators that must see each event before the handle does.
   [[nodiscard]] virtual listening observe_events() { return {}; }
 
@@ -76,8 +79,7 @@ class calls_of : public call_generator {
   }
   template <class Operation, class Reply = void, class... Fields>
   [[nodiscard]] expected_call query(freshness level, const Fields&... fields) const {
-    return expect<Reply>(
-        {Operation::descriptor(), text_of_all(fields...), level.value_or(default_level_)});
+    return expect<Reply>({Operation::descriptor(), text_of_all(fields...), level_for(level)});
   }
 
   /// Additions, removals, or all changes.

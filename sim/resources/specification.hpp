@@ -26,6 +26,8 @@
 
 namespace atomix::sim {
 
+struct specified_keys;
+
 struct specified_answer {
   absl::StatusCode code = absl::StatusCode::kOk;
   std::string result;
@@ -64,7 +66,11 @@ class specification {
   virtual void remove() = 0;
   /// Before each command: see `commit_context::used_revision`.
   virtual void begin_above(std::uint64_t /*used_revision*/) {}
-  /// What its deletion must add to that.
+  /// Before each command: its principal, and whether only rules for some keys admit it.
+  virtual void act_for(const std::string& /*principal*/, bool /*is_tenant*/) {}
+  /// All revisions of a store; null for other types.
+  [[nodiscard]] virtual const specified_keys* keys() const { return nullptr; }
+  /// What its deletion must add to the revisions that are used.
   [[nodiscard]] virtual std::uint64_t retired_revision() const { return 0; }
   /// The version of the type that is in force; at first the newest.
   void begin_at(resources::type_version version) { version_ = version; }

@@ -53,6 +53,9 @@ class specified_machine {
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
   /// In one sentence, where they parted first; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
+  [[nodiscard]] const specified_keys* keys() const {
+    return specification_ == nullptr ? nullptr : specification_->keys();
+  }
 
  private:
   struct done {

@@ -108,6 +108,15 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
     });
   }
 
+  /// `hold` blocks, so it gets at once the answer that the time has run out.
+  template <class Hold>
+  void hold_in_vain(expected_call expected, Hold hold) {
+    this->monitor()->answer_next({});
+    const absl::Status got = expected.made(hold()).status();
+    if (!absl::IsDeadlineExceeded(got))
+      this->by().report("handles", "hold returned " + as_text(got));
+  }
+
  private:
   struct holding {
     fenced_grant grant;

@@ -25,7 +25,8 @@ void generated_calls::use(
        holdings.beliefs_of(resource),
        holdings.notes_of(resource),
        *this,
-       at().chance_for(absl::StrCat("handle of ", resource, " at ", parts().client))}));
+       at().chance_for(absl::StrCat("handle of ", resource, " at ", parts().client)),
+       parts().claim}));
 }
 
 void generated_calls::bind(const std::shared_ptr<invoker>& session) {

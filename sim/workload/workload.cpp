@@ -178,6 +178,9 @@ program_parts workload::parts_of(client& c, std::size_t position) {
   parts.leave = [this, &c] {
     leave(c);
   };
+  parts.claim = [this](store_claim made) {
+    book_.add_claim(std::move(made));
+  };
   parts.expire = [&c] {
     c.session->expire();
   };

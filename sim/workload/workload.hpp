@@ -50,6 +50,7 @@ struct program_parts {
   prng chance{0};                     ///< of the call under way
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
   std::function<void()> expire = {};  ///< gives it up instead
+  claim_sink claim = {};
 };
 
 /// One client's use of one kind of resource: the calls that are planned, one at a time, until told

@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/port_client.hpp"
 
-#include "resources/store/requests.hpp"
-
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_format.h>
 
 namespace atomix::tools {
 namespace {
 
-using resources::store::request_for;
-
-// Only transactions write it, so its value is its version.
-constexpr const char* counter_key = "n";
 constexpr const char* revision_notes = "revisions of etcd's port";
 
-std::string draw_key(prng& chance) {
-  constexpr std::array keys{"a", "a/1", "a/2", "a/3", "b"};
-  return keys.at(chance.below(keys.size()));
+bool has_cause_in_store(const absl::Status& how, const open_call& c) {
+  return c.exchanges != nullptr && std::ranges::any_of(*c.exchanges, [&how](const auto& each) {
+           return each->reply && !each->reply->ok() && etcd_error_for(each->reply->status()) == how;
+         });
+}
+
+bool has_run_out_of_time(const absl::Status& how, const open_call& c) {
+  if (how == absl::UnavailableError("etcdserver: request timed out"))
+    return c.duration_ms() >= simulated_port::answer_ms_max;
+  const auto limit_ms = c.terms().timeout_ms;
+  return absl::IsDeadlineExceeded(how) && limit_ms && c.duration_ms() >= *limit_ms;
 }
 
 }  // namespace
@@ -25,33 +27,65 @@ std::string draw_key(prng& chance) {
 port_client::port_client(
     const sim::program_parts& client,
     sim::client_holdings& holdings,
-    const std::shared_ptr<invoker>& session,
-    simulated_port::on_end done)
-    : port_(client, session),
+    std::shared_ptr<port_cluster> cluster,
+    request_observer observer,
+    on_end done)
+    : port_(client, std::move(cluster), std::move(observer)),
       holdings_(holdings),
       name_(client.client),
+      number_(client.number),
       done_(std::move(done)),
       favourite_(client.at.chance_for("favourite call of etcd's port").next()) {
+  prng chance = client.at.chance_for("limits of etcd's store");
   kv::Configure tiny;
-  tiny.set_slice_keys_max(2);
+  tiny.set_slice_keys_max(chance.chance(2, 3) ? 2 : 40);
   tiny.set_history_bytes(8'000);
-  etcd::remote{session, etcd::store_name}.command<kv::Usage>(tiny, [](const auto&) {});
+  if (chance.chance(1, 6)) tiny.set_quota_bytes(2'500);
+  port_.cluster().store().command<kv::Usage>(tiny, [](const auto&) {});
 }
 
-// Half of the operations are of one kind in each run, so that clients meet there.
+// A third of the operations are of one kind in each run, so that clients meet there.
 void port_client::operate(prng chance) {
   chance_ = chance;
+  open_ends_ = 1;
+  if (chance_.chance(1, 100) && !port_.cluster().is_denied()) return revoke_rule();
   constexpr std::array operations{
+      &port_client::write,
+      &port_client::write,
       &port_client::write,
       &port_client::write_and_compact,
       &port_client::count_up,
       &port_client::read,
+      &port_client::read,
+      &port_client::watch,
       &port_client::watch,
       &port_client::use_lease,
       &port_client::lock,
-      &port_client::campaign};
-  const std::uint64_t which = chance_.chance(1, 2) ? favourite_ : chance_.next();
+      &port_client::campaign,
+      &port_client::ask_member,
+      &port_client::log_in};
+  const std::uint64_t which = chance_.chance(1, 3) ? favourite_ : chance_.next();
   (this->*operations.at(which % operations.size()))();
+}
+
+void port_client::wind_up() {
+  open_ends_ = 1;
+  port_.cluster().deny(false);
+  for (const auto& stream : {observed_.stream, login_.stream})
+    if (stream != nullptr) port_.cancel(stream);
+  kv::Range any;
+  any.set_key("a");
+  read_range(any, [this](const kv::RangeResult& now) {
+    if (!goal_) goal_ = now.header().revision();
+    if (!watchers_.wind_up(*goal_)) return end(absl::UnavailableError("a watcher is behind"));
+    port_.probe("/readyz", [this](int status, const std::string&, const open_call&) {
+      end(status == 200 ? absl::OkStatus() : absl::UnavailableError("the port is not ready"));
+    });
+  });
+}
+
+void port_client::end(const absl::Status& how) {
+  if (--open_ends_ == 0) done_(how);
 }
 
 void port_client::note_revision(std::int64_t revision) {
@@ -65,130 +99,128 @@ std::int64_t port_client::revision_told_to_anybody() const {
   return !all.empty() && absl::SimpleAtoi(*all.rbegin(), &highest) ? highest : 0;
 }
 
-kv::Range port_client::draw_range() {
-  const std::string key = draw_key(chance_);
-  const std::array ranges{key_range{key}, key_range::prefix("a"), key_range::all()};
-  return request_for<kv::Range>(ranges.at(chance_.below(ranges.size())));
+sim::store_draws port_client::draws() {
+  return {chance_, {told_, absl::StrCat(name_, " ", port_.now() / sim::millisecond), lease_.id}};
 }
 
-void port_client::write() {
-  const std::int64_t least = revision_told_to_anybody();
-  if (chance_.chance(1, 4)) {
-    const key_range keys = chance_.chance(1, 2) ? draw_key(chance_) : key_range::prefix("a/");
-    ask<kv::RemoveResult>(
-        "KV/DeleteRange", request_for<kv::Remove>(keys), [this](const auto&) { succeed(); });
-    return;
-  }
-  kv::Txn txn;
-  for (const std::string& key : std::set{draw_key(chance_), draw_key(chance_)}) {
-    kv::Put& put = *txn.add_success()->mutable_request_put();
-    put.set_key(key);
-    put.set_value(absl::StrCat(name_, " ", port_.now()));
-  }
-  ask<kv::TxnResult>("KV/Txn", txn, [this, least](const kv::TxnResult& result) {
-    port_.require(result.header().revision() > least, "a write got an old revision");
-    succeed();
-  });
+kv::Header port_client::header_at(std::int64_t revision) {
+  kv::Header header;
+  header.set_revision(revision);
+  return header;
 }
 
-// All at once, so that the compaction overtakes watchers.
-void port_client::write_and_compact() {
-  const auto send_unseen = [this](const char* method, const etcd::message& request) {
-    simulated_port::send(port_.open<etcd::api::Done>(method, [](auto&) {}, [](auto&) {}), request);
+etcd::api::Done port_client::done_at(std::int64_t revision) {
+  etcd::api::Done done;
+  *done.mutable_header() = header_at(revision);
+  return done;
+}
+
+call_terms port_client::terms_for(const expectation& wanted) {
+  call_terms terms = wanted.terms ? *wanted.terms : port_.draw_terms();
+  terms.has_one_step = wanted.has_one_step;
+  return terms;
+}
+
+bool port_client::is_relayed(const store_exchange& e, const relayed& wanted, const open_call& c) {
+  if (e.operation != wanted.operation || e.level.has_value() != wanted.level.has_value())
+    return false;
+  return e.level.value_or(consistency::atomic) == consistency::atomic
+         || (wanted.level == consistency::local && c.is_late());
+}
+
+void port_client::check_fallback(bool is_serializable, const open_call& c) const {
+  if (!is_serializable || c.duration_ms() <= port_cluster::election_timeout_ms) return;
+  const auto is_local = [](const auto& each) {
+    return each->level == consistency::local;
   };
-  const auto writes = static_cast<std::int64_t>(chance_.between(2, 4));
-  for (std::int64_t i = 0; i < writes; ++i) {
-    kv::Put put;
-    put.set_key(draw_key(chance_));
-    send_unseen("KV/Put", put);
-  }
-  kv::Compact compaction;
-  compaction.set_revision(revision_told_to_anybody() + writes);
-  send_unseen("KV/Compact", compaction);
-  watch();
-}
-
-void port_client::count_up() {
-  ask<kv::RangeResult>("KV/Range", request_for<kv::Range>(counter_key), [this](const auto& found) {
-    count_up_from(found.kvs().empty() ? kv::Entry{} : found.kvs(0));
-  });
-}
-
-void port_client::count_up_from(const kv::Entry& before) {
   port_.require(
-      before.version() == 0 || before.value() == absl::StrCat(before.version()),
-      "a guarded write was lost, or applied twice");
-  kv::Txn txn;
-  kv::Compare& unchanged = *txn.add_compare() = request_for<kv::Compare>(counter_key);
-  unchanged.set_target(kv::Compare::MOD);
-  unchanged.set_mod_revision(before.mod_revision());
-  kv::Put& put = *txn.add_success()->mutable_request_put();
-  put.set_key(counter_key);
-  put.set_value(absl::StrCat(before.version() + 1));
-  *txn.add_success()->mutable_request_range() = *txn.add_failure()->mutable_request_range() =
-      request_for<kv::Range>(counter_key);
-  ask<kv::TxnResult>("KV/Txn", txn, [this, before](const kv::TxnResult& result) {
-    const auto& found = result.responses().rbegin()->response_range().kvs();
-    const std::int64_t version = found.empty() ? 0 : found[0].version();
-    port_.require(
-        result.succeeded() ? version == before.version() + 1 : version > before.version(),
-        "a transaction took the wrong branch");
-    succeed();
-  });
+      std::ranges::any_of(*c.exchanges, is_local), "a serializable read waits for a leader");
 }
 
-// The answer to a transaction has the whole range, so it shows what a page and its count must be.
-void port_client::read() {
-  kv::Range range = draw_range();
-  range.set_serializable(chance_.chance(1, 3));
-  range.set_limit(static_cast<std::int64_t>(chance_.below(3)));
-  const std::int64_t least = range.serializable() ? told_ : revision_told_to_anybody();
-  const sim::sim_time may_be_old_from =
-      port_.now() + ((simulated_port::election_timeout_ms - 100) * sim::millisecond);
-  ask<kv::RangeResult>("KV/Range", range, [=, this](const kv::RangeResult& page) {
+simulated_port::on_end port_client::on_error(const expectation& wanted) {
+  return [this, wanted](const absl::Status& how, const open_call& c) {
+    if (how.ok()) return;
+    check_end(how, c, wanted);
+    end(how);
+  };
+}
+
+void port_client::check_end(
+    const absl::Status& how, const open_call& c, const expectation& wanted) const {
+  absl::Status refusal = wanted.refusal;
+  if (c.terms().requires_leader && !c.at_start.has_leader)
+    refusal = absl::UnavailableError("etcdserver: no leader");
+  if (has_run_out_of_time(how, c)) {
+    for (const auto& each : c.exchanges == nullptr ? store_exchanges{} : *c.exchanges)
+      if (each->is_withdrawn && each == c.exchanges->front())
+        port_.require(each->is_withdrawn(), "a write outlives its call");
+  } else if (!refusal.ok()) {
     port_.require(
-        page.header().revision() >= least
-            || (range.serializable() && port_.now() >= may_be_old_from),
-        "a read missed a revision that was confirmed before it");
-    kv::Txn txn;
-    kv::Range& same = *txn.add_success()->mutable_request_range() = range;
-    same.set_revision(page.header().revision());
-    same.set_serializable(false);
-    ask<kv::TxnResult>("KV/Txn", txn, [this, page](kv::TxnResult& result) {
-      kv::RangeResult& wanted = *result.mutable_responses(0)->mutable_response_range();
-      *wanted.mutable_header() = page.header();
-      port_.require(wanted.SerializeAsString() == page.SerializeAsString(), "a range is wrong");
-      succeed();
-    });
-  });
+        refusal.message().empty() ? how.code() == refusal.code() : how == refusal,
+        absl::StrCat("a call has ended with ", how.ToString(), ", not with ", refusal.ToString()));
+  } else {
+    port_.require(
+        how.ok() || has_cause_in_store(how, c) || (wanted.explains && wanted.explains(how, c)),
+        "a call has failed without a cause, or in other words than etcd's: " + how.ToString());
+  }
 }
 
 void port_client::watch() {
   const std::uint64_t choice = chance_.below(8);
-  if (choice < 4 && watchers_.size() < 4) {
-    kv::Range range = draw_range();
-    const auto back = static_cast<std::int64_t>(chance_.below(6));
-    if (chance_.chance(1, 2)) range.set_revision(std::max<std::int64_t>(1, told_ - back));
-    ask<kv::RangeResult>("KV/Range", range, [this, range](kv::RangeResult& entries) {
-      watchers_.add(range, entries);
-      succeed();
-    });
-    return;
+  if (choice < 4 && watchers_.size() < 5) {
+    sim::store_draws draw = draws();
+    watchers_.add(chance_, draw, revision_told_to_anybody());
   }
   if (choice == 4) watchers_.cancel_one(chance_);
   if (choice == 5) watchers_.disturb(chance_);
-  watchers_.request_progress();
-  succeed();
+  if (chance_.chance(1, 2)) watchers_.request_progress(revision_told_to_anybody());
+  chance_.chance(1, 2) ? write() : succeed();
 }
 
-void port_client::check_watchers() {
-  ask<kv::RangeResult>("KV/Range", request_for<kv::Range>(counter_key), [this](const auto& now) {
-    if (!goal_) goal_ = now.header().revision();
-    if (watchers_.size() == 0) return succeed();
-    watchers_.cancel_those_at(*goal_);
-    watchers_.request_progress();
-    done_(absl::UnavailableError("a watcher is behind"));
+// A check of the watchers' rights that is under way may delay the next one.
+void port_client::revoke_rule() {
+  port_.cluster().deny(true);
+  const bool lasts =
+      port_.cluster().open_queries() == 0 && watchers_.size() != 0 && chance_.chance(1, 2);
+  port_.after((lasts ? 4'800 : 300) * sim::millisecond, [this, lasts] {
+    port_.after(200 * sim::millisecond, [this, lasts] {
+      if (lasts && port_.cluster().is_denied()) watchers_.expect_none();
+      port_.cluster().deny(false);
+    });
   });
+  write();
+}
+
+void port_client::misuse() {
+  const auto unused = [this](const etcd::api::Done&, const open_call&) {
+    succeed();
+  };
+  const bool is_json = chance_.chance(1, 2);
+  const kv::Put put = draws().put();
+  const std::uint64_t kind = chance_.below(5);
+  if (kind == 0) {
+    ask<etcd::api::Done>(
+        rpcs::add_user, put, unused, {call_terms{is_json}, absl::UnimplementedError("")});
+  } else if (kind == 1) {
+    const call_terms terms{.is_json = is_json, .is_from_browser = true};
+    ask<etcd::api::Done>(rpcs::put, put, unused, {terms, absl::PermissionDeniedError("")});
+  } else if (kind == 2) {
+    const call_terms terms{.is_json = true, .is_get = true};
+    ask<etcd::api::Done>(rpcs::put, put, unused, {terms, absl::UnimplementedError("")});
+  } else {
+    // The request breaks off, or has a field of the wrong type.
+    const std::array<std::string, 2> in_grpc{{{"\0\0\0\0\3\x0a", 6}, {"\0\0\0\0\2\x0a\7", 7}}};
+    const std::array<std::string, 2> in_json{
+        R"({"key":"YQ==")", R"({"key":"YQ==","prev_kv":"true"})"};
+    const expectation wanted{call_terms{is_json}, absl::InvalidArgumentError("")};
+    const auto answered = [this](const etcd::api::Done&, const open_call&) {
+      port_.require(false, "a malformed request is served");
+    };
+    const auto opened =
+        port_.open<etcd::api::Done>(rpcs::put, terms_for(wanted), answered, on_error(wanted));
+    opened->send_bytes((is_json ? in_json : in_grpc).at(kind - 3));
+    opened->end_input();
+  }
 }
 
 }  // namespace atomix::tools

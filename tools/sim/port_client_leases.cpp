@@ -1,61 +1,148 @@
 // SPDX-License-Identifier: Apache-2.0
-// Leases, locks and elections of a simulated client of etcd's port.
-#include "resources/store/requests.hpp"
-
+// The Lease service, as a simulated client of etcd's port uses it.
 #include "tools/sim/port_client.hpp"
 
 namespace atomix::tools {
 namespace {
 
-constexpr std::int64_t unknown_lease = -7;
+using etcd::api::LeaseResponse;
 
-std::string key_with(std::int64_t lease) {
-  return absl::StrCat("leased/", lease);
+LeaseResponse response_about(std::int64_t id, const kv::Leases& reply) {
+  LeaseResponse response;
+  response.mutable_header()->set_revision(reply.revision());
+  response.set_id(id);
+  return response;
+}
+
+std::int64_t seconds_in(std::uint64_t ms) {
+  return static_cast<std::int64_t>(ms / 1'000);
+}
+
+// The answers that the renewals so far give. Streams may share them.
+std::vector<LeaseResponse> renewals_in(const store_exchanges& sent) {
+  std::vector<LeaseResponse> all;
+  for (const auto& each : sent) {
+    const auto op = each->as<kv::Renew>();
+    const auto reply = op ? each->answer<kv::Leases>() : std::nullopt;
+    if (!op || !reply) continue;
+    for (const std::int64_t id : op->ids()) {
+      const auto found = std::ranges::find(reply->leases(), id, &kv::Leases::Lease::id);
+      all.push_back(response_about(id, *reply));
+      all.back().set_ttl(found == reply->leases().end() ? 0 : seconds_in(found->ttl_ms()));
+    }
+  }
+  return all;
 }
 
 }  // namespace
 
-void port_client::use_lease() {
-  if (lease_.id == 0) return grant();
-  chance_.chance(1, 4) ? revoke() : renew();
+std::string port_client::key_with(std::int64_t lease) {
+  return absl::StrCat("0lease/", lease);
 }
 
-void port_client::grant() {
-  etcd::api::GrantRequest request;
-  request.set_ttl(static_cast<std::int64_t>(chance_.between(2, 6)));
-  const auto attach_key = [this, request, sent = port_.now()](const etcd::api::LeaseResponse& r) {
-    port_.require(r.ttl() == request.ttl(), "a lease got another time to live");
-    lease_ = {r.id(), r.ttl(), sent};
+void port_client::use_lease() {
+  if (lease_.id == 0) return with_lease([this] { succeed(); });
+  const std::int64_t id = chance_.chance(1, 2) ? lease_.id : draws().shared_lease();
+  constexpr std::array<std::int64_t, 6> seconds{-1, 0, 1, 3, 5, 9'000'000'001};
+  switch (chance_.below(8)) {
+    case 0:
+      return revoke(id);
+    case 1:
+    case 2:
+      return read_lease(id);
+    case 3:
+      return list_leases();
+    case 4:
+    case 5: {
+      const std::int64_t shared = draws().shared_lease();
+      return grant(shared, seconds.at(chance_.below(seconds.size())), nullptr);
+    }
+    default:
+      open_ends_ += chance_.below(2);
+      for (std::size_t streams = open_ends_; streams > 0; --streams)
+        renew();
+  }
+}
+
+// The lease has a key that nobody else writes, and so shows at which revisions it exists.
+void port_client::with_lease(const step& then) {
+  const sim::sim_duration lifetime = static_cast<std::uint64_t>(lease_.ttl_s) * sim::second;
+  if (lease_.id != 0 && port_.now() < lease_.renewed + lifetime) return then();
+  const auto unique = -static_cast<std::int64_t>(((port_.now() + 1) * 16) + number_);
+  const std::int64_t id = chance_.chance(1, 3) ? unique : 0;
+  const auto ttl_s = static_cast<std::int64_t>(chance_.between(2, 6));
+  grant(id, ttl_s, [this, then, sent = port_.now()](const LeaseResponse& r) {
     kv::Put put;
     put.set_key(key_with(r.id()));
     put.set_lease(r.id());
-    ask<kv::PutResult>("KV/Put", put, [this](const auto&) { succeed(); });
+    const auto keep = [this, then, own = own_lease{r.id(), r.ttl(), sent}](const kv::PutResult&) {
+      lease_ = own;
+      then();
+    };
+    relay<kv::PutResult, kv::PutResult>(rpcs::put, put, as_command(put), std::identity{}, keep);
+  });
+}
+
+// A lease lasts for at least two seconds.
+void port_client::grant(
+    std::int64_t id, std::int64_t ttl_s, const std::function<void(const LeaseResponse&)>& then) {
+  etcd::api::GrantRequest request;
+  request.set_id(id);
+  request.set_ttl(ttl_s);
+  const std::int64_t granted_s = std::max<std::int64_t>(ttl_s, 2);
+  kv::Grant op;
+  op.set_id(id);
+  op.set_ttl_ms(static_cast<std::uint64_t>(granted_s) * 1'000);
+  const auto answer = [granted_s](const kv::Leases& reply) {
+    LeaseResponse response = response_about(reply.leases(0).id(), reply);
+    response.set_ttl(granted_s);
+    return response;
   };
-  ask<etcd::api::LeaseResponse>("Lease/LeaseGrant", request, attach_key);
+  relay<kv::Leases, LeaseResponse>(rpcs::grant, request, as_command(op), answer, then);
 }
 
 // Each request of the stream gets one answer, in order.
 void port_client::renew() {
-  const auto ids = std::make_shared<std::deque<std::int64_t>>();
-  const auto check = [this, ids, sent = port_.now(), own = lease_](const auto& answer) {
-    port_.require(!ids->empty() && answer.id() == ids->front(), "renewals are out of order");
-    if (!ids->empty()) ids->pop_front();
-    const bool is_own = answer.id() == own.id;
+  std::vector<std::int64_t> ids(chance_.between(1, 8));
+  for (std::int64_t& each : ids)
+    each = chance_.chance(1, 2) ? draws().shared_lease() : lease_.id;
+  const auto answers = std::make_shared<std::size_t>(0);
+  const auto sent = port_.cluster().record();
+  const auto check = [=, this, began = port_.now()](const LeaseResponse& answer, const open_call&) {
+    const std::size_t position = (*answers)++;
+    LeaseResponse got = answer;
+    *got.mutable_header() = header_at(answer.header().revision());
+    const auto is_it = [bytes = got.SerializeAsString()](const LeaseResponse& due) {
+      return due.SerializeAsString() == bytes;
+    };
     port_.require(
-        answer.ttl() == 0 || (is_own && answer.ttl() == own.ttl_s), "a renewal has a wrong time");
-    if (is_own) answer.ttl() == 0 ? check_end_of_lease() : void(lease_.renewed = sent);
+        position < ids.size() && answer.id() == ids[position]
+            && std::ranges::any_of(renewals_in(*sent), is_it),
+        "a renewal has the wrong answer " + sim::as_text(got));
+    if (answer.id() != lease_.id) return;
+    answer.ttl() == 0 ? check_end_of_lease() : void(lease_.renewed = began);
   };
-  const auto stream = port_.open<etcd::api::LeaseResponse>(
-      "Lease/LeaseKeepAlive", check, [this, ids](const absl::Status& how) {
-        port_.require(!how.ok() || ids->empty(), "a renewal got no answer");
-        done_(how);
-      });
-  for (std::uint64_t left = chance_.between(1, 4); left > 0; --left) {
+  const auto ended = [=, this](const absl::Status& how, const open_call& c) {
+    port_.require(!how.ok() || *answers == ids.size(), "a renewal got no answer");
+    const auto explains = [this](const absl::Status& error, const open_call&) {
+      return port_.cluster().has_failed_with(std::string{error.message()});
+    };
+    check_end(how, c, {.explains = explains});
+    end(how);
+  };
+  const auto stream =
+      port_.open<LeaseResponse>(rpcs::keep_alive, {chance_.chance(1, 5)}, check, ended);
+  // Some come after a pause, as those of a client that keeps its lease.
+  const sim::sim_duration pause = ids.size() <= 3 ? chance_.below(2) * 450 * sim::millisecond : 0;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
     etcd::api::LeaseRequest request;
-    request.set_id(ids->emplace_back(chance_.chance(1, 3) ? unknown_lease : lease_.id));
-    simulated_port::send(stream, request);
+    request.set_id(ids[i]);
+    port_.after(i * (pause + 1), [this, stream, request] {
+      port_.send(stream, rpcs::keep_alive, request);
+    });
   }
-  stream->end_input();
+  port_.after(((ids.size() - 1) * (pause + 1)) + 1, [stream] { stream->end_input(); });
+  if (chance_.chance(1, 4)) port_.stop_reading(stream, 200 * sim::millisecond);
 }
 
 void port_client::check_end_of_lease() {
@@ -65,64 +152,50 @@ void port_client::check_end_of_lease() {
       !holdings_.clocks_trusted || port_.now() >= ended.renewed + least, "a lease has ended early");
 }
 
-void port_client::revoke() {
+void port_client::revoke(std::int64_t id) {
+  if (id == lease_.id) lease_ = {};
   etcd::api::LeaseRequest request;
-  request.set_id(std::exchange(lease_, {}).id);
-  ask<etcd::api::Done>("Lease/LeaseRevoke", request, [this, id = request.id()](const auto&) {
-    const auto range = resources::store::request_for<kv::Range>(key_with(id));
-    ask<kv::RangeResult>("KV/Range", range, [this](const kv::RangeResult& found) {
-      port_.require(found.kvs().empty(), "the key of a revoked lease is still there");
-      succeed();
-    });
-  });
-}
-
-void port_client::lock() {
-  if (lease_.id == 0) return grant();
-  etcd::api::LockRequest request;
-  request.set_name("lock");
-  request.set_lease(lease_.id);
-  give_up_later(
-      ask<etcd::api::LockResponse>("/v3lockpb.Lock/Lock", request, [this](const auto& won) {
-        hold("lock", won.key(), won.header().revision());
-      }));
-}
-
-void port_client::campaign() {
-  if (lease_.id == 0) return grant();
-  etcd::api::CampaignRequest request;
-  request.set_name("election");
-  request.set_lease(lease_.id);
-  request.set_value(name_);
-  give_up_later(
-      ask<etcd::api::CampaignResponse>(
-          "/v3electionpb.Election/Campaign", request, [this](const auto& won) {
-            hold("election", won.leader().key(), won.header().revision());
-          }));
-}
-
-void port_client::give_up_later(const std::weak_ptr<etcd::call>& waiting) {
-  port_.after(chance_.between(10, 1'500) * sim::millisecond, [this, waiting] {
-    const auto open = waiting.lock();
-    if (open == nullptr || open->has_ended()) return;
-    port_.cancel(open);
-    succeed();
-  });
-}
-
-void port_client::hold(const std::string& name, const std::string& key, std::int64_t revision) {
-  auto line = resources::store::request_for<kv::Range>(key_range::prefix(name + "/"));
-  line.set_revision(revision);
-  const auto unlock = [this, key] {
-    etcd::api::UnlockRequest request;
-    request.set_key(key);
-    ask<etcd::api::Done>("/v3lockpb.Lock/Unlock", request, [this](const auto&) { succeed(); });
+  request.set_id(id);
+  kv::Revoke op;
+  op.set_id(id);
+  const auto answer = [](const kv::Leases& reply) {
+    return done_at(reply.revision());
   };
-  ask<kv::RangeResult>("KV/Range", line, [this, key, unlock](const kv::RangeResult& all) {
-    const auto first = std::ranges::min_element(all.kvs(), {}, &kv::Entry::create_revision);
-    port_.require(first != all.kvs().end() && first->key() == key, key + " has won out of turn");
-    port_.after(chance_.below(1'000) * sim::millisecond, unlock);
-  });
+  relay<kv::Leases, etcd::api::Done>(rpcs::revoke, request, as_command(op), answer, nullptr);
+}
+
+// One that does not exist has the time -1.
+void port_client::read_lease(std::int64_t id) {
+  etcd::api::LeaseRequest request;
+  request.set_id(id);
+  request.set_keys(chance_.chance(2, 3));
+  kv::TimeToLive op;
+  op.set_id(id);
+  op.set_keys(request.keys());
+  const auto answer = [id](const kv::Leases& reply) {
+    LeaseResponse response = response_about(id, reply);
+    response.set_ttl(reply.leases().empty() ? -1 : seconds_in(reply.leases(0).remaining_ms()));
+    if (reply.leases().empty()) return response;
+    response.set_grantedttl(seconds_in(reply.leases(0).ttl_ms()));
+    *response.mutable_keys() = reply.leases(0).keys();
+    return response;
+  };
+  relay<kv::Leases, LeaseResponse>(rpcs::time_to_live, request, as_command(op), answer, nullptr);
+}
+
+void port_client::list_leases() {
+  const relayed wanted{
+      resources::encode_op<resources::store::operations::queries>(kv::ListLeases{}),
+      consistency::atomic};
+  const auto answer = [](const kv::Leases& reply) {
+    etcd::api::LeaseList list;
+    *list.mutable_header() = header_at(reply.revision());
+    for (const kv::Leases::Lease& each : reply.leases())
+      list.add_leases()->set_id(each.id());
+    return list;
+  };
+  relay<kv::Leases, etcd::api::LeaseList>(
+      rpcs::leases, etcd::api::Empty{}, wanted, answer, nullptr);
 }
 
 }  // namespace atomix::tools

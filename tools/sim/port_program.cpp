@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The program "etcd" of campaigns: each client runs etcd's port on its session, and uses it.
+#include "tools/sim/port_program.hpp"
+
 #include "sim/workload/system_under_test.hpp"
 
 #include "tools/cli/simulator_commands.hpp"
@@ -11,8 +12,8 @@ namespace {
 // The port lives from the first operation to the end of its session, or of the last check.
 class port_program final : public sim::program {
  public:
-  port_program(sim::program_parts p, sim::client_holdings& holdings)
-      : program(std::move(p)), holdings_(holdings) {}
+  port_program(sim::program_parts p, sim::client_holdings& holdings, request_observer observer)
+      : program(std::move(p)), holdings_(holdings), observer_(std::move(observer)) {}
 
   [[nodiscard]] std::string_view name() const override { return "etcd"; }
   void bind(const std::shared_ptr<invoker>& session) override {
@@ -27,13 +28,17 @@ class port_program final : public sim::program {
  private:
   void operate() override {
     began();
-    if (!client_)
-      client_.emplace(parts(), holdings_, session_, [this](const auto& how) { end(how); });
+    if (!client_) {
+      auto cluster =
+          std::make_shared<port_cluster>(parts(), session_, [this] { return connected(); });
+      client_.emplace(
+          parts(), holdings_, std::move(cluster), observer_, [this](const auto& how) { end(how); });
+    }
     client_->operate(parts().chance);
   }
   void read_outcome() override {
     began();
-    client_ ? client_->check_watchers() : finished(absl::OkStatus());
+    client_ ? client_->wind_up() : finished(absl::OkStatus());
   }
 
   // The port has a deadline of its own, so its errors say nothing about the session.
@@ -47,6 +52,7 @@ class port_program final : public sim::program {
   }
 
   sim::client_holdings& holdings_;
+  const request_observer observer_;
   std::shared_ptr<invoker> session_;
   std::optional<port_client> client_;
 };
@@ -54,9 +60,15 @@ class port_program final : public sim::program {
 }  // namespace
 
 void add_port_program() {
-  sim::add_to_catalog("etcd", [](sim::program_parts parts, sim::client_holdings& holdings) {
-    return std::make_unique<port_program>(std::move(parts), holdings);
-  });
+  add_observed_port_program(nullptr);
+}
+
+void add_observed_port_program(request_observer observer) {
+  sim::add_to_catalog(
+      "etcd",
+      [observer = std::move(observer)](sim::program_parts parts, sim::client_holdings& holdings) {
+        return std::make_unique<port_program>(std::move(parts), holdings, observer);
+      });
 }
 
 }  // namespace atomix::tools

@@ -1,49 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Several watchers on one stream of etcd's port. Each begins with the entries of its range,
-/// and its events must lead to the entries at every revision that it is told of.
+/// \file Several watchers on one stream of etcd's port. Each must get exactly the changes of its
+/// range, through every revision that it is told of.
 #pragma once
 
+#include "sim/resources/store/store_draws.hpp"
 #include "sim/resources/store/watch_check.hpp"
 
+#include <deque>
 #include <map>
+#include <set>
 
 #include "tools/sim/simulated_port.hpp"
 
 namespace atomix::tools {
 
+/// In each function, `told` is a revision that a client was told before.
 class port_watchers {
  public:
   explicit port_watchers(simulated_port& port) : port_(port) {}
 
-  /// `entries` are the answer to `range`.
-  void add(const kv::Range& range, kv::RangeResult& entries);
+  void add(prng& chance, sim::store_draws& draw, std::int64_t told);
   void cancel_one(prng& chance);
-  /// Those that have all events through this revision.
-  void cancel_those_at(std::int64_t revision);
-  void request_progress();
+  void request_progress(std::int64_t told);
   /// The client takes no responses for some time, or the stream ends.
   void disturb(prng& chance);
+  /// Cancels those that have all events through `told`, and asks for progress unless the others
+  /// get notices. True, and the stream is closed, once none is left.
+  [[nodiscard]] bool wind_up(std::int64_t told);
+  /// The caller has had no rule for five seconds.
+  void expect_none() const;
 
-  [[nodiscard]] std::size_t size() const { return watchers_.size(); }
+  [[nodiscard]] std::size_t size() const { return watchers_.size() + asked_.size(); }
 
  private:
+  using creation = etcd::api::WatchRequest::Create;
+  /// What must hold for the revision of an answer, unless the member has read its own state.
+  struct freshness {
+    std::int64_t least = 0;
+    std::uint64_t local_reads = 0;
+  };
   struct watcher {
-    kv::Range range;
-    sim::watch_check check;
-    bool is_created = false;
-    bool is_cancelled = false;  // by this client
+    creation request;
+    std::shared_ptr<sim::watch_check> check;
+    std::vector<sim::watch_check::change> fragments = {};
   };
 
   void send(const etcd::api::WatchRequest& request);
-  void cancel(std::int64_t id, watcher& gone);
-  void on_response(etcd::api::WatchResponse& response);
-  void on_events(watcher& of, etcd::api::WatchResponse& response);
-  void on_progress(watcher& of, std::int64_t revision);
+  void cancel(std::int64_t id);
+  void forget_stream();
+  void check_freshness(const freshness& wanted, std::int64_t revision) const;
+  void on_response(const etcd::api::WatchResponse& response);
+  [[nodiscard]] std::string refusal_of(const creation& request) const;
+  void on_created(const etcd::api::WatchResponse& response);
+  void on_cancelled(const watcher& of, const etcd::api::WatchResponse& response);
+  void on_events(watcher& of, const etcd::api::WatchResponse& response) const;
+  void on_progress(const watcher& of, std::int64_t revision) const;
 
   simulated_port& port_;
-  simulated_port::open_call stream_;
+  simulated_port::call stream_;
+  std::deque<std::pair<creation, freshness>> asked_;  // and not answered yet
+  std::deque<freshness> progress_requests_;           // one notice may answer several
+  std::multiset<std::int64_t> cancelled_;             // by this client
   std::map<std::int64_t, watcher> watchers_;
-  std::int64_t last_id_ = 0;
+  std::int64_t next_id_ = 0;  // that the port chooses
 };
 
 }  // namespace atomix::tools

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/access/access_check.hpp"
 
+#include "sim/history/reference_key_rules.hpp"
 #include "sim/operator/access/tenant.hpp"
+#include "sim/resources/operation_words.hpp"
 
+#include "resources/access/rules.hpp"
 #include "resources/election/machine.hpp"
 #include "resources/lock/machine.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/tasks/machine.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <map>
 
 namespace atomix::sim {
 namespace {
@@ -30,6 +35,7 @@ bool hands_something_over(const audit_entry& e) {
 }
 
 access_level level_needed_for(const audit_entry& e, const resources::machine_registry& machines) {
+  if (e.resource.name == resources::access::system_name) return access_level::own;
   if (e.what == audit_entry::kind::query) return access_level::read;
   if (e.what == audit_entry::kind::event)
     return hands_something_over(e) ? access_level::write : access_level::read;
@@ -55,39 +61,110 @@ bool has_taken_effect(const audit_entry& write, const reference_replay& log) {
       log.sessions(), [&](const auto& s) { return std::ranges::any_of(s.second.commands, is_it); });
 }
 
+std::string words_for(const audit_entry& e) {
+  if (e.what == audit_entry::kind::event) return "an event of " + e.resource.name;
+  const bool is_query = e.what == audit_entry::kind::query;
+  return absl::StrCat(
+      describe_call(e.resource, is_query, e.content).text(), " of ", e.resource.name);
+}
+
+class trail_check {
+ public:
+  trail_check(const reference_replay& log, const resources::machine_registry& machines)
+      : log_(log), machines_(machines) {
+    for (const auto& [id, session] : log.sessions()) {
+      for (const reference_command& each : session.commands)
+        commands_[each.index] = &each;
+    }
+  }
+
+  [[nodiscard]] std::string fault_in(const audit_entry& e, const std::string& principal) const {
+    if (!e.status.ok()) return fault_in_refusal(e, principal);
+    // A query sees its entry. A command or event is a part of it.
+    const index_t at = e.what == audit_entry::kind::query ? e.index : e.index.previous();
+    if (!is_allowed(e, principal, at) && !has_outlived_session(e, log_))
+      return absl::StrCat(words_for(e), " at index ", e.index.value(), " has no rule");
+    if (e.what != audit_entry::kind::command) return {};
+    const auto found = commands_.find(e.index);
+    if (found != commands_.end() && found->second->code == absl::StatusCode::kOk
+        && found->second->result == e.result)
+      return {};
+    return words_for(e) + " got another answer than a replay of the log gives";
+  }
+
+ private:
+  [[nodiscard]] bool is_allowed(
+      const audit_entry& e, const std::string& principal, index_t at) const {
+    const std::string& name = e.resource.name;
+    // Administrators own the empty prefix.
+    const bool is_for_rules = name == resources::access::system_name;
+    if (log_.rules().after(at, principal, is_for_rules ? "" : name)
+        >= level_needed_for(e, machines_))
+      return true;
+    const store_call call{name, e.what == audit_entry::kind::query, e.content};
+    return name == shared_store && key_rules_admit(log_.rules().of(at, principal), call);
+  }
+
+  [[nodiscard]] std::string fault_in_refusal(
+      const audit_entry& e, const std::string& principal) const {
+    const bool is_refused_write = e.resource.name == guarded::value
+                                  && level_needed_for(e, machines_) == access_level::write
+                                  && certainty_of(e.status) == certainty::not_done;
+    if (is_refused_write && has_taken_effect(e, log_))
+      return words_for(e) + " took effect, and failed with " + e.status.ToString();
+    const bool lacks_rule =
+        absl::IsPermissionDenied(e.status) && absl::StrContains(e.status.message(), "' may no");
+    if (lacks_rule && !e.judged_from.is_none()
+        && log_.rules().are_unchanged(e.judged_from, e.judged_until)
+        && is_allowed(e, principal, e.judged_from))
+      return words_for(e) + " has a rule, and failed with " + e.status.ToString();
+    return {};
+  }
+
+  const reference_replay& log_;
+  const resources::machine_registry& machines_;
+  std::map<index_t, const reference_command*> commands_;
+};
+
+// Each query is asked again at its index.
+std::optional<access_violation> replay_with_queries(
+    const std::vector<principal_trail>& trails,
+    const std::vector<committed_entry>& entries,
+    reference_replay& log) {
+  std::multimap<index_t, std::pair<const std::string*, const audit_entry*>> asked;
+  for (const principal_trail& of : trails) {
+    for (const audit_entry& e : *of.calls)
+      if (e.what == audit_entry::kind::query) asked.emplace(e.index, std::pair{&of.principal, &e});
+  }
+  std::optional<access_violation> first;
+  for (const committed_entry& each : entries) {
+    log.apply(each.entry);
+    for (auto [i, end] = asked.equal_range(log.applied()); i != end && !first; ++i) {
+      const audit_entry& e = *i->second.second;
+      const auto wanted = log.query(e.session, e.resource.name, e.resource.type, e.content);
+      if (wanted.result != e.result && !log.also_allows(e.resource.name, e.content, e.result))
+        first = {*i->second.first, words_for(e) + " got another answer than its index gives"};
+    }
+  }
+  return first;
+}
+
 }  // namespace
 
-std::string find_access_violation(
-    const std::string& principal,
-    const audit_trail& trail,
-    const reference_replay& log,
+std::optional<access_violation> find_access_violation(
+    const std::vector<principal_trail>& trails,
+    const std::vector<committed_entry>& entries,
+    reference_replay& log,
     const resources::machine_registry& machines) {
-  for (const audit_entry& e : trail) {
-    const std::string& name = e.resource.name;
-    const access_level needed = level_needed_for(e, machines);
-    if (!e.status.ok()) {
-      const bool is_refused_write = name == guarded::value && needed == access_level::write
-                                    && certainty_of(e.status) == certainty::not_done;
-      if (!is_refused_write || !has_taken_effect(e, log)) continue;
-      return absl::StrCat(
-          "a write of ", name, " took effect, and failed with ", e.status.ToString());
+  auto wrong_answer = replay_with_queries(trails, entries, log);
+  const trail_check check{log, machines};
+  for (const principal_trail& of : trails) {
+    for (const audit_entry& e : *of.calls) {
+      std::string fault = check.fault_in(e, of.principal);
+      if (!fault.empty()) return access_violation{of.principal, std::move(fault)};
     }
-    // A query sees its entry. A command or event is a part of it.
-    const access_level level = e.what == audit_entry::kind::query
-                                   ? log.rules().after(e.index, principal, name)
-                                   : log.rules().before(e.index, principal, name);
-    if (level >= needed || has_outlived_session(e, log)) continue;
-    return absl::StrCat(
-        e.what == audit_entry::kind::event ? "an event of " : "a call to ",
-        name,
-        " at index ",
-        e.index.value(),
-        " needs ",
-        std::string{to_string(needed)},
-        ", and the rules give ",
-        std::string{to_string(level)});
   }
-  return {};
+  return wrong_answer;
 }
 
 }  // namespace atomix::sim

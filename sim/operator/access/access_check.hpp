@@ -5,17 +5,29 @@
 #include "sim/history/reference_replay.hpp"
 #include "sim/operator/access/audited_session.hpp"
 
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace atomix::sim {
 
-/// The first thing that `principal` has read, changed or been given without a rule, or a refused
-/// write that has taken effect. Empty if there is none. Requires: no two writes of a value are
-/// equal.
-[[nodiscard]] std::string find_access_violation(
-    const std::string& principal,
-    const audit_trail& trail,
-    const reference_replay& log,
+struct principal_trail {
+  std::string principal;
+  const audit_trail* calls = nullptr;
+};
+
+struct access_violation {
+  std::string principal;
+  std::string sentence;
+};
+
+/// Applies `entries` to `log`. Returns the first thing that a principal has read, changed or been
+/// given without a rule, or was refused in spite of one; an answer that differs from the replay's;
+/// or a refused write that has taken effect. Requires: no two writes of a value are equal.
+[[nodiscard]] std::optional<access_violation> find_access_violation(
+    const std::vector<principal_trail>& trails,
+    const std::vector<committed_entry>& entries,
+    reference_replay& log,
     const resources::machine_registry& machines);
 
 }  // namespace atomix::sim

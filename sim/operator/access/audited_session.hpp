@@ -3,7 +3,9 @@
 #pragma once
 
 #include "actors/session/session.hpp"
+#include "sim/operator/context/operator_context.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -18,16 +20,26 @@ struct audit_entry {
   resource_name resource;  ///< without a type for an event
   std::string content;     ///< the operation or event
   absl::Status status = {};
-  index_t index = {};  ///< if `status` is ok
+  index_t index = {};       ///< if `status` is ok
+  std::string result = {};  ///< likewise
+  /// The servers have judged it by the rules at some index between these two. None: unknown.
+  index_t judged_from = {};
+  index_t judged_until = {};
 };
 using audit_trail = std::vector<audit_entry>;
 
 class audited_session final : public invoker {
  public:
-  /// It hears all events of `resources`, whether a handle listens or not.
+  /// It hears all events of `resources`, whether a handle listens or not. With a `caller`, the
+  /// session is a member's, which calls on behalf of that principal.
   audited_session(
-      std::shared_ptr<actors::session> session, const std::vector<std::string>& resources)
-      : session_(std::move(session)) {
+      operator_context& context,
+      std::shared_ptr<actors::session> session,
+      const std::vector<std::string>& resources,
+      const std::string& caller = {})
+      : context_(context),
+        session_(std::move(session)),
+        calls_(caller.empty() ? session_ : session_->on_behalf_of(caller)) {
     for (const std::string& name : resources) {
       session_->listen(name, [trail = trail_, name](index_t at, std::string_view event) {
         trail->push_back({audit_entry::kind::event, {}, {name, {}}, std::string{event}, {}, at});
@@ -36,19 +48,26 @@ class audited_session final : public invoker {
   }
 
   [[nodiscard]] const audit_trail& trail() const { return *trail_; }
+  /// Calls for the first session wait without a limit.
+  [[nodiscard]] bool is_opening() const {
+    return session_->state() == session_state::connecting && trail_->empty();
+  }
 
   void command(const resource_name& resource, std::string operation, completion done) override {
     completion noted =
-        noting({audit_entry::kind::command, {}, resource, operation}, std::move(done));
-    session_->command(resource, std::move(operation), std::move(noted));
+        noting({audit_entry::kind::command, {}, resource, operation}, true, std::move(done));
+    calls_->command(resource, std::move(operation), std::move(noted));
   }
   void query(
       const resource_name& resource,
       std::string operation,
       consistency level,
       completion done) override {
-    completion noted = noting({audit_entry::kind::query, {}, resource, operation}, std::move(done));
-    session_->query(resource, std::move(operation), level, std::move(noted));
+    // During the faults, a leader that was replaced may refuse a query by its old rules.
+    const bool is_current = level != consistency::local && context_.faults.is_healed();
+    completion noted =
+        noting({audit_entry::kind::query, {}, resource, operation}, is_current, std::move(done));
+    calls_->query(resource, std::move(operation), level, std::move(noted));
   }
   listener_id listen(const std::string& resource, event_listener listener) override {
     return session_->listen(resource, std::move(listener));
@@ -69,20 +88,31 @@ class audited_session final : public invoker {
   }
 
  private:
-  [[nodiscard]] completion noting(audit_entry call, completion done) const {
+  [[nodiscard]] completion noting(audit_entry call, bool is_current, completion done) const {
+    if (is_current) call.judged_from = *seen_;
     return [trail = trail_,
+            seen = seen_,
+            &log = context_.cluster.properties().log(),
             by = std::weak_ptr{session_},
             call = std::move(call),
             done = std::move(done)](absl::StatusOr<outcome> reply) {
       audit_entry& noted = trail->emplace_back(call);
       if (const auto session = by.lock()) noted.session = session->id();
       noted.status = reply.status();
-      if (reply.ok()) noted.index = reply->index;
+      if (absl::IsPermissionDenied(noted.status)) noted.judged_until = index_t{log.size()};
+      if (reply.ok()) {
+        noted.index = reply->index;
+        noted.result = reply->result;
+        *seen = std::max(*seen, reply->index);
+      }
       done(std::move(reply));
     };
   }
 
+  operator_context& context_;
   std::shared_ptr<actors::session> session_;
+  std::shared_ptr<invoker> calls_;
+  std::shared_ptr<index_t> seen_ = std::make_shared<index_t>();
   std::shared_ptr<audit_trail> trail_ = std::make_shared<audit_trail>();
 };
 

@@ -3,10 +3,12 @@
 
 #include "sim/engine/random_delay.hpp"
 #include "sim/operator/access/access_check.hpp"
+#include "sim/resources/store/raw_store_calls.hpp"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -15,19 +17,32 @@ namespace {
 
 constexpr sim_duration time_to_settle = 30 * second;
 
+// Those that a tenant's rules for the store may have. The first one is for its own keys.
+std::array<std::string, 6> key_prefixes_of(const tenant& one) {
+  const std::string start = absl::StrCat(shared_store, ":");
+  const std::string& home = one.keys().home();
+  const char* const other = home == "a/" ? "b/" : "a/";
+  return {start + home, start + home + "1", start + other, start + "a", start, shared_store};
+}
+
 }  // namespace
 
 rule_administrator::rule_administrator(operator_context& context)
     : context_(context),
       chance_(context.world.chance_for("rule administrator")),
-      client_(context, client_options_for(context.cluster)) {
+      client_(context, client_options_for(context.cluster)),
+      key_chance_(context.world.chance_for("rules by key")) {
   for (const char* principal : {"alice", "bob"}) {
     tenant& added =
         tenants_.emplace_back(context, principal, chance_.below(context.cluster.clients()));
     repeat(200 * millisecond, [&added] { added.act(); });
+    repeat(120 * millisecond, [&added] { added.keys().act(); });
   }
   repeat(500 * millisecond, [this] { change_rule(); });
+  repeat(600 * millisecond, [this] { change_key_rule(); });
+  repeat(500 * millisecond, [this] { use_store(); });
   repeat(400 * millisecond, [this] { produce(); });
+  repeat(8 * second, [this] { start_impostor(); });
   repeat(4 * second, [this] { start_intruder(); });
 }
 
@@ -61,6 +76,47 @@ void rule_administrator::change_rule() {
   change_ = rules_.allow({one.principal(), level, prefix});
   static_cast<void>(value_.set(absl::StrCat("after change ", ++produced_)));
   if (!one.trail().empty()) one.write_and_read();
+}
+
+// Most of the time a tenant may write its own keys, and do nothing with others.
+void rule_administrator::change_key_rule() {
+  if (!change_ || !change_->is_ready()) return;
+  const tenant& one = key_chance_.chance(1, 2) ? tenants_.front() : tenants_.back();
+  const auto prefixes = key_prefixes_of(one);
+  const std::size_t which = key_chance_.chance(1, 2) ? 0 : key_chance_.below(prefixes.size());
+  auto level = static_cast<access_level>(key_chance_.below(3));
+  if (key_chance_.chance(1, 2)) level = which == 0 ? access_level::write : access_level::none;
+  static_cast<void>(rules_.allow({one.principal(), level, prefixes.at(which)}));
+}
+
+void rule_administrator::use_store() {
+  if (!change_ || !change_->is_ready()) return;
+  const resources::store::remote keys{client_.shared_session(), shared_store};
+  if (key_chance_.chance(3, 4))
+    return send_drawn_operation(keys, key_chance_, {1, "of nobody"}, [](const auto&) {});
+  store_proto::Configure limits;
+  limits.set_history_bytes(2'000);
+  keys.command<store_proto::Usage>(limits, [](const auto&) {});
+}
+
+// A tenant's certificate, and a command in the name of the administrator.
+void rule_administrator::start_impostor() {
+  const auto options = [this] {
+    actors::session_options made = client_options_for(context_.cluster);
+    made.calls_for_others = true;
+    return made;
+  }();
+  const std::string& name = tenants_.front().principal();
+  impostor_ =
+      std::make_unique<standalone_client>(context_, options, context_.host(), operator_name, name);
+  const auto disguised = impostor_->session().on_behalf_of(administrator_name);
+  resources::store::remote{disguised, shared_store}.command<store_proto::Leases>(
+      store_proto::Renew{}, [&context = context_, name](const auto& reply) {
+        if (reply.ok()) context.report("access rules", "writes in the name of another", name);
+      });
+  context_.world.after(100 * millisecond, process_id{}, [this, life = std::weak_ptr{accepted_}] {
+    if (!life.expired()) impostor_.reset();
+  });
 }
 
 void rule_administrator::produce() {
@@ -160,16 +216,53 @@ bool rule_administrator::allow_all(access_level level) {
   });
 }
 
+// Now each refusal can be judged too.
+bool rule_administrator::use_store_under_fixed_rules() {
+  for (const tenant& each : tenants_) {
+    const auto prefixes = key_prefixes_of(each);
+    const auto own = static_cast<access_level>(key_chance_.between(1, 2));
+    const std::array levels{
+        own, access_level::write, static_cast<access_level>(key_chance_.below(2))};
+    for (std::size_t i = 0; i < prefixes.size(); ++i) {
+      const access_rule rule{
+          each.principal(), i < levels.size() ? levels.at(i) : access_level::none, prefixes.at(i)};
+      if (!persist([&] { return rules_.allow(rule); }).ok()) return false;
+    }
+  }
+  for (int round = 0; round < 20; ++round) {
+    for (tenant& each : tenants_)
+      each.keys().act();
+    context_.wait(15 * millisecond);
+  }
+  return true;
+}
+
+void rule_administrator::check_list(const access_rule& rule) {
+  const auto all = persist([this] { return rules_.list(); });
+  if (!all.ok()) return;
+  const auto found = std::ranges::find_if(*all, [&rule](const access_rule& each) {
+    return each.principal == rule.principal && each.prefix == rule.prefix;
+  });
+  if ((found == all->end() ? access_level::none : found->level) != rule.level)
+    context_.report("access rules", "the list does not show a rule as it was set", operator_name);
+}
+
 bool rule_administrator::revoke_under_waiting_calls() {
   if (!persist([this] { return rules_.allow({administrator_name, access_level::own, ""}); }).ok())
     return false;
-  if (!allow_all(access_level::write)) return false;
+  if (!allow_all(access_level::write) || !use_store_under_fixed_rules()) return false;
   static_cast<void>(lock_.try_acquire());
   for (tenant& each : tenants_)
     each.wait_for_all();
   submit_task();
   context_.wait(700 * millisecond);
-  if (!allow_all(chance_.chance(1, 2) ? access_level::read : access_level::none)) return false;
+  last_level_ = chance_.chance(1, 2) ? access_level::read : access_level::none;
+  if (!allow_all(last_level_)) return false;
+  check_list({tenants_.front().principal(), last_level_, guarded::prefix});
+  // Each keeps the rule for one key, so that it can open sessions.
+  for (const tenant& each : tenants_)
+    if (!persist([&] { return rules_.revoke(each.principal(), key_prefixes_of(each)[0]); }).ok())
+      return false;
   static_cast<void>(lock_.release());
   submit_task();
   return true;
@@ -177,8 +270,10 @@ bool rule_administrator::revoke_under_waiting_calls() {
 
 void rule_administrator::check_nothing_waits() {
   const auto what_waits = [this]() -> std::string {
-    for (const tenant& each : tenants_)
-      if (!each.waits_at().empty()) return each.principal() + " waits at " + each.waits_at();
+    for (const tenant& each : tenants_) {
+      const std::string at = each.waits_at(last_level_);
+      if (!at.empty()) return each.principal() + " waits at " + at;
+    }
     const auto counts = persist([this] { return tasks_.counts(); }).value_or(task_counts{});
     return counts.workers + counts.assigned == 0 ? "" : "a tenant is a worker, or has a task";
   };
@@ -189,6 +284,10 @@ void rule_administrator::check_nothing_waits() {
     context_.wait(200 * millisecond);
   if (!left.empty())
     context_.report("revocations lose nothing", left + " without a rule", operator_name);
+  for (const tenant& each : tenants_) {
+    if (last_level_ == access_level::read && each.was_denied_events())
+      context_.report("access rules", "loses a listener, although it may read", each.principal());
+  }
 }
 
 void rule_administrator::check_nothing_is_lost() {
@@ -219,12 +318,13 @@ void rule_administrator::check_nothing_is_lost() {
 void rule_administrator::check_trails() {
   cluster& c = context_.cluster;
   reference_replay log{c.machines()};
-  for (const committed_entry& each : c.properties().log())
-    log.apply(each.entry);
+  std::vector<principal_trail> trails;
   for (const tenant& each : tenants_) {
-    std::string wrong = find_access_violation(each.principal(), each.trail(), log, c.machines());
-    if (!wrong.empty()) context_.report("access rules", std::move(wrong), each.principal());
+    trails.push_back({each.principal(), &each.trail()});
+    trails.push_back({each.principal(), &each.keys().trail_at_member()});
   }
+  if (const auto wrong = find_access_violation(trails, c.properties().log(), log, c.machines()))
+    context_.report("access rules", wrong->sentence, wrong->principal);
   // Otherwise only too many events make the cluster give a session up.
   if (c.options().sessions.events_max < resources::session_limits{}.events_max) return;
   for (const auto& [id, session] : log.sessions()) {

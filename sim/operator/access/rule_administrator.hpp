@@ -39,14 +39,19 @@ class rule_administrator {
   /// Calls `act` about once in `mean`, until the faults are healed.
   void repeat(sim_duration mean, std::function<void()> act);
   void change_rule();
+  void change_key_rule();
+  void use_store();
   void produce();
   void offer_element();
   void submit_task();
   void start_intruder();
   void check_intruder();
+  void start_impostor();
 
+  [[nodiscard]] bool use_store_under_fixed_rules();
   [[nodiscard]] bool revoke_under_waiting_calls();
   [[nodiscard]] bool allow_all(access_level level);
+  void check_list(const access_rule& rule);
   void check_nothing_waits();
   void check_nothing_is_lost();
   void check_trails();
@@ -65,7 +70,10 @@ class rule_administrator {
   const lock lock_{client_.shared_session(), guarded::lock};
   const queue<> queue_{client_.shared_session(), guarded::queue};
   const tasks<> tasks_{client_.shared_session(), guarded::tasks};
-  std::optional<future<bool>> change_;  // the last one
+  std::optional<future<bool>> change_;             // the last one
+  access_level last_level_ = access_level::write;  // of the tenants, after the faults
+  prng key_chance_;
+  std::unique_ptr<standalone_client> impostor_;
   std::list<tenant> tenants_;
   std::unique_ptr<extra_server> intruder_;
 };

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/access/tenant.hpp"
 
+#include "resources/access/machine.hpp"
+#include "resources/store/remote.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <utility>
@@ -12,6 +15,7 @@ namespace {
 actors::session_options tenant_options(const cluster& servers) {
   actors::session_options options = client_options_for(servers);
   options.timeout_ms = servers.options().session_timeout_ms;
+  options.calls_for_others = true;  // only members may
   return options;
 }
 
@@ -37,12 +41,13 @@ tenant::tenant(operator_context& context, std::string principal, std::size_t cli
           context.cluster.host_of_client(client),
           context.cluster.all_clients().name_of_client(client),
           principal_),
-      session_(std::make_shared<audited_session>(client_.shared_session(), guarded_names())) {}
+      session_(
+          std::make_shared<audited_session>(context, client_.shared_session(), guarded_names())),
+      keys_(context, principal_, session_, client) {}
 
 void tenant::act() {
-  // Calls for the first session wait without a limit.
-  if (client_.session().state() == session_state::connecting && trail().empty()) return;
-  switch (chance_.below(12)) {
+  if (session_->is_opening()) return;
+  switch (chance_.below(13)) {
     case 0:
       return write_and_read();
     case 1:
@@ -65,9 +70,35 @@ void tenant::act() {
       return static_cast<void>(group_.join());
     case 10:
       return static_cast<void>(chance_.chance(1, 3) ? value_.destroy() : group_.destroy());
+    case 11:
+      return act_as_administrator();
     default:
       return static_cast<void>(lock_.state(consistency::local));
   }
+}
+
+// While there are no rules, none of this changes them.
+void tenant::act_as_administrator() {
+  const access_control rules{session_};
+  const std::uint64_t kind = chance_.below(4);
+  if (kind == 0) return static_cast<void>(rules.list());
+  if (kind == 1) return static_cast<void>(rules.allow({principal_, access_level::own, "guarded/"}));
+  if (kind == 2) {
+    resources::access::proto::SetPassword op;
+    op.mutable_password()->set_principal(administrator_name);
+    op.set_by(administrator_name);
+    return session_->command(
+        {resources::access::system_name, resources::access::system_name},
+        resources::encode_op<resources::access::machine::commands>(op),
+        [](const auto&) {});
+  }
+  const auto disguised = client_.session().on_behalf_of(administrator_name);
+  resources::store::remote{disguised, shared_store}.query<resources::store::proto::Usage>(
+      resources::store::proto::GetUsage{},
+      consistency::atomic,
+      [&context = context_, name = principal_](const auto& reply) {
+        if (reply.ok()) context.report("access rules", "reads in the name of another", name);
+      });
 }
 
 void tenant::write_and_read() {
@@ -78,13 +109,33 @@ void tenant::write_and_read() {
 
 void tenant::wait_for_all() {
   state_->keeps_tasks = true;
-  watch(changes_, value_);
+  listen_and_join();
   take();
   acquire();
   work();
+  opened_ = atomix::barrier{session_, guarded::barrier}.wait();
+  permit_ = atomix::semaphore{session_, guarded::semaphore}.acquire();
+  keys_.follow();
 }
 
-std::string tenant::waits_at() const {
+void tenant::listen_and_join() {
+  changes_ = value_.on_change([](const auto&) {});
+  changes_.ready().then([state = state_](const absl::Status& how) { state->listens = how.ok(); });
+  changes_.on_deleted([state = state_] { state->listens = false; });
+  changes_.on_denied([state = state_](const absl::Status&) {
+    state->was_denied_events = std::exchange(state->listens, false);
+  });
+  const atomix::group fresh{session_, guarded::group};
+  removal_ = fresh.on_removed([state = state_](const std::string&) { state->is_member = false; });
+  fresh.join().then([state = state_](const auto& joined) { state->is_member = joined.ok(); });
+}
+
+std::string tenant::waits_at(access_level level) const {
+  if (level == access_level::none && state_->listens) return guarded::value;
+  if (state_->is_member) return guarded::group;
+  if (is_pending(opened_)) return guarded::barrier;
+  if (is_pending(permit_)) return guarded::semaphore;
+  if (keys_.follows()) return shared_store;
   if (is_pending(taken_)) return guarded::queue;
   return is_pending(acquired_) ? guarded::lock : "";
 }

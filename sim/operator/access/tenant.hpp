@@ -4,12 +4,16 @@
 #pragma once
 
 #include "sim/operator/access/audited_session.hpp"
+#include "sim/operator/access/store_tenant.hpp"
 #include "sim/operator/context/standalone_client.hpp"
 
+#include "resources/access/access.hpp"
+#include "resources/barrier/barrier.hpp"
 #include "resources/election/election.hpp"
 #include "resources/group/group.hpp"
 #include "resources/lock/lock.hpp"
 #include "resources/queue/queue.hpp"
+#include "resources/semaphore/semaphore.hpp"
 #include "resources/tasks/tasks.hpp"
 #include "resources/value/value.hpp"
 
@@ -29,6 +33,8 @@ inline constexpr const char* queue = "guarded/queue";
 inline constexpr const char* tasks = "guarded/tasks";
 inline constexpr const char* election = "guarded/election";
 inline constexpr const char* group = "guarded/group";
+inline constexpr const char* barrier = "guarded/barrier";
+inline constexpr const char* semaphore = "guarded/semaphore";
 /// Tenants watch it as a value. The administrator uses it as a counter, and deletes it.
 inline constexpr const char* disputed = "guarded/disputed";
 }  // namespace guarded
@@ -49,8 +55,13 @@ class tenant {
 
   [[nodiscard]] const std::string& principal() const { return principal_; }
   [[nodiscard]] const audit_trail& trail() const { return session_->trail(); }
-  /// The name of a resource at which a call still waits; empty if there is none.
-  [[nodiscard]] std::string waits_at() const;
+  [[nodiscard]] store_tenant& keys() { return keys_; }
+  [[nodiscard]] const store_tenant& keys() const { return keys_; }
+  /// The name of a resource at which a call still waits, or at which it has not been told that its
+  /// rule is now only `level`. Empty if there is none.
+  [[nodiscard]] std::string waits_at(access_level level) const;
+  /// The listener of `wait_for_all` was registered, and then ended by a rule.
+  [[nodiscard]] bool was_denied_events() const { return state_->was_denied_events; }
   /// The elements and tasks that it has taken or done.
   [[nodiscard]] const std::set<std::string>& received() const { return state_->received; }
   /// Takes that may have removed an element which the end of the session has lost.
@@ -63,8 +74,14 @@ class tenant {
     std::size_t unknown_takes = 0;
     bool is_denied_work = true;
     bool keeps_tasks = false;
+    // Since `wait_for_all`:
+    bool listens = false;
+    bool was_denied_events = false;
+    bool is_member = false;
   };
 
+  void act_as_administrator();
+  void listen_and_join();
   void take();
   void acquire();
   void work();
@@ -89,6 +106,10 @@ class tenant {
   std::optional<future<std::string>> taken_;
   std::optional<future<lock_grant>> acquired_;
   task_worker worker_;
+  std::optional<future<void>> opened_;
+  std::optional<future<fenced_grant>> permit_;
+  listening removal_;
+  store_tenant keys_;
 };
 
 }  // namespace atomix::sim

@@ -108,7 +108,16 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
       return answer_of_consumer(topic, message);
     };
     const bus with = draw_handle();
-    consumer_ = command<bus_proto::Consume>(topic, *address_).made(with.consume(topic, answer));
+    const auto later = [this, answer](const std::string& message) {
+      const promise<std::string> said;
+      by().after(
+          noise().below(50) * millisecond, [said, text = answer(message)] { said.set(text); });
+      return said.get_future();
+    };
+    consumer_ = command<bus_proto::Consume>(topic, *address_)
+                    .made(
+                        noise().chance(1, 3) ? with.consume_async(topic, later)
+                                             : with.consume(topic, answer));
     topic_ = topic;
   }
 

@@ -42,6 +42,8 @@ class election_calls : public calls_of<election, resources::election::machine> {
     if (is_bound()) belief_ = believe(it().leadership(epoch), {asked});
   }
 
+  /// What was given up is not reported as lost.
+  void stop_believing() { belief_.reset(); }
   [[nodiscard]] expected_call resignation() const {
     return command<election_proto::Resign, election_proto::Answer>();
   }
@@ -137,7 +139,11 @@ class contended_election final : public election_calls {
     grant_.give_up();
     // An entry that the handle repeats may come behind this call.
     const bool was_sure = grant_.is_sure() && !monitor()->has_own_calls();
-    const future<bool> call = resignation().checked(it().resign());
+    const fenced_grant lead = it().leadership(given_up.value_or(index_t{}));
+    const bool releases = lead.is_held() && noise().chance(1, 3);
+    if (releases) stop_believing();
+    const future<bool> call = releases ? resignation().with_retry().checked(lead.release())
+                                       : resignation().checked(it().resign());
     call.then([this, given_up, was_sure, g = generation_](const absl::StatusOr<bool>& resigned) {
       if (resigned.ok() && given_up) former_ = given_up;
       if (certainty_of(resigned.status()) == certainty::unknown) enters_again_ = false;

@@ -175,8 +175,15 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     if (as.data.empty()) parts().notes.insert("without data: " + as.id);
     is_joining_ = true;
     const call_moment asked = beliefs().now();
+    const bool answers_later = as.on_message && noise().chance(1, 3);
+    const auto later = [this, answer = as.on_message](const group_message& m) {
+      const promise<std::string> said;
+      by().after(noise().below(80) * millisecond, [said, text = answer(m)] { said.set(text); });
+      return said.get_future();
+    };
     expected.from(
-        it().join(std::move(as)), [this, asked](const absl::StatusOr<group_member>& joined) {
+        answers_later ? it().join_with_handler(std::move(as), later) : it().join(std::move(as)),
+        [this, asked](const absl::StatusOr<group_member>& joined) {
           is_joining_ = false;
           if (!joined.ok()) return;
           asked_ = asked;
@@ -186,7 +193,15 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   }
 
   void leave() {
-    command<group_proto::Leave, group_proto::Answer>().from(it().leave(), [this](const auto& left) {
+    const fenced_grant lead = it().leadership(term_);
+    const bool releases = lead.is_held() && noise().chance(1, 2);
+    auto call = command<group_proto::Leave, group_proto::Answer>();
+    if (releases) {
+      call.with_retry();
+      belief_.reset();  // what was given up is not reported as lost
+      term_ = {};
+    }
+    call.from(releases ? lead.release() : it().leave(), [this](const auto& left) {
       if (certainty_of(left.status()) == certainty::not_done) return;
       member_.reset();
       term_ = {};

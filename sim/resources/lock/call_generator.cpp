@@ -284,6 +284,7 @@ class lock_of_many_handles final : public lock_calls {
     may_hold_ = false;
     if (ended && !by_destructor)
       return release_of(ended->token()).with_retry().from(ended->release());
+    if (ended && noise().chance(1, 3)) const grant_guard guard = *std::move(ended);
     ended.reset();
     read_state({});
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
+#include "sim/resources/picky_text.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/map/machine.hpp"
@@ -53,6 +54,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
       return has_everything() ? look_around(chance, key) : get(key, draw_level(chance));
     const std::string content = draw_content(chance);
     const auto ttl = draw_time_to_live(chance);
+    if (has_everything() && chance.chance(1, 6)) return use_codec(chance, key, content);
     if (has_everything() && chance.chance(1, 2)) return change(chance, key, content, ttl);
     if (chance.chance(1, 6)) return command<map_proto::Remove, found>(key).from(it().remove(key));
     if (chance.chance(1, 2)) return set(key, content, ttl);
@@ -96,6 +98,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     constexpr map_change kinds[] = {map_change::added, map_change::updated, map_change::removed};
     const auto key = chance.chance(1, 2) ? optional_text{draw_key(chance)} : std::nullopt;
     const auto only = chance.chance(1, 2) ? std::optional{kinds[chance.below(3)]} : std::nullopt;
+    if (!key && !only && chance.chance(1, 2)) return listen_with_codec(check);
     check->expect(monitor(), [=](const any_message& e) { return map_change_of(e, key, only); });
     const text_map::listener listener = [this, check](const text_map::event& e) {
       const std::string text = text_of_all(e.kind, e.key, e.old_value, e.new_value, e.expired);
@@ -108,6 +111,36 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
  private:
   using found = map_proto::Found;
   using answer = map_proto::Answer;
+
+  [[nodiscard]] map<picky_text, picky_text> typed() const { return {monitor(), parts().resource}; }
+
+  void use_codec(prng& chance, const std::string& key, const std::string& content) {
+    const std::uint64_t kind = chance.below(3);
+    if (kind == 0) {
+      return query<map_proto::Get>(consistency::atomic, key)
+          .gives<found>([](const found& r) { return after_decoding(as_text(r)); })
+          .from(typed().get({key}));
+    }
+    if (kind == 1) {
+      return query<map_proto::Scan>(consistency::atomic, true, true, std::nullopt, 0)
+          .gives<map_proto::Scanned>(
+              [](const auto& r) { return after_decoding(scanned_entries(r)); })
+          .from(typed().entries());
+    }
+    auto call = command<map_proto::Put>(key, content, 0, true);
+    call.gives<found>([](const found& r) { return after_decoding_reply(as_text(r)); });
+    wait_for_decoding(by(), call.checked(typed().put({key}, {content})));
+  }
+
+  [[nodiscard]] subscription listen_with_codec(const std::shared_ptr<listener_check>& check) {
+    check->expect(monitor(), [](const any_message& e) {
+      return after_decoding_event(map_change_of(e, std::nullopt, std::nullopt));
+    });
+    return typed().on_change([check](const map_event<picky_text, picky_text>& e) {
+      const std::string text = text_of_all(e.kind, e.key, e.old_value, e.new_value, e.expired);
+      static_cast<void>(check->hear(e.index, text + as_text(e.status)));
+    });
+  }
 
   [[nodiscard]] subscription subscribe(
       const optional_text& key, std::optional<map_change> only, const text_map::listener& l) const {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
+#include "sim/resources/picky_text.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/multimap/machine.hpp"
@@ -51,6 +52,7 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
     if (chance.chance(1, 2)) return read(chance, key, value);
     const auto ttl = draw_time_to_live(chance);
     const auto order = chance.chance(1, 2) ? value_order::natural : value_order::insertion;
+    if (has_everything() && chance.chance(1, 8)) return use_codec(chance, key);
     switch (chance.below(10)) {
       case 0:
         return command<multimap_proto::RemoveKey, multimap_proto::Values>(key).from(
@@ -86,6 +88,19 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
 
  private:
   using answer = multimap_proto::Answer;
+
+  void use_codec(prng& chance, const std::string& key) {
+    const multimap<picky_text, picky_text> typed{monitor(), parts().resource};
+    if (chance.chance(1, 2)) {
+      return query<multimap_proto::Scan>(consistency::atomic, std::nullopt, "", 0)
+          .gives<multimap_proto::Scanned>([](const auto& r) { return after_decoding(as_text(r)); })
+          .from(typed.entries());
+    }
+    auto call = command<multimap_proto::RemoveKey>(key);
+    call.gives<multimap_proto::Values>(
+        [](const auto& r) { return after_decoding_reply(as_text(r)); });
+    wait_for_decoding(by(), call.checked(typed.remove(picky_text{key})));
+  }
 
   void read(prng& chance, const std::string& key, const std::string& value) {
     const freshness level = draw_level(chance);

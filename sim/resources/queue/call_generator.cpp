@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
+#include "sim/resources/picky_text.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/queue/machine.hpp"
@@ -144,7 +145,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     by().after(delay, [taken = std::move(taken), cancels] {
       if (cancels) taken->cancel();
     });
-    offer("given up");
+    noise().chance(1, 2) ? offer("given up") : wait_for(it().size());
   }
 
   void offer_later(const std::shared_ptr<bool>& is_waiting) {
@@ -163,6 +164,11 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
 
   void read(prng& chance, const std::string& element) {
     const freshness level = draw_level(chance);
+    if (chance.chance(1, 8)) {
+      return query<queue_proto::GetFirst>(consistency::atomic)
+          .gives<queue_proto::Found>([](const auto& r) { return after_decoding(as_text(r)); })
+          .from(queue<picky_text>{monitor(), parts().resource}.peek());
+    }
     switch (chance.below(6)) {
       case 0:
         return query<queue_proto::GetFirst, queue_proto::Found>(level).from(it().peek(level));

@@ -58,6 +58,13 @@ class semaphore_calls final
     acquire(expected, n, [&] { return s.try_acquire(*wait, n); });
   }
   void call_other(prng& chance) override {
+    if (has_everything() && chance.chance(1, 4)) {
+      const std::chrono::milliseconds limit{chance.below(100)};
+      const std::uint64_t permits = chance.between(1, 3);
+      hold_in_vain(command<semaphore_proto::Acquire>(limit, permits, is_temporary()), [&] {
+        return it().hold(limit, permits);
+      });
+    }
     const std::uint64_t n = chance.chance(1, 16) ? 1'000'000'001 : chance.below(6);
     // A semaphore whose total was set is never removed, so temporary handles seldom set it.
     if (chance.chance(1, is_temporary() ? 16 : 2)) {

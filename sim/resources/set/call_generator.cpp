@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
+#include "sim/resources/picky_text.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/set/machine.hpp"
@@ -39,6 +40,7 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
   [[nodiscard]] subscription listen(
       prng& chance, const std::shared_ptr<listener_check>& check) override {
     const auto only = draw_kind<set_change>(chance);
+    if (!only && chance.chance(1, 2)) return listen_with_codec(check);
     check->expect(monitor(), [only](const any_message& e) { return set_change_of(e, only); });
     const auto listener = [this, check](const set_event<std::string>& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.element, e.expired), e.status))
@@ -48,10 +50,27 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
   }
 
  private:
+  [[nodiscard]] set<picky_text> typed() const { return {monitor(), parts().resource}; }
+
+  [[nodiscard]] subscription listen_with_codec(const std::shared_ptr<listener_check>& check) {
+    check->expect(monitor(), [](const any_message& e) {
+      return after_decoding_event(set_change_of(e, std::nullopt));
+    });
+    return typed().on_change([check](const set_event<picky_text>& e) {
+      static_cast<void>(
+          check->hear(e.index, text_of_all(e.kind, e.element, e.expired) + as_text(e.status)));
+    });
+  }
+
   void read(prng& chance, const std::string& element) {
     const freshness level = draw_level(chance);
     const auto after = draw_optional_text(chance);
     const std::size_t count = chance.below(3);
+    if (has_everything() && chance.chance(1, 8)) {
+      return query<set_proto::Scan>(consistency::atomic, std::nullopt, 0)
+          .gives<set_proto::Scanned>([](const auto& r) { return after_decoding(as_text(r)); })
+          .from(typed().values());
+    }
     switch (chance.below(5)) {
       case 0:
         return query<set_proto::Contains, set_proto::Answer>(level, element)

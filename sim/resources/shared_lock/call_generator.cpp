@@ -50,6 +50,13 @@ class shared_lock_calls final
     });
   }
   void call_other(prng& chance) override {
+    if (has_everything() && chance.chance(1, 4)) {
+      const std::chrono::milliseconds limit{chance.below(100)};
+      const bool shares = chance.chance(1, 2);
+      hold_in_vain(command<shared_lock_proto::Acquire>(limit, shares, is_temporary()), [&] {
+        return shares ? it().hold_shared(limit) : it().hold(limit);
+      });
+    }
     if (has_everything() && chance.chance(1, 3))
       return command<shared_lock_proto::Prune, waiting_proto::Answer>().from(it().prune());
     const freshness level = draw_level(chance);

@@ -20,6 +20,11 @@ class store_specification final
 
   void remove() override {}
   void begin_above(std::uint64_t used_revision) override { used_revision_ = used_revision; }
+  void act_for(const std::string& principal, bool is_tenant) override {
+    principal_ = principal;
+    is_tenant_ = is_tenant;
+  }
+  [[nodiscard]] const specified_keys* keys() const override { return &keys_; }
   [[nodiscard]] std::uint64_t retired_revision() const override {
     return version() == 0 || keys_.revision() == 1 ? 0
                                                    : static_cast<std::uint64_t>(keys_.revision());
@@ -70,7 +75,14 @@ class store_specification final
     std::uint64_t ttl_ms = 0;
     std::optional<log_time> ends;
     session_id session;
+    std::string owner;
   };
+
+  [[nodiscard]] bool may_use(const lease& l) const { return !is_tenant_ || l.owner == principal_; }
+  // To renew it, or to attach keys.
+  [[nodiscard]] bool may_keep(const lease& l) const {
+    return may_use(l) || (version() != 0 && (l.owner.empty() || l.owner.front() == '\0'));
+  }
 
   specified_answer apply(session_id, const store_proto::Txn& m) {
     return transact(m, [](const auto& result) { return result; });
@@ -116,7 +128,10 @@ class store_specification final
     std::map<std::int64_t, std::int64_t> room;
     for (const auto& [id, each] : leases_)
       room[id] = static_cast<std::int64_t>(limits_.keys_max()) - std::ssize(entries_with(id));
-    return {keys_, room, limits_.keys_max()};
+    specified_txn txn{keys_, room, limits_.keys_max()};
+    for (const auto& [id, each] : leases_)
+      if (!may_keep(each)) txn.forbid(id);
+    return txn;
   }
   void begin() {
     if (began_ != 0) return;
@@ -140,12 +155,14 @@ class store_specification final
     std::int64_t id = m.id() == 0 ? static_cast<std::int64_t>(index().value()) : m.id();
     while (leases_.contains(id))
       id += (1LL << 53U) + 1;
-    leases_[id] = {m.ttl_ms(), std::nullopt, from};
+    leases_[id] = {m.ttl_ms(), std::nullopt, from, version() != 0 || is_tenant_ ? principal_ : ""};
     store_proto::Renew first;
     first.add_ids(id);
     return apply(from, first);
   }
   specified_answer apply(session_id, const store_proto::Renew& m) {
+    for (const std::int64_t id : m.ids())
+      if (leases_.contains(id) && !may_keep(leases_[id])) return refused(code::kPermissionDenied);
     store_proto::Leases reply = no_leases();
     for (const std::int64_t id : m.ids()) {
       if (!leases_.contains(id)) continue;
@@ -155,12 +172,14 @@ class store_specification final
   }
   specified_answer apply(session_id, const store_proto::Revoke& m) {
     if (!leases_.contains(m.id())) return refused(code::kNotFound);
+    if (!may_use(leases_[m.id()])) return refused(code::kPermissionDenied);
     end_lease(m.id());
     return with(no_leases());
   }
   specified_answer apply(session_id, const store_proto::TimeToLive& m) {
     store_proto::Leases reply = no_leases();
     if (!leases_.contains(m.id())) return with(reply);
+    if (!may_use(leases_[m.id()])) return refused(code::kPermissionDenied);
     auto& found = add_lease(reply, m.id());
     found.set_remaining_ms(leases_[m.id()].ends.value_or(now()).value() - now().value());
     for (const store_proto::Entry& each : entries_with(m.id()))
@@ -222,6 +241,11 @@ class store_specification final
       if (m.keys_only()) each.clear_value();
       if (!m.has_limit() || std::cmp_less(reply.count(), m.limit())) *reply.add_kvs() = each;
       reply.set_count(reply.count() + 1);
+    }
+    if (m.packs()) {
+      store_proto::RangeResult packed;
+      packed.mutable_kvs()->Swap(reply.mutable_kvs());
+      reply.set_packed(packed.SerializeAsString());
     }
     return with(reply);
   }
@@ -317,6 +341,8 @@ class store_specification final
     return bytes;
   }
 
+  std::string principal_;  // of the present command
+  bool is_tenant_ = false;
   std::uint64_t began_ = 0;
   std::uint64_t used_revision_ = 0;
   store_proto::Configure limits_;

@@ -125,9 +125,14 @@ store_proto::TxnResult specified_txn::run(const store_proto::Txn& txn) {
 store_proto::RangeResult specified_txn::run(const store_proto::Range& read) {
   require(keys_.can_read(read.revision()), absl::StatusCode::kOutOfRange);
   count(entries_in(keys_.at(read.revision()), read));
-  auto found = entries_in(read.revision() <= 0 ? after_ : keys_.at(read.revision()), read);
-  store_proto::RangeResult result;
+  auto result = read_in(read.revision() <= 0 ? after_ : keys_.at(read.revision()), read);
   result.mutable_header()->set_revision(revision());
+  return result;
+}
+
+store_proto::RangeResult read_in(const specified_revision& state, const store_proto::Range& read) {
+  auto found = entries_in(state, read);
+  store_proto::RangeResult result;
   result.set_count(std::ssize(found));
   std::erase_if(found, [&read](const auto& e) {
     return read.count_only() || e.mod_revision() < read.min_mod_revision()
@@ -156,6 +161,7 @@ store_proto::PutResult specified_txn::run(const store_proto::Put& put) {
   require(
       exists || (!put.ignore_value() && !put.ignore_lease()), absl::StatusCode::kInvalidArgument);
   require(put.lease() == 0 || room_.contains(put.lease()), absl::StatusCode::kNotFound);
+  require(!foreign_leases_.contains(put.lease()), absl::StatusCode::kPermissionDenied);
   if (put.lease() != 0 && put.lease() != entry.lease())
     require(room_[put.lease()]-- > 0, absl::StatusCode::kResourceExhausted);
   store_proto::PutResult result;

@@ -7,6 +7,7 @@
 #include <absl/status/status.h>
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,10 @@ template <class Request>
     if (is_in_range_of(request, key)) found.push_back(entry);
   return found;
 }
+
+/// The answer to `read` in that state, without a header.
+[[nodiscard]] store_proto::RangeResult read_in(
+    const specified_revision& state, const store_proto::Range& read);
 
 struct specified_keys {
   static constexpr std::uint64_t overhead_bytes = 192;
@@ -67,6 +72,8 @@ class specified_txn {
   /// No list is longer than `room`, less the longest list of each transaction around it.
   [[nodiscard]] static bool fits_in(const store_proto::Txn& txn, std::int64_t room);
   [[nodiscard]] static bool has_writes(const store_proto::Txn& txn);
+  /// The caller may attach no key to this lease.
+  void forbid(std::int64_t lease) { foreign_leases_.insert(lease); }
   store_proto::TxnResult run(const store_proto::Txn& txn);
   void remove(const store_proto::Entry& entry);
 
@@ -87,6 +94,7 @@ class specified_txn {
 
   const specified_keys& keys_;
   std::map<std::int64_t, std::int64_t> room_;
+  std::set<std::int64_t> foreign_leases_;
   std::int64_t keys_left_;
   specified_revision after_{keys_.at().entries, {}};
   absl::StatusCode error_ = absl::StatusCode::kOk;

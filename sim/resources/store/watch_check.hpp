@@ -1,54 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Checks that a watch gives exactly the history of its range: from the entries at its start,
-/// its events must lead to the entries at each revision that it reports.
+/// \file Checks that a watch gives exactly the history of its range, in whole revisions.
 #pragma once
 
-#include "resources/store/store_entry.hpp"
+#include "sim/resources/store/specified_keys.hpp"
 
-#include <absl/strings/str_cat.h>
-
-#include <map>
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
 
 namespace atomix::sim {
 
 /// Its functions return what is wrong, or an empty text.
 class watch_check {
  public:
-  explicit watch_check(const store_range<>& start) : through_(start.revision) {
-    for (const store_entry<>& each : start.entries)
-      entries_[each.key] = each;
-  }
+  /// A revision, and the event as `text_of_message` has it.
+  using change = std::pair<std::int64_t, std::string>;
 
-  /// Requires: the events have their previous entries.
-  [[nodiscard]] std::string on_events(const std::vector<store_event<>>& events) {
-    const store_revision revision = events.at(0).revision;
-    if (revision <= through_)
-      return absl::StrCat("delivered revision ", revision, " after it had completed ", through_);
-    through_ = revision;
-    for (const store_event<>& e : events) {
-      const auto before = entries_.extract(e.key);
-      if (e.revision != revision || e.is_removal == e.entry.has_value())
-        return "delivered a malformed event";
-      if (e.previous != (before ? std::optional{before.mapped()} : std::nullopt))
-        return absl::StrCat("missed a change of '", e.key, "' before revision ", revision);
-      if (e.entry) entries_[e.key] = *e.entry;
-    }
-    return {};
-  }
-  [[nodiscard]] std::string on_progress(store_revision revision) {
-    return std::exchange(through_, revision) > revision ? "reported progress that goes back" : "";
-  }
+  struct filters {
+    bool skips_puts = false;
+    bool skips_deletions = false;
+  };
 
-  [[nodiscard]] store_range<> state() const {
-    store_range<> now{{}, through_};
-    for (const auto& [key, entry] : entries_)
-      now.entries.push_back(entry);
-    return now;
-  }
+  /// Of `watched`, the range, `from` and `prev_kv` count. A negative `from`: the oldest revision.
+  watch_check(store_proto::Changes watched, filters left_out)
+      : watched_(std::move(watched)), left_out_(left_out) {}
+
+  /// For a watch that began at the next revision.
+  void begin_at(std::int64_t revision) { watched_.set_from(revision); }
+  /// One delivery.
+  [[nodiscard]] std::string on_events(const std::vector<change>& events);
+  [[nodiscard]] std::string on_progress(std::int64_t revision);
+  /// It needs no change up to this revision.
+  [[nodiscard]] std::int64_t through() const { return std::max(through_, watched_.from() - 1); }
+
+  [[nodiscard]] std::string compare_with(const specified_keys& keys) const;
 
  private:
-  std::map<std::string, store_entry<>> entries_;
-  store_revision through_;
+  [[nodiscard]] std::vector<change> changes_in(const specified_keys& keys) const;
+
+  store_proto::Changes watched_;
+  filters left_out_;
+  std::vector<change> delivered_;
+  std::int64_t through_ = 0;
 };
 
 }  // namespace atomix::sim

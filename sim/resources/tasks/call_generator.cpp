@@ -2,6 +2,8 @@
 #include "sim/engine/time_of_day.hpp"
 #include "sim/resources/calls_of.hpp"
 #include "sim/resources/resource_type.hpp"
+#include "sim/resources/tasks/task_texts.hpp"
+#include "sim/resources/tasks/try_check.hpp"
 
 #include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
@@ -13,56 +15,11 @@
 #include <memory>
 #include <stdexcept>
 
-namespace atomix {
-
-inline std::string fields_of(const tasks_config& c) {
-  return sim::text_of_all(c.tries_max, c.pause, c.pause_max, c.time_limit, c.key_lifetime);
-}
-inline std::string fields_of(const listed_task<std::string>& t) {
-  return sim::text_of_all(t.number, t.content, t.stage, t.tries, t.reason, t.key);
-}
-inline std::string fields_of(const scheduled_task<std::string>& t) {
-  const auto next_ms = t.next ? t.next->time_since_epoch() / std::chrono::milliseconds{1} : 0;
-  return sim::text_of_all(t.number, t.content, t.stage, next_ms, t.every, t.key);
-}
-inline std::string fields_of(const submitted_task& t) {
-  return sim::text_of_all(t.number, t.is_done, t.stage, t.reason);
-}
-inline std::string fields_of(const task_counts& c) {
-  return sim::text_of_all(c.waiting, c.assigned, c.failed, c.workers);
-}
-inline std::string fields_of(const failed_task<std::string>& task) {
-  return sim::text_of_all(task.number, task.content, task.tries, task.reason);
-}
-
-}  // namespace atomix
-
 namespace atomix::sim {
 namespace {
 
-namespace tasks_proto = resources::tasks::proto;
-
 using text_tasks = tasks<std::string>;
 using std::chrono_literals::operator""ms;
-
-std::string end_of_task(std::uint64_t request, const any_message& event) {
-  const auto* e = message_as<tasks_proto::Ended>(event);
-  if (e == nullptr || (e->request() == 0 ? e->task() : e->request()) != request) return {};
-  if (!e->failed()) return as_text(absl::OkStatus());
-  const absl::Status failure = absl::AbortedError(e->reason());
-  return as_text(e->never_began() ? failure : unknown_outcome(failure));
-}
-
-std::string number_in(const tasks_proto::Submitted& reply) {
-  return as_text(reply.task());
-}
-
-std::string submission_in(const tasks_proto::Submitted& reply) {
-  const tasks_proto::KnownTask& known = reply.known();
-  const auto stage =
-      reply.has_known() && !known.is_done() ? std::optional{known.stage()} : std::nullopt;
-  return text_of_all(reply.task(), known.is_done(), stage, known.reason());
-}
 
 std::chrono::system_clock::time_point time_of_day_at(std::uint64_t ms) {
   return std::chrono::system_clock::time_point{std::chrono::milliseconds{ms}};
@@ -90,7 +47,8 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   void call(prng& chance) override {
     const std::string task = absl::StrCat(parts().client, " ", ++submitted_);
     const freshness level = draw_level(chance);
-    const auto number = chance.chance(1, 2) ? std::optional{failed_} : std::nullopt;
+    const index_t known = noise().chance(2, 3) ? failed_ : newest_;
+    const auto number = chance.chance(1, 2) ? std::optional{known} : std::nullopt;
     switch (chance.below(has_everything() ? 21 : 8)) {
       case 0:
       case 1:
@@ -143,10 +101,8 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   using assignment = assigned_task<std::string>;
 
   [[nodiscard]] listening observe_events() override {
-    return monitor()->observe([this](index_t /*at*/, const any_message& event) {
-      if (const auto* e = message_as<tasks_proto::Assigned>(event))
-        assigned_.insert(text_of_all(e->task(), e->tries(), e->content()));
-    });
+    return monitor()->observe(
+        [this](index_t /*at*/, const any_message& event) { tries_.on_event(event); });
   }
 
   void submit(const std::string& task) {
@@ -204,15 +160,29 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   }
 
   void send(expected_call call, const std::string& task, bool waits, const task_options& options) {
-    if (waits) {
-      return call.gives<tasks_proto::Submitted>([](const auto&) { return std::string{}; })
-          .or_ends_with(end_of_task)
-          .from(it().run(task, options), is_done(task));
+    const auto reply = std::make_shared<tasks_proto::Submitted>();
+    const auto check = [=, this](const absl::StatusOr<submitted_task>& got) {
+      if (got.ok()
+          && (as_text(got) != submission_in(*reply) || !has_right_flags(*got, *reply, options)))
+        by().report("tasks", "a submission returned " + as_text(got) + " for " + as_text(*reply));
+    };
+    if (!waits && noise().chance(1, 3))
+      return call.gives<tasks_proto::Submitted>(number_in).from(it().submit(task, options));
+    call.gives<tasks_proto::Submitted>([reply, waits](const tasks_proto::Submitted& r) {
+      *reply = r;
+      return waits ? "" : submission_in(r);
+    });
+    if (!waits) {
+      return call.from(it().submit_or_find(task, options), [=, this](const auto& accepted) {
+        check(accepted);
+        if (accepted.ok()) accept(accepted->number, task);
+      });
     }
-    call.gives<tasks_proto::Submitted>(submission_in)
-        .from(it().submit_or_find(task, options), [this, task](const auto& accepted) {
-          if (accepted.ok()) accept(accepted->number, task);
-        });
+    call.or_ends_with(end_of_task);
+    if (noise().chance(1, 2)) return call.from(it().run(task, options), is_done(task));
+    const task_run both = it().run_or_find(task, options);
+    call.from(both.ended, is_done(task));
+    both.ended.then([check, submitted = both.submitted](const auto&) { submitted.then(check); });
   }
 
   void read_scheduled(index_t after, std::size_t count, freshness level) {
@@ -235,11 +205,24 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
         chance.chance(1, 2) ? 0ms : draw_patience(chance, 300),
         draw_patience(chance, 3'000)};
     const bool is_first = chance.chance(1, 4);
-    const auto tries = is_first || chance.chance(1, 2) ? std::optional{c.tries_max} : std::nullopt;
+    const auto maybe = [&](auto value) {
+      return is_first || chance.chance(2, 3) ? std::optional{value} : std::nullopt;
+    };
+    const tasks_changes to{
+        maybe(c.tries_max),
+        maybe(c.pause),
+        maybe(c.pause_max),
+        maybe(c.time_limit),
+        maybe(c.key_lifetime)};
+    const auto is_negative = [](const auto& time) {
+      return time.value_or(0ms) < 0ms;
+    };
     auto call = command<tasks_proto::Reconfigure, tasks_proto::Configuration>(
-        tries, c.pause, c.pause_max, c.time_limit, c.key_lifetime, is_first);
-    const tasks_changes changes{tries, c.pause, c.pause_max, c.time_limit, c.key_lifetime};
-    call.from(is_first ? it().configure(c) : it().reconfigure(changes));
+        to.tries_max, to.pause, to.pause_max, to.time_limit, to.key_lifetime, is_first);
+    call.invalid_if(
+            std::ranges::any_of(
+                std::array{to.pause, to.pause_max, to.time_limit, to.key_lifetime}, is_negative))
+        .from(is_first ? it().configure(c) : it().reconfigure(to));
   }
 
   void read_list(index_t after, std::size_t count, freshness level) {
@@ -305,9 +288,14 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       });
       return at_work_[number].get_future();
     };
-    const worker_options options{.concurrency = noise().chance(1, 4) ? 2U : 1U};
-    worker_ = command<tasks_proto::Work>(true).made(
+    const worker_options options{.concurrency = noise().chance(1, 4) ? 2U : noise().below(2)};
+    const std::uint64_t before = monitor()->now();
+    task_worker fresh = command<tasks_proto::Work>(true).made(
         noise().chance(1, 4) ? it().work(at_once, options) : it().work(later, options));
+    if (monitor()->now() - before != std::max<std::size_t>(options.concurrency, 1)
+        && by().is_connected())
+      by().report("tasks", "a worker asks for another number of tasks at once");
+    worker_ = std::move(fresh);
   }
 
   // One try of a client may take so long that the cluster stops waiting for it.
@@ -320,9 +308,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   void check_assignment(std::uint64_t worker, const assignment& task) {
     if (worker != workers_) by().report("tasks", "a worker that was stopped got a task");
     note_once(task.content, "begun: ", "not done: ");
-    const std::string got = text_of_all(task.number, task.tries, task.content);
-    if (!assigned_.contains(got))
-      by().report("tasks", absl::StrCat("a worker got the task ", got, ", which was not assigned"));
+    tries_.on_begun(task);
   }
 
   [[nodiscard]] absl::Status work_on(const assignment& task) {
@@ -345,6 +331,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     auto finish = command<tasks_proto::Finish>(task.number, !how.ok(), std::string{how.message()});
     ended.mapped().set(how);
     finish.was_sent();
+    tries_.on_ended(task);
   }
 
   // Tasks that repeat never end by themselves.
@@ -374,10 +361,10 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   std::map<std::uint64_t, promise<void>> at_work_;  // goes after the worker
   std::uint64_t begun_ = 0;
   task_worker worker_;
-  std::uint64_t workers_ = 0;       // so far; only the last one is not stopped
-  std::set<std::string> assigned_;  // by events
-  index_t newest_{1};               // the last task that this client has submitted or listed
-  index_t running_{1};              // the last one that it has begun
+  std::uint64_t workers_ = 0;  // so far; only the last one is not stopped
+  try_check tries_{by()};
+  index_t newest_{1};   // the last task that this client has submitted or listed
+  index_t running_{1};  // the last one that it has begun
   bool has_hung_ = false;
   index_t failed_{1};  // the number of a task that has failed, once there is one
   std::uint64_t submitted_ = 0;

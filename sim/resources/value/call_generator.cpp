@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
+#include "sim/resources/picky_text.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/value/machine.hpp"
@@ -7,7 +8,8 @@
 
 namespace atomix {
 
-inline std::string fields_of(const versioned<std::string>& read) {
+template <class T>
+std::string fields_of(const versioned<T>& read) {
   return sim::text_of_all(read.value, read.version);
 }
 
@@ -33,6 +35,7 @@ class value_calls final : public calls_of<value<std::string>, resources::value::
     const auto ttl = draw_time_to_live(chance);
     const freshness level = draw_level(chance);
     const std::string text = to.value_or("a");
+    if (has_everything() && chance.chance(1, 6)) return use_codec(kind % 3);
     switch (kind) {
       case 0:
       case 1:
@@ -56,7 +59,8 @@ class value_calls final : public calls_of<value<std::string>, resources::value::
   void look() override { get(consistency::atomic); }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& chance, const std::shared_ptr<listener_check>& check) override {
+    if (chance.chance(1, 3)) return listen_with_codec(check);
     check->expect(monitor(), text_of_message);
     const auto listener = [this, check](const value_change<std::string>& e) {
       if (check->hear(e.index, text_of_all(e.old_value, e.new_value), e.status))
@@ -66,6 +70,31 @@ class value_calls final : public calls_of<value<std::string>, resources::value::
   }
 
  private:
+  [[nodiscard]] value<picky_text> typed() const { return {monitor(), parts().resource}; }
+
+  void use_codec(std::uint64_t kind) {
+    using value_proto::Current;
+    if (kind == 0) {
+      auto call = command<value_proto::GetAndSet>("b", 0);
+      call.gives<Current>(
+          [](const auto& r) { return after_decoding_reply(value_without_version(r)); });
+      return wait_for_decoding(by(), call.checked(typed().get_and_set(picky_text{"b"})));
+    }
+    auto call = query<value_proto::Get>(consistency::atomic);
+    call.gives<Current>([kind](const Current& r) {
+      return after_decoding(kind == 1 ? value_without_version(r) : as_text(r));
+    });
+    kind == 1 ? call.from(typed().get()) : call.from(typed().get_versioned());
+  }
+
+  [[nodiscard]] subscription listen_with_codec(const std::shared_ptr<listener_check>& check) {
+    check->expect(monitor(), [](const any_message& e) { return after_decoding_event(as_text(e)); });
+    return typed().on_change([check](const value_change<picky_text>& e) {
+      static_cast<void>(
+          check->hear(e.index, text_of_all(e.old_value, e.new_value) + as_text(e.status)));
+    });
+  }
+
   void get(freshness level) {
     query<value_proto::Get>(level)
         .gives<value_proto::Current>(value_without_version)

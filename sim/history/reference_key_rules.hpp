@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Rules for some keys of a store, as docs/use/resources/store.md describes them. It shares
+/// no code with the servers' reading of them.
+#pragma once
+
+#include "resources/access/access.hpp"
+
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace atomix::sim {
+
+struct store_call {
+  std::string_view store;
+  bool is_query = false;
+  std::string_view operation;
+};
+
+/// `rules`: the levels of the caller, by prefix.
+[[nodiscard]] bool key_rules_admit(
+    const std::map<std::string, access_level>& rules, const store_call& call);
+
+}  // namespace atomix::sim

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Single operations of a store with random fields, also those that its handle does not set.
+#pragma once
+
+#include "sim/resources/store/store_draws.hpp"
+
+#include "resources/store/remote.hpp"
+
+#include <cstdint>
+#include <functional>
+
+namespace atomix::sim {
+
+/// Sends one. `done` gets the store's revision.
+void send_drawn_operation(
+    const resources::store::remote& to,
+    prng& chance,
+    const store_draws::terms& near,
+    const resources::store::receiver<std::int64_t>& done);
+
+}  // namespace atomix::sim

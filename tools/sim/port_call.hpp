@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The client's side of one call to etcd's port, in gRPC or JSON. It shares no code with the
+/// port's encoding.
+#pragma once
+
+#include "raft/base/prng.hpp"
+
+#include <absl/status/statusor.h>
+#include <google/protobuf/message.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "tools/http/exchange.hpp"
+
+namespace atomix::tools {
+
+struct rpc {
+  const char* grpc_path = nullptr;
+  const char* json_path = nullptr;  ///< behind "/v3/". Null: only gRPC
+  bool streams = false;             ///< its responses
+};
+
+struct call_terms {
+  bool is_json = false;
+  bool requires_leader = false;
+  std::optional<std::uint64_t> timeout_ms = {};
+  bool has_certificate = true;
+  std::string token = {};
+  bool is_from_browser = false;
+  bool is_get = false;
+  bool has_one_step = false;  ///< so the cluster has seven seconds for it
+};
+
+class port_call {
+ public:
+  /// `noise` chooses among equal forms, and cuts the bytes into pieces.
+  port_call(const rpc& method, call_terms terms, prng noise)
+      : method_(method), terms_(std::move(terms)), noise_(noise) {}
+
+  void open(http::service& port, http::caller& from, std::function<void()> on_output);
+  void send(const google::protobuf::Message& request);
+  void send_bytes(std::string_view bytes);
+  void end_input();
+  /// The client goes away.
+  void close() { exchange_.reset(); }
+
+  /// Takes all output.
+  void receive();
+  /// True: `into` has the next response. An error says what is malformed.
+  [[nodiscard]] absl::StatusOr<bool> next(google::protobuf::Message& into);
+  /// What `next` has not taken.
+  [[nodiscard]] const std::string& body() const { return body_; }
+
+  [[nodiscard]] bool is_closed() const { return exchange_ == nullptr; }
+  /// The port has ended it, or it is closed.
+  [[nodiscard]] bool has_ended() const { return is_closed() || exchange_->has_ended(); }
+  /// Requires, for both: the port has ended it, and all output was taken.
+  [[nodiscard]] int http_status() const { return exchange_->status(); }
+  /// An error with the code `data_loss` says what is malformed.
+  [[nodiscard]] absl::Status end() const;
+  [[nodiscard]] const call_terms& terms() const { return terms_; }
+  [[nodiscard]] bool streams() const { return method_.streams; }
+
+ private:
+  [[nodiscard]] std::string path();
+  [[nodiscard]] absl::Status end_in_json() const;
+
+  const rpc method_;
+  const call_terms terms_;
+  prng noise_;
+  std::shared_ptr<http::exchange> exchange_;
+  std::string body_;
+};
+
+}  // namespace atomix::tools

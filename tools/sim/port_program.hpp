@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The program "etcd" of campaigns: each client runs etcd's port on its session, and uses it.
+#pragma once
+
+#include <functional>
+#include <string>
+
+namespace google::protobuf {
+class Message;
+}  // namespace google::protobuf
+
+namespace atomix::tools {
+
+/// Gets each request with its path in gRPC. May be null.
+using request_observer =
+    std::function<void(const std::string& method, const google::protobuf::Message& request)>;
+
+/// Some runs then have clients of etcd's port. Requires: no run has begun.
+void add_observed_port_program(request_observer observer);
+
+}  // namespace atomix::tools
