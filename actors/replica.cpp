@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
+#include "actors/base/former_leader.hpp"
 #include "actors/client.hpp"
 #include "actors/replica_options.hpp"
 #include "actors/replica_parts.hpp"
@@ -321,7 +322,8 @@ absl::Status replica::leave(std::chrono::milliseconds patience) {
     });
     if (leader.empty()) return absl::UnavailableError("there is no leader that could remove it");
     const absl::Status answer = client::remove_member(leader, p.options.name, left, p.options.tls);
-    return absl::IsNotFound(answer) ? absl::OkStatus() : answer;
+    return absl::IsNotFound(answer) ? absl::OkStatus()
+                                    : actors::repeatable_if_leader_changed(answer);
   };
   constexpr std::chrono::milliseconds pause{50};
   *p.is_leaving = true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_members.hpp"
 
+#include "actors/base/former_leader.hpp"
 #include "actors/node/node_comparison.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
@@ -259,10 +260,7 @@ void want_features(node_self self, const features_wanted& order) {
 
 void remove_member(node_self self, const removal& order) {
   auto& s = self->state;
-  if (!is_leader(self)) {
-    return order.done(
-        absl::FailedPreconditionError(absl::StrCat(s.parts.members.name, " does not lead")));
-  }
+  if (!is_leader(self)) return order.done(refusal_by_follower(s.parts.members.name));
   if (absl::Status can = check_removal(*s.members, *s.core, order.name); !can.ok())
     return order.done(can);
   s.members->removals.add(order.name, s.core->view().now);

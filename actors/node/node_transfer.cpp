@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_transfer.hpp"
 
+#include "actors/base/former_leader.hpp"
+
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 
@@ -20,8 +22,7 @@ absl::Status start_hand_over(node_self self, node_id to) {
   const auto name = [&](node_id id) {
     return s.parts.name_of(id);
   };
-  if (now.role != raft::role_name::leader)
-    return absl::FailedPreconditionError(absl::StrCat(name(now.self), " does not lead"));
+  if (now.role != raft::role_name::leader) return refusal_by_follower(name(now.self));
   // A leader that is removed has chosen a successor by itself.
   const bool goes_to_another = !to.is_none() && !now.successor.is_none() && now.successor != to;
   if (s.requests.is_handing_over() || goes_to_another)

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a program can do with a replica of its own.
+#include "actors/base/former_leader.hpp"
+
 #include "tests/actors/running_cluster.hpp"
 
 namespace atomix::embedded_test {
@@ -76,6 +78,17 @@ TEST(embedded, all_but_one_leave_at_once) {
     leaving.emplace_back([&members, i] { EXPECT_EQ(members[i].leave(), absl::OkStatus()); });
   leaving.clear();
   EXPECT_EQ(*await(members[0].get<counter>("number").increment_and_get()), 6);
+}
+
+// `leave` asks the member that it believes to lead, which may just have handed over.
+TEST(embedded, a_removal_that_meets_a_follower_can_be_repeated) {
+  started_cluster cluster{3};
+  const std::string follower = cluster.server((cluster.leader() + 1) % 3);
+  const absl::Status refusal = client::remove_member(follower, "n1", long_enough);
+  EXPECT_EQ(refusal.code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(actors::repeatable_if_leader_changed(refusal).code(), absl::StatusCode::kUnavailable);
+  const absl::Status other = absl::FailedPreconditionError("it is the last voter");
+  EXPECT_EQ(actors::repeatable_if_leader_changed(other), other);
 }
 
 TEST(embedded, listeners_hear_of_members_and_leaders) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix member list|remove|set`. A server joins by itself: `atomix server --join`.
+#include "actors/base/former_leader.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -44,8 +46,9 @@ int list(const call_arguments& a) {
 
 absl::Status ask_leader(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
-  return leader.ok() ? client::remove_member(leader->endpoint, a.name, a.timeout, a.tls)
-                     : leader.status();
+  if (!leader.ok()) return leader.status();
+  return actors::repeatable_if_leader_changed(
+      client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
 }
 
 // A leader that is removed hands over first: the next one knows how it ended.
