@@ -45,12 +45,8 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   if (!hello) return absl::InvalidArgumentError("malformed hello");
   const cluster_names own{s.setup.cluster, s.setup.cluster_alias};
   if (auto ok = check_wanted_cluster(own, hello->cluster()); !ok.ok()) return ok;
-  const std::string& uuid = s.roster.cluster;
-  if (!hello->cluster_uuid().empty() && !uuid.empty() && hello->cluster_uuid() != uuid) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(
-            s.setup.name, " belongs to another cluster now, which does not know this session"));
-  }
+  client.cluster_uuid = hello->cluster_uuid();
+  if (auto ok = check_cluster_of(s, client); !ok.ok()) return ok;
   client.has_hello = true;
   client.face = std::make_shared<const client_face>(
       client_face{one_line_label(hello->label()), client.principal, client.remote});
@@ -283,6 +279,14 @@ absl::Status handle_frames(
     if (auto ok = handle(self, client, f, count); !ok.ok()) return ok;
   }
   return absl::OkStatus();
+}
+
+absl::Status check_cluster_of(const gateway_state& s, const client_connection& client) {
+  const std::string& own = s.roster.cluster;
+  if (client.cluster_uuid.empty() || own.empty() || client.cluster_uuid == own)
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      s.setup.name + " belongs to another cluster now, which does not know this session");
 }
 
 void send_hello(gateway_self self, net::connection_id to) {

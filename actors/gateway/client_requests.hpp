@@ -6,6 +6,11 @@
 
 namespace atomix::actors {
 
+/// Returns an error if the client's session belongs to another cluster. A server that does not know
+/// its own cluster yet accepts every client, and must ask again once it does.
+[[nodiscard]] absl::Status check_cluster_of(
+    const gateway_state& s, const client_connection& client);
+
 /// Handles the frames of one read, up to the first error. The client must then be refused.
 [[nodiscard]] absl::Status handle_frames(
     gateway_self self, client_connection& client, const std::vector<net::frame>& frames);

@@ -115,11 +115,22 @@ void on_absent(gateway_self self, absent_members& now) {
   greet_all(self);
 }
 
+void refuse_clients_of_other_clusters(gateway_self self) {
+  std::vector<std::pair<net::connection_id, absl::Status>> strangers;
+  for (const auto& [id, client] : self->state.clients) {
+    if (absl::Status ok = check_cluster_of(self->state, client); !ok.ok())
+      strangers.emplace_back(id, std::move(ok));
+  }
+  for (const auto& [id, why] : strangers)
+    refuse_client(self, id, why);
+}
+
 // Clients learn of new members: they may outlive all servers that they were started with.
 void on_roster(gateway_self self, roster& now) {
   auto& s = self->state;
   const bool has_changed = now.members != s.roster.members || now.cluster != s.roster.cluster;
   s.roster = std::move(now);
+  if (has_changed) refuse_clients_of_other_clusters(self);
   if (has_changed) greet_all(self);
   for (auto& [id, client] : s.clients)
     if (has_changed) client.is_member.reset();

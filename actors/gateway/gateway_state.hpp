@@ -27,6 +27,7 @@ struct client_connection {
   bool takes_parts = false;
   mutable std::optional<bool> is_member = {};    ///< remembered until the members change
   unsigned status_requests = 0;                  ///< without an answer
+  std::string cluster_uuid = {};                 ///< that its hello asks for; empty: any
   std::shared_ptr<const client_face> face = {};  ///< from the hello on
 };
 
