@@ -79,7 +79,7 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     },
     "tools/": {
         "os": (), "http": (), "etcd": ("http",), "admin": ("os", "cli", "http"), "cli": ("os",), "competitors": ("bench",),
-        **{folder: ("os", "cli") for folder in ("jobs", "bench", "")}, "sim": ("os", "cli", "etcd"),
+        **{folder: ("os", "cli") for folder in ("jobs", "bench", "")}, "sim": ("os", "cli", "http", "etcd"),
         "server": ("os", "cli", "admin", "etcd"), "cluster": ("os", "cli", "admin", "etcd"),
         "resources": ("os", "cli", "jobs"),
     },

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`atomix sim --report` as a user meets it: what is written, what is said, and what `atomix check` thinks of it."""
 
+import json
 import os
 import pathlib
 import re
@@ -122,6 +123,23 @@ class Reports(unittest.TestCase):
         first, second = (self.atomix(*campaign, code=1).stdout for _ in range(2))
         seed = re.search(r"seed (\d+): VIOLATION", first)[1]
         self.assertRegex(second, rf"failed seeds {seed}\b")
+
+    def test_a_campaign_names_the_seeds_that_show_nothing(self):
+        settings = ("--faults", "clients-cut", "--time", "10s", "--nodes", 1, "--clients", 1)
+        said = self.atomix("sim", "--seeds", "1..60", *settings, code=0).stdout
+        seed = re.search(r"too few successful calls.*\n +seeds (\d+)", said)[1]
+        self.assertIn("unknown: no call succeeded", self.atomix("sim", "--seed", seed, *settings, code=2).stdout)
+
+    def test_the_default_campaign_fails_if_many_runs_show_nothing(self):
+        campaign = ("sim", "--seeds", "1..1", "--time", "20s", "--progress", "place")
+        self.atomix(*campaign, code=0)
+        settings, sums, rest = (self.folder / "place").read_text().split("\n", 2)
+        for inconclusive, code in ((10, 0), (50, 2)):
+            counted = json.loads(sums) | {"runs": 1000, "inconclusive": inconclusive, "inconclusive_seeds": [7]}
+            (self.folder / "place").write_text("\n".join([settings, json.dumps(counted), rest]))
+            said = self.atomix(*campaign, code=code).stdout
+            self.assertIn("seeds 7 and more", said)
+            self.assertEqual("TOO MANY RUNS SHOW NOTHING" in said, code == 2)
 
     def test_a_shrink_that_is_interrupted_writes_what_it_has(self):
         found = self.atomix("sim", "--seeds", "1..100", *BUG, "--stop-at-first", code=1).stdout

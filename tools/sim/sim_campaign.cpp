@@ -52,10 +52,7 @@ int campaign::carry_out() {
   show_progress(true);
   save_progress();
   std::cout << sums_.text(watch_.seconds()) << sums_.failures_text();
-  if (sums_.inconclusive != 0) {
-    std::cout << "  unknown      " << sums_.inconclusive << " of " << sums_.runs
-              << " runs had too few successful calls, or a step that hit nobody\n";
-  }
+  std::cout << sums_.inconclusive_text();
   if (flags_.probes) std::cout << sums_.probes.table();
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
@@ -71,14 +68,27 @@ int campaign::carry_out() {
   if (!all_written_) return exit_internal_error;
   const bool clean = sums_.found == 0 && reached_all_probes();
   if (!clean) return exit_violation;
-  return is_interrupted_ || sums_.inconclusive == sums_.runs ? exit_unknown : exit_valid;
+  return is_interrupted_ || shows_too_little() ? exit_unknown : exit_valid;
+}
+
+// Faults that the user has chosen may well stop most calls.
+bool campaign::shows_too_little() const {
+  if (sums_.inconclusive == sums_.runs) return true;
+  if (!is_default_mix() || !sums_.has_too_many_inconclusive()) return false;
+  std::cout
+      << "TOO MANY RUNS SHOW NOTHING: usually less than 1 % do. Run one of the seeds above with "
+         "--trace, and see why its calls fail.\n";
+  return true;
+}
+
+bool campaign::is_default_mix() const {
+  return options_.time >= probing_time && flags_.faults == "all" && !options_.focus
+         && flags_.nodes == 0 && flags_.clients == 0 && !flags_.disks_lie && flags_.plan.empty();
 }
 
 // What was left out on purpose, or never had the time to happen, says nothing.
 bool campaign::wants_all_probes() const {
-  return sums_.runs >= probing_runs && options_.time >= probing_time && flags_.faults == "all"
-         && !options_.focus && flags_.nodes == 0 && flags_.clients == 0 && flags_.bug.empty()
-         && !flags_.disks_lie && flags_.plan.empty();
+  return sums_.runs >= probing_runs && is_default_mix() && flags_.bug.empty();
 }
 
 bool campaign::reached_all_probes() const {

@@ -62,6 +62,8 @@ class campaign {
   [[nodiscard]] bool read_progress(std::istream& file);
   [[nodiscard]] std::string settings() const;
   /// Whether it must reach every probe: it is large, and no option restricts it.
+  [[nodiscard]] bool is_default_mix() const;
+  [[nodiscard]] bool shows_too_little() const;
   [[nodiscard]] bool wants_all_probes() const;
   [[nodiscard]] bool reached_all_probes() const;
 

@@ -17,6 +17,8 @@ namespace {
 using nlohmann::json;
 using counts_by_name = std::map<std::string, std::uint64_t>;
 
+constexpr std::size_t listed_max = 20;  // seeds
+
 long peak_megabytes() {
   rusage used{};
   getrusage(RUSAGE_SELF, &used);
@@ -64,6 +66,7 @@ campaign_totals read_totals(const json& j) {
   j.at("points").get_to(t.points);
   t.runs_by_focus = j.value("focus", counts_by_name{});  // earlier releases wrote none
   t.failed_seeds = j.value("failed_seeds", std::vector<std::uint64_t>{});  // nor these
+  t.inconclusive_seeds = j.value("inconclusive_seeds", std::vector<std::uint64_t>{});
   t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
   return t;
 }
@@ -72,7 +75,8 @@ campaign_totals read_totals(const json& j) {
 
 void campaign_totals::add(const sim::run_report& run, double seconds) {
   ++runs;
-  if (run.ok() && !run.doubt.empty()) ++inconclusive;
+  if (run.ok() && !run.doubt.empty() && ++inconclusive <= listed_max)
+    inconclusive_seeds.push_back(run.played.seed);
   ++runs_by_focus[std::string{sim::to_string(run.played.focus)}];
   simulated_ms += run.simulated / sim::millisecond;
   speeds.push_back(static_cast<double>(run.simulated) / 1e9 / seconds);
@@ -95,7 +99,6 @@ void campaign_totals::add(const sim::run_report& run, double seconds) {
 }
 
 void campaign_totals::add_failure(std::uint64_t seed) {
-  constexpr std::size_t listed_max = 20;
   if (++found <= listed_max) failed_seeds.push_back(seed);
 }
 
@@ -103,6 +106,19 @@ std::string campaign_totals::failures_text() const {
   if (failed_seeds.empty()) return {};
   const char* const more = failed_seeds.size() < found ? " and more" : "";
   return absl::StrCat("  failed seeds ", absl::StrJoin(failed_seeds, ", "), more, "\n");
+}
+
+std::string campaign_totals::inconclusive_text() const {
+  if (inconclusive == 0) return {};
+  return absl::StrCat(
+      "  unknown      ",
+      inconclusive,
+      " of ",
+      runs,
+      " runs had too few successful calls, or a step that hit nobody\n",
+      "               seeds ",
+      absl::StrJoin(inconclusive_seeds, ", "),
+      inconclusive_seeds.size() < inconclusive ? " and more\n" : "\n");
 }
 
 std::string campaign_totals::to_json() const {
@@ -113,6 +129,7 @@ std::string campaign_totals::to_json() const {
   j["mattered"] = by_name(mattered);
   j["points"] = points;
   j["focus"] = runs_by_focus;
+  j["inconclusive_seeds"] = inconclusive_seeds;
   j["failed_seeds"] = failed_seeds;
   j["probed_runs"] = probes.runs_by_name();
   j["probed"] = probes.times_by_name();

@@ -20,6 +20,7 @@ struct campaign_totals {
   std::uint64_t found = 0;         ///< runs with violations
   std::uint64_t inconclusive = 0;  ///< runs that show too little
   std::vector<std::uint64_t> failed_seeds;
+  std::vector<std::uint64_t> inconclusive_seeds;  ///< the first ones
   std::uint64_t simulated_ms = 0;
   std::uint64_t wall_ms = 0;  ///< before this process
   std::uint64_t elections = 0;
@@ -37,6 +38,11 @@ struct campaign_totals {
   void add_failure(std::uint64_t seed);
   /// A line with the first seeds that failed, also before an interruption; empty if none did.
   [[nodiscard]] std::string failures_text() const;
+  /// A line with the number and the first seeds of the inconclusive runs; empty if there are none.
+  [[nodiscard]] std::string inconclusive_text() const;
+  /// Whether so many runs are inconclusive that chance does not explain it. The default campaign
+  /// has less than one in a hundred.
+  [[nodiscard]] bool has_too_many_inconclusive() const { return inconclusive > 5 + runs * 3 / 100; }
   /// One line.
   [[nodiscard]] std::string to_json() const;
   /// False, and nothing has changed, if that is no such line.
