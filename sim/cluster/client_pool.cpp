@@ -47,6 +47,13 @@ session_id client_pool::session_of(std::size_t i) const {
   return session == nullptr ? session_id{} : session->id();
 }
 
+bool client_pool::depends_on(std::size_t replica) const {
+  if (options_.untold == 0 || ((options_.untold >> replica) & 1U) != 0) return false;
+  for (std::size_t i = 0; i < clients_.size(); ++i)
+    if (clients_[i]->sessions <= 1 && session_of(i).is_none()) return true;
+  return false;
+}
+
 bool client_pool::is_connecting(std::size_t i) const {
   const auto session = clients_[i]->newest.lock();
   return session != nullptr && session->state() == session_state::connecting;

@@ -27,6 +27,9 @@ class client_pool final : public client_computers {
   [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
   /// None if it has none.
   [[nodiscard]] session_id session_of(std::size_t i) const;
+  /// Whether a client knows only some replicas, this one among them, and has not met the cluster
+  /// yet. If the replica moved or were lost, nothing could tell that client where the cluster is.
+  [[nodiscard]] bool depends_on(std::size_t replica) const;
   /// It waits for its session to be opened.
   [[nodiscard]] bool is_connecting(std::size_t i) const;
 

@@ -161,6 +161,7 @@ void cluster::on_removed(std::size_t replica) {
 }
 
 bool cluster::may_move(std::size_t replica) const {
+  if (clients_.depends_on(replica)) return false;
   const auto away = std::count_if(members_.begin(), members_.end(), [](const actors::member& m) {
     return m.address.port != member_port;
   });

@@ -32,6 +32,7 @@ class fault_actions {
 
   void partition(const fault& f, const host_pairs& pairs);
   void worsen_links(const fault& f);
+  void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
   void fade_client(const fault& f);
   /// Requires: `is_of_connecting(f.kind)`.
   void hinder_connecting(const fault& f);
@@ -84,7 +85,6 @@ class fault_actions {
   [[nodiscard]] host_id host_of_client(const fault& f) const {
     return cluster_.host_of_client(f.target % cluster_.clients());
   }
-  void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
   void thin_links(const fault& f);
   void slow_handshakes(const fault& f);
   void swap_addresses(const fault& f);

@@ -9,11 +9,13 @@
 
 namespace atomix::sim {
 
-fault_injector::fault_injector(world& w, cluster& c, fault_actions& actions, fault_operator& o)
+fault_injector::fault_injector(
+    world& w, network& n, cluster& c, fault_actions& actions, fault_operator& o)
     : world_(w),
       cluster_(c),
       actions_(actions),
       operator_(o),
+      exchanges_(w, n, c, actions),
       listener_before_(listen_to_fault_points(this)) {
   cluster_.properties().watch_by(this);
 }
@@ -50,6 +52,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
   });
   if (share_) share_(f);
   if (f.kind == fault_kind::cut) return actions_.partition(f, blocked_by(f, actions_.hosts(), {}));
+  if (f.kind == fault_kind::interrupted_exchange) return exchanges_.begin(f);
   if (is_of_connecting(f.kind)) return actions_.hinder_connecting(f);
   if (!needs_processes(f.kind)) begin(f);
 }
@@ -201,6 +204,8 @@ std::map<std::string, std::uint64_t> fault_injector::points() const {
   std::map<std::string, std::uint64_t> sorted;
   for (const passed_point& p : points_)
     sorted.emplace(p.name, p.times);
+  for (const auto& [name, times] : exchanges_.restarts())
+    sorted.emplace("exchange." + name, times);
   return sorted;
 }
 

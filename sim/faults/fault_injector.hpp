@@ -2,6 +2,7 @@
 /// \file Carries out a fault plan: begins each fault at its time, or at the step that it waits for.
 #pragma once
 
+#include "sim/faults/exchange_hunt.hpp"
 #include "sim/faults/fault_triggers.hpp"
 #include "sim/faults/leader_hunt.hpp"
 #include "sim/faults/member_faults.hpp"
@@ -26,7 +27,7 @@ class fault_operator : public step_watcher {
 
 class fault_injector final : public fault_point_listener, public step_watcher {
  public:
-  fault_injector(world& w, cluster& c, fault_actions& actions, fault_operator& o);
+  fault_injector(world& w, network& n, cluster& c, fault_actions& actions, fault_operator& o);
   ~fault_injector() override;
 
   /// Schedules its faults, except those that aim at users' computers or wait for a tag. None begins
@@ -41,7 +42,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
 
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
-  /// How often each fault point was reached.
+  /// How often each fault point was reached, and each exchange between members was interrupted.
   [[nodiscard]] std::map<std::string, std::uint64_t> points() const;
 
  private:
@@ -72,6 +73,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_operator& operator_;
   member_faults members_{world_, cluster_, actions_};
   std::list<leader_hunt> hunts_;
+  exchange_hunt exchanges_;
   fault_triggers triggers_{
       world_, cluster_, [this](const fault& f, host_id source) { start(f, source); }};
   node_id successor_;  // see `fault_aim`

@@ -76,6 +76,7 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::slow_handshakes, "slow-handshakes", 1'000, 9'000},
     {fault_kind::stale_dns, "stale-dns", 200, 3'000},
     {fault_kind::dns_outage, "dns-outage", 500, 6'000},
+    {fault_kind::interrupted_exchange, "interrupted-exchange", 4'000, 16'000},
     {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
     {fault_kind::damaged_snapshot, "damaged-snapshot", 6'000, 20'000},
     {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
@@ -182,13 +183,15 @@ void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
-/// Beside the other faults, each kind once in a seventh of the runs; in all, if a few were chosen.
+/// Beside the other faults, each kind once in some of the runs; in all, if a few were chosen.
 void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& plan) {
   constexpr sim_time earliest = 500 * millisecond;
   for (const fault_kind kind : limits.kinds) {
     if (!is_of_connecting(kind) || limits.duration <= earliest) continue;
-    if (limits.kinds.size() > 4 && !chance.chance(1, 7)) continue;
-    const sim_time at = chance.between(earliest, limits.duration - 1);
+    const bool is_hunt = kind == fault_kind::interrupted_exchange;
+    if (limits.kinds.size() > 4 && !chance.chance(1, is_hunt ? 3 : 7)) continue;
+    const sim_time at =
+        is_hunt ? chance.below(limits.duration / 2) : chance.between(earliest, limits.duration - 1);
     plan.faults.push_back(draw_fault(chance, kind, at, limits));
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);

@@ -67,6 +67,7 @@ enum class fault_kind : std::uint8_t {
   slow_handshakes,  ///< all clients connect again, and each connection costs its replica much time
   stale_dns,        ///< each replica's name leads to another replica, and all connect again
   dns_outage,       ///< no name server answers for the replicas, and one of them is dialled again
+  interrupted_exchange,  ///< members restart between a request and its answer
   // The operator's.
   slow_disks,          ///< all disks take about an election timeout for each sync
   damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
@@ -117,9 +118,9 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
          || kind == fault_kind::late_keep_alive;
 }
-/// Faults of what lies between a name and an open connection, and of bandwidth.
+/// Faults of names, handshakes, bandwidth and exchanges. They are drawn beside the others.
 [[nodiscard]] constexpr bool is_of_connecting(fault_kind kind) {
-  return kind >= fault_kind::thin_link && kind <= fault_kind::dns_outage;
+  return kind >= fault_kind::thin_link && kind <= fault_kind::interrupted_exchange;
 }
 /// Faults that only runs with an operator have.
 [[nodiscard]] constexpr bool needs_operator(fault_kind kind) {

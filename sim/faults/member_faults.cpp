@@ -20,7 +20,7 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
     for (std::size_t other = 0; other < count; ++other) {
       if (!counts(other) || other == candidate) ++gone;
     }
-    if (gone <= (count - 1) / 2) return candidate;
+    if (gone <= (count - 1) / 2 && !cluster_.all_clients().depends_on(candidate)) return candidate;
   }
   return std::nullopt;
 }

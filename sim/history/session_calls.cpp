@@ -14,8 +14,9 @@ class calls_of_session {
   calls_of_session(const client_history& book, const recorded_session& s) : book_(book), s_(s) {}
 
   void check_states() {
-    const auto wrong = std::ranges::adjacent_find(
-        s_.states, [](const auto& a, const auto& b) { return a.second != b.second && !may_follow(a.second, b.second); });
+    const auto wrong = std::ranges::adjacent_find(s_.states, [](const auto& a, const auto& b) {
+      return a.second != b.second && !may_follow(a.second, b.second);
+    });
     if (wrong == s_.states.end()) return;
     found_.push_back(
         {"session",

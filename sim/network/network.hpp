@@ -11,9 +11,11 @@
 
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
+#include "sim/network/frame_watcher.hpp"
 #include "sim/network/handshakes.hpp"
 #include "sim/network/links.hpp"
 #include "sim/network/name_service.hpp"
+#include "sim/network/refusal_check.hpp"
 #include "sim/report/record.hpp"
 
 #include "net/transport.hpp"
@@ -83,15 +85,18 @@ class network {
   /// For all endpoints that are attached from now on.
   void set_default_certificate(certificate shown) { default_certificate_ = std::move(shown); }
   /// That process may refuse others, and be refused.
-  void expect_refusals(process_id process) { refusable_.insert(process); }
+  void expect_refusals(process_id process) { refusals_.expect_refusals(process); }
+  [[nodiscard]] refusal_check& refusals() { return refusals_; }
+  /// `server` gets nothing from the clients on `hosts` that accept any cluster.
+  void keep_newcomers_from(process_id server, std::set<host_id> hosts) {
+    kept_from_[server] = std::move(hosts);
+  }
   /// `watcher` sees each `ServerHello` that arrives, and the host where it does.
   void watch_server_hellos(std::function<void(host_id, const net::frame&)> watcher) {
     on_server_hello_ = std::move(watcher);
   }
-  /// `watcher` sees each request for a part of a snapshot, and each part, that reaches a member.
-  void watch_snapshots(std::function<void(host_id from, host_id to, const net::frame&)> watcher) {
-    on_snapshot_frame_ = std::move(watcher);
-  }
+  void add_watcher(frame_watcher& watcher) { watchers_.push_back(&watcher); }
+  void remove_watcher(frame_watcher& watcher) { std::erase(watchers_, &watcher); }
 
   /// The transport of one process on `host`.
   [[nodiscard]] std::unique_ptr<endpoint> attach(host_id host, process_id process);
@@ -127,6 +132,8 @@ class network {
     bool misses = false;              // something on its way to this end was swallowed
     bool altered = false;             // a bit flipped on its way to this end
     bool disordered = false;          // or a frame was lost, repeated or overtaken
+    bool is_deaf = false;             // see `keep_newcomers_from`
+    std::optional<net::frame> hello;  // the last one that has arrived
     std::optional<sim_time> greeted;  // when the other side said which node it is
     node_id meant;               // by that greeting: a host may be dialled for its old number, too
     sim_time next_delivery = 0;  // bytes on their way to this end do not arrive before
@@ -188,6 +195,7 @@ class network {
   void draw_dropped(end_ref to, std::string_view bytes, message_fate fate);
   void draw_end(std::uint64_t arrow, message_fate fate);
   void hand_over(end_ref to, std::string_view bytes);
+  void observe(end_ref to, const net::frame& f);
   void note_greeting(side& receiver, const net::frame& hello) const;
   void check_refusal(end_ref to, const net::frame& refusal);
   void watch_for_break(end_ref from);
@@ -215,10 +223,11 @@ class network {
   std::vector<std::unique_ptr<connection>> connections_;  // by number; those that are over: null
   std::set<std::uint64_t> half_open_;                     // numbers of connections
   std::set<host_id> gaps_;
-  std::set<process_id> refusable_;
+  refusal_check refusals_;
+  std::map<process_id, std::set<host_id>> kept_from_;
   certificate default_certificate_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;
-  std::function<void(host_id, host_id, const net::frame&)> on_snapshot_frame_;
+  std::vector<frame_watcher*> watchers_;
   std::map<std::string, listener> listeners_;
   std::uint16_t next_port_ = 40'000;
 };

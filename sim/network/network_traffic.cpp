@@ -301,22 +301,33 @@ void network::note_greeting(side& receiver, const net::frame& hello) const {
   receiver.meant = node_id{said.to()};
 }
 
+void network::observe(end_ref to, const net::frame& f) {
+  side& receiver = *find(to);
+  const side& sender = *find(to.other());
+  if (f.type == net::frame_type::refusal) check_refusal(to, f);
+  if (f.type == net::frame_type::server_hello) {
+    refusals_.note_server_hello(sender.process, f);
+    if (on_server_hello_) on_server_hello_(receiver.host, f);
+  }
+  if (f.type > net::frame_type::client_hello) return;
+  if (f.type == net::frame_type::peer_hello) note_greeting(receiver, f);
+  if (f.type == net::frame_type::peer_hello || f.type == net::frame_type::client_hello)
+    receiver.hello = f;
+  const auto kept = kept_from_.find(receiver.process);
+  if (kept != kept_from_.end() && kept->second.contains(sender.host) && accepts_any_cluster(f))
+    receiver.is_deaf = true;
+  for (frame_watcher* const each : watchers_)
+    each->on_frame({sender.host, receiver.host, sender.process, receiver.process, f});
+}
+
 void network::hand_over(end_ref to, std::string_view bytes) {
   side& receiver = *find(to);
   std::vector<net::frame> frames;
   const absl::Status parsed = receiver.parser.push(bytes, frames);
   net::connection_handler* const handler = receiver.handler;
-  for (const net::frame& f : frames) {
-    if (f.type == net::frame_type::peer_hello) note_greeting(receiver, f);
-    if (f.type == net::frame_type::refusal) check_refusal(to, f);
-    if (f.type == net::frame_type::server_hello && on_server_hello_)
-      on_server_hello_(receiver.host, f);
-    const bool is_of_snapshot =
-        f.type == net::frame_type::snapshot_request || f.type == net::frame_type::snapshot_part;
-    if (is_of_snapshot && on_snapshot_frame_)
-      on_snapshot_frame_(find(to.other())->host, receiver.host, f);
-  }
-  if (!frames.empty()) handler->received(to.id(), std::move(frames));
+  for (const net::frame& f : frames)
+    observe(to, f);
+  if (!frames.empty() && !receiver.is_deaf) handler->received(to.id(), std::move(frames));
   if (parsed.ok()) return;
   if (!receiver.altered) {
     findings_.add(
@@ -331,32 +342,16 @@ void network::hand_over(end_ref to, std::string_view bytes) {
   handler->closed(to.id(), parsed);
 }
 
-/// All are of one cluster, and keep to what is allowed. But a process that was stopped, or whose
-/// server's clock leapt ahead, may say hello too late.
+/// A server may refuse what has not arrived as it was sent, or was meant for another host.
 void network::check_refusal(end_ref to, const net::frame& refusal) {
   const side& refusing = *find(to.other());
-  if (refusing.altered || refusing.disordered || refusing.misses) return;
-  if (find(to)->is_misled) return;
-  if (refusable_.contains(refusing.process) || refusable_.contains(find(to)->process)) return;
-  wire::Refusal said;
-  const auto bytes = refusal.payload.view();
-  const bool readable = said.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
-  if (readable && said.code() == static_cast<std::uint32_t>(absl::StatusCode::kDeadlineExceeded))
-    return;
-  // A member that has moved is refused until its old connection has ended.
-  if (readable && said.code() == static_cast<std::uint32_t>(absl::StatusCode::kUnavailable)) return;
-  if (readable && said.removed()) return;  // as was asked for
-  // A client may have opened its session with a second cluster on a member's computer.
-  const auto is_second_cluster = [this](process_id p) {
-    return world_.name_of(p).starts_with('n');
-  };
-  if (said.message().ends_with("does not know this session")
-      && std::ranges::any_of(refusable_, is_second_cluster))
-    return;
+  const side& refused = *find(to);
+  if (refusing.altered || refusing.disordered || refusing.misses || refused.is_misled) return;
+  const auto wrong =
+      refusals_.wrong_reason(refusing.process, refused.process, refusing.hello, refusal);
+  if (!wrong) return;
   findings_.add(
-      "valid requests are served",
-      absl::StrCat("is refused: ", readable ? said.message() : "the reason cannot be parsed"),
-      world_.name_of(find(to)->process));
+      "valid requests are served", "is refused: " + *wrong, world_.name_of(refused.process));
 }
 
 void network::watch_for_break(end_ref from) {

@@ -20,6 +20,7 @@ cluster_operator::cluster_operator(const operator_parts& parts, const client_his
     upgrade_.stepped(step);
     disk_use_.stepped(step);
     memory_use_.stepped(step);
+    transfers_.stepped(step);
   });
   if (!context_.cluster.options().has_rules()) return;
   context_.world.after(
@@ -30,7 +31,8 @@ cluster_operator::~cluster_operator() {
   context_.cluster.properties().also_check(nullptr);
 }
 
-void cluster_operator::monitor() {
+void cluster_operator::monitor(const fault_free_window& quiet) {
+  recovery_.expect_none_in(quiet);
   monitors_ = true;
   memory_use_.watch_queues();
 }
@@ -115,6 +117,7 @@ void cluster_operator::after_calm() {
 
 void cluster_operator::after_judgement() {
   if (monitors_) {
+    recovery_.check_at_rest();
     disk_use_.check_at_rest();
     memory_use_.check_at_rest();
   }

@@ -6,7 +6,9 @@
 #include "sim/faults/fault_injector.hpp"
 #include "sim/operator/disaster/backup_download.hpp"
 #include "sim/operator/invariants/disk_bounds.hpp"
+#include "sim/operator/invariants/endless_work.hpp"
 #include "sim/operator/invariants/memory_bounds.hpp"
+#include "sim/operator/invariants/transfer_progress.hpp"
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 #include "sim/operator/mistakes/foreign_servers.hpp"
 #include "sim/operator/mistakes/stray_servers.hpp"
@@ -28,7 +30,9 @@ class cluster_operator final : public fault_operator {
   ~cluster_operator() override;
 
   /// Also checks the bounds that need requests to the replicas, and machines that have snapshots.
-  void monitor();
+  void monitor(const fault_free_window& quiet);
+  /// When a long transfer of a snapshot last got on. 0: there was none.
+  [[nodiscard]] sim_time last_long_transfer() const { return context_.last_long_transfer(); }
 
   void begin(const fault& f) override;
   void stepped(const raft::status& now, const raft::effects& out) override {
@@ -54,6 +58,8 @@ class cluster_operator final : public fault_operator {
   rolling_upgrade upgrade_;
   disk_bounds disk_use_{context_};
   memory_bounds memory_use_{context_};
+  endless_work recovery_{context_};
+  transfer_progress transfers_{context_};
   disk_mistakes disks_{context_};
   stray_servers strays_{context_, admin_};
   foreign_servers foreigners_{context_};

@@ -62,7 +62,7 @@ class simulation {
         workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
         faults_(world_, network_, cluster_, what.nodes),
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
-        injector_(world_, cluster_, faults_, operator_),
+        injector_(world_, network_, cluster_, faults_, operator_),
         processes_({world_, network_, cluster_, findings_, book_, *system_}, what.nodes),
         node_faults_(faults_, processes_),
         node_injector_(processes_.tags(), injector_hooks()) {
@@ -94,7 +94,7 @@ class simulation {
     faults_.set_core(scenario_.core);
     injector_.play(scenario_.faults);
     node_injector_.play(scenario_.faults);
-    if (options_.about == nullptr) operator_.monitor();
+    if (options_.about == nullptr) operator_.monitor(quiet_);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
     if (options_.calm_end) {
@@ -163,6 +163,9 @@ class simulation {
     bool kept = scenario_.keeps_frames_in_order();
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
       kept = kept && !network_.has_gaps(cluster_.host_of_client(i));
+    fault_free_window quiet = scenario_.fault_free_window_until(world_.now());
+    if (const sim_time transferred = operator_.last_long_transfer(); transferred != 0)
+      quiet.begin = std::max(quiet.begin, transferred + time_to_find_back);
     return {
         .now = world_.now(),
         .frames = kept ? frame_order::kept : frame_order::may_break,
@@ -170,7 +173,7 @@ class simulation {
         .stood_still = [this](
                            std::size_t client,
                            sim_time at) { return faults_.was_client_paused(client, at); },
-        .quiet = scenario_.fault_free_window_until(world_.now()),
+        .quiet = quiet,
         .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm)};
   }
 
@@ -227,13 +230,18 @@ class simulation {
         "replicas");
   }
 
+  // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
+  [[nodiscard]] sim_time limit_from(sim_time begin) const {
+    return std::max(begin, operator_.last_long_transfer()) + options_.calm_limit;
+  }
+
   void run_to_rest(const char* what) {
-    const sim_time limit = world_.now() + options_.calm_limit;
+    const sim_time begin = world_.now();
     const auto is_at_rest = [this] {
       return workload_.at_rest() && processes_.unsettled().empty();
     };
-    while (!world_.halted() && !is_at_rest() && world_.now() < limit)
-      run_checked(std::min(limit, world_.now() + 100 * millisecond));
+    while (!world_.halted() && !is_at_rest() && world_.now() < limit_from(begin))
+      run_checked(std::min(limit_from(begin), world_.now() + 100 * millisecond));
     if (world_.halted() || is_at_rest()) return;
     findings_.add(
         "liveness",
@@ -283,7 +291,7 @@ class simulation {
 
   // Every replica applies everything in the end; their states were compared on the way.
   void check_convergence() {
-    const sim_time limit = world_.now() + options_.calm_limit;
+    const sim_time begin = world_.now();
     raft_properties& properties = cluster_.properties();
     const index_t goal = properties.committed();
     const auto behind = [&] {
@@ -295,7 +303,7 @@ class simulation {
       }
       return text;
     };
-    while (!world_.halted() && !behind().empty() && world_.now() < limit)
+    while (!world_.halted() && !behind().empty() && world_.now() < limit_from(begin))
       run_checked(world_.now() + 100 * millisecond);
     if (world_.halted() || behind().empty()) return;
     findings_.add(

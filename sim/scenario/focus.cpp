@@ -240,6 +240,8 @@ void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
     drawn.snapshot_bytes = std::uint64_t{256} << chance.below(5);
   // The log is cut by whole segments.
   if (focus == run_focus::snapshots) drawn.segment_bytes = segment_bytes_min;
+  // Then a transfer is still under way when the next snapshots are taken.
+  if (focus == run_focus::snapshots && prng{chance}.fork().chance(1, 2)) drawn.part_bytes = 256;
   if (focus == run_focus::sessions || focus == run_focus::one_type)
     drawn.session_timeout_ms = std::min<std::uint64_t>(drawn.session_timeout_ms, 2'500);
 }

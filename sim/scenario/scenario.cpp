@@ -2,6 +2,7 @@
 #include "sim/scenario/scenario.hpp"
 
 #include "sim/engine/random_delay.hpp"
+#include "sim/faults/fault_gap.hpp"
 #include "sim/faults/node_fault_plan.hpp"
 #include "sim/scenario/knobs.hpp"
 #include "sim/workload/system_under_test.hpp"
@@ -54,16 +55,9 @@ std::uint64_t draw_core(prng chance, std::size_t replicas) {
 }
 
 /// Clients that are told of some replicas only can get to know the others as long as one of these
-/// is up: in the end somebody of the core must be among them, and nobody may be lost before that.
+/// is up: in the end somebody of the core must be among them.
 std::uint64_t draw_untold(prng chance, const scenario& s) {
-  const auto& faults = s.faults.faults;
-  const bool some_are_lost = std::any_of(
-      faults.begin(), faults.end(), [](const fault& f) { return costs_replicas(f.kind); });
-  // A member may move before any client has reached it.
-  const bool some_move_early = std::any_of(faults.begin(), faults.end(), [](const fault& f) {
-    return f.kind == fault_kind::moved_member;
-  });
-  if (some_are_lost || some_move_early || chance.chance(1, 2)) return 0;
+  if (chance.chance(1, 2)) return 0;
   const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
   // As often as not of a single one.
   const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
@@ -99,7 +93,8 @@ void add_calls(
 }
 
 std::vector<planned_call> draw_calls(
-    const world& w, const scenario_limits& limits, std::size_t added_programs) {
+    const world& w, const scenario_limits& limits, bool is_catalog) {
+  const std::size_t added_programs = is_catalog ? catalog_description().added : 0;
   std::vector<planned_call> calls;
   auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
   sim_duration pause = pause_between_calls;
@@ -114,11 +109,13 @@ std::vector<planned_call> draw_calls(
   }
   prng adds = w.chance_for("added programs");
   for (std::size_t i = 0; i < added_programs; ++i)
-    if (adds.chance(1, 5)) programs.push_back(limits.programs + i);
+    if (adds.chance(1, 3)) programs.push_back(limits.programs + i);
   for (std::size_t client = 0; client < limits.clients; ++client) {
     for (const std::size_t program : programs) {
       const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
-      add_calls(calls, {0, client, program, 0}, chance, pause, limits.time);
+      // Its calls are spread over all types, and some kinds of them would hardly be made.
+      const bool is_spread = is_catalog && program == various && pause == pause_between_calls;
+      add_calls(calls, {0, client, program, 0}, chance, is_spread ? pause / 3 : pause, limits.time);
     }
   }
   std::sort(calls.begin(), calls.end(), [](const auto& a, const auto& b) {
@@ -138,14 +135,6 @@ bool leave_first_types(std::vector<planned_call>& calls) {
   if (std::all_of(calls.begin(), calls.end(), is_later)) return false;
   std::erase_if(calls, is_later);
   return true;
-}
-
-/// Programs with a map may store a MiB. In tiny parts, such a snapshot would take half a minute.
-bool has_long_values(const std::vector<planned_call>& calls) {
-  const std::vector<std::string>& names = catalog_description().programs;
-  return std::ranges::any_of(calls, [&](const auto& c) {
-    return names[c.program] == "map" || names[c.program] == "various";
-  });
 }
 
 /// One that lasts, once all have recovered from the others; with time left to find back
@@ -366,6 +355,8 @@ scenario draw_scenario(scenario_limits limits) {
   draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
   drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
+  if (!own_programs && !limits.plan && !limits.steps)
+    leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   const auto& faults = drawn.faults.faults;
@@ -382,11 +373,9 @@ scenario draw_scenario(scenario_limits limits) {
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
-  if (limits.has_calls)
-    drawn.calls = draw_calls(w, limits, own_programs ? 0 : catalog_description().added);
+  if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
-  if (!own_programs && has_long_values(drawn.calls)) drawn.cluster.part_bytes = 0;
   // And in every other of these runs clients are silent, too, from its middle on: only what is due
   // by itself goes on.
   if (quiet && !struck && lulls.chance(1, 2))

@@ -6,9 +6,10 @@ add_test(NAME style.format COMMAND tools/format --check WORKING_DIRECTORY "${PRO
 # New Python scripts belong here; older ones have no annotations yet.
 add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-dir "${PROJECT_BINARY_DIR}/mypy" packaging/reference
                                   tools/source_batches.py tools/doc_tables.py tools/bench_tables tools/restart_times.py tools/check_upgrade
-                                  tools/transfer_times.py tools/sim_coverage tests/examples/commands.py tests/docs/write_examples.py
+                                  tools/transfer_times.py tools/compare_peers tools/peer_systems.py tools/machine_floor.py
+                                  tools/sim_coverage tests/examples/commands.py tests/docs/write_examples.py
                                   cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py tools/count_costs tools/testing
-                                  tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo
+                                  tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo tests/examples/earlier_examples.py
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 # Apart, because its modules have the names of others.
 add_test(NAME style.platform_types COMMAND mypy --strict --cache-dir "${PROJECT_BINARY_DIR}/mypy-platforms" tools/platforms tests/tools/cluster.py

@@ -142,8 +142,11 @@ bool operator_context::is_settled() const {
 }
 
 bool operator_context::wait_until(const condition& holds, sim_duration limit, sim_duration step) {
-  const sim_time end = world.now() + limit;
-  while (!world.halted() && !holds() && world.now() < end) {
+  // A wait for a recovery also lasts as long as a large snapshot needs.
+  const auto end = [this, limit, begin = world.now()] {
+    return (limit < 10 * second ? begin : std::max(begin, last_long_transfer_)) + limit;
+  };
+  while (!world.halted() && !holds() && world.now() < end()) {
     world.run_until(world.now() + step);
     if (world.stuck()) report("progress", "Actors run endlessly while no time passes.", "world");
   }

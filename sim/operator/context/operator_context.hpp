@@ -69,6 +69,11 @@ class operator_context : public operator_parts {
     return damaged_.count(replica);
   }
 
+  /// A transfer of a snapshot that has taken seconds already has got on.
+  void note_long_transfer() { last_long_transfer_ = world.now(); }
+  /// Returns 0 if there was none.
+  [[nodiscard]] sim_time last_long_transfer() const { return last_long_transfer_; }
+
   // After the faults. These let the world run, so no event may call them.
   /// False if `holds` is still false after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit, sim_duration step = poll_interval);
@@ -97,6 +102,7 @@ class operator_context : public operator_parts {
   std::uint16_t ports_used_ = 0;
   std::uint64_t drawn_ = 0;  // UUIDs and disks
   sim_time faults_ended_ = 0;
+  sim_time last_long_transfer_ = 0;
   std::set<std::string> needed_;
   std::multiset<std::size_t> damaged_;            // a replica for each damaged snapshot
   std::vector<std::uint64_t> log_bytes_upto_{0};  // by index

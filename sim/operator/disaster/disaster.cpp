@@ -272,8 +272,10 @@ class disaster {
     for (const auto& server : servers_)
       addresses.push_back(server->setup().listen);
     actors::cluster_health health;
-    const sim_time end = context_.world.now() + time_limit();
-    while (!context_.world.halted() && context_.world.now() < end) {
+    const auto end = [this, begin = context_.world.now()] {
+      return std::max(begin, context_.last_long_transfer()) + time_limit();
+    };
+    while (!context_.world.halted() && context_.world.now() < end()) {
       add(0);
       context_.wait(200 * millisecond);
       health = context_.health_of(addresses);

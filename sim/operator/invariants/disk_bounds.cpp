@@ -40,21 +40,22 @@ index_t newest_snapshot_among(const std::vector<std::string>& names) {
 }  // namespace
 
 disk_bounds::disk_bounds(operator_context& context) : context_(context) {
-  context_.network.watch_snapshots(
-      [this](host_id from, host_id to, const net::frame& f) { on_frame(from, to, f); });
+  context_.network.add_watcher(*this);
 }
 
 disk_bounds::~disk_bounds() {
-  context_.network.watch_snapshots(nullptr);
+  context_.network.remove_watcher(*this);
 }
 
 /// A transfer counts as running from a request until the last part arrives.
-void disk_bounds::on_frame(host_id from, host_id to, const net::frame& f) {
+void disk_bounds::on_frame(const arriving_frame& frame) {
+  const auto& [from, to, sender, receiver, f] = frame;
   if (f.type == net::frame_type::snapshot_request) {
     const auto request = actors::parse<wire::SnapshotRequest>(f);
     if (request && request->index() != 0) transfers_.emplace(to, index_t{request->index()}, from);
     return;
   }
+  if (f.type != net::frame_type::snapshot_part) return;
   const auto part = actors::parse<wire::SnapshotPart>(f);
   if (part && !part->data().empty() && part->offset() + part->data().size() == part->size())
     transfers_.erase({from, index_t{part->index()}, to});

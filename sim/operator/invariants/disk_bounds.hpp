@@ -14,12 +14,10 @@
 
 namespace atomix::sim {
 
-class disk_bounds {
+class disk_bounds final : public frame_watcher {
  public:
   explicit disk_bounds(operator_context& context);
-  disk_bounds(const disk_bounds&) = delete;
-  disk_bounds& operator=(const disk_bounds&) = delete;
-  ~disk_bounds();
+  ~disk_bounds() override;
 
   /// The start of the log must move on with the snapshots, unless a member fetches an old one.
   void stepped(const core_step& step);
@@ -44,7 +42,7 @@ class disk_bounds {
   };
   using file_names = std::vector<std::string>;
 
-  void on_frame(host_id from, host_id to, const net::frame& f);
+  void on_frame(const arriving_frame& frame) override;
   [[nodiscard]] bool is_sending(host_id sender, index_t snapshot) const;
   void check_progress(std::size_t replica, log_cuts& cuts, index_t upto);
 

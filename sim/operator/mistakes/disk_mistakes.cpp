@@ -173,33 +173,32 @@ void disk_mistakes::empty_founder(const fault& f) {
   });
 }
 
-/// It must stop by itself, and stay stopped; then the operator starts it correctly. Clients are
-/// kept away: until then they would see a second cluster.
+/// The founder must stop by itself, and stay stopped; then the operator starts it correctly.
+/// Clients that know their cluster must not use it. Those that accept any cluster are kept away:
+/// nothing tells them which one is the right one.
 void disk_mistakes::found_second_cluster(std::size_t replica) {
   cluster& c = context_.cluster;
   const actors::member& self = c.members()[replica];
-  host_pairs to_clients;
+  std::set<host_id> clients;
   for (std::size_t i = 0; i < c.clients(); ++i)
-    to_clients.emplace_back(c.host_of_replica(replica), c.host_of_client(i));
+    clients.insert(c.host_of_client(i));
   // The administrator of the access rules is a client too, on the operator's host.
-  if (c.options().access_rules != 0)
-    to_clients.emplace_back(c.host_of_replica(replica), context_.host());
-  block(to_clients, true);
+  if (c.options().access_rules != 0) clients.insert(context_.host());
   c.hold(replica, true);
   actors::replica_setup setup = c.setup_for(self);
   setup.members = {self};
   founder_ = std::make_unique<extra_server>(context_, setup, context_.new_disk());
   if (!founder_->start_or_report()) return;
+  context_.network.keep_newcomers_from(founder_->id(), std::move(clients));
   const auto has_stopped = [this] {
     return !founder_->is_running();
   };
-  context_.when(has_stopped, ~sim_time{0}, [this, &c, replica, to_clients] {
+  context_.when(has_stopped, ~sim_time{0}, [this, &c, replica] {
     if (founder_->start().ok()) {
       context_.report(
           "one cluster", "starts its second cluster again", c.computer_of(replica).name());
     }
     founder_.reset();
-    block(to_clients, false);
     c.hold(replica, false);
     c.start_again(replica);
   });

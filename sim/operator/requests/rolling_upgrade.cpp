@@ -146,6 +146,7 @@ void rolling_upgrade::stepped(const core_step& step) {
   const raft::entry_id by = step.after.configured_by();
   if (std::exchange(known.configured_by, by) == by) return;
   const std::set<std::string> before = std::exchange(known.on, step.after.members().features);
+  context_.network.refusals().note_features(known.on);
   if (!std::holds_alternative<raft::reconfigure>(step.in)) return;
   std::set<std::string> added;
   std::ranges::set_difference(known.on, before, std::inserter(added, added.end()));

@@ -104,8 +104,9 @@ TEST(regression, a_read_stays_with_its_member_when_the_leader_dies) {
   clean_run_of_seed(938);
 }
 
-// A founder with an empty disk began a second cluster, and gave a client a session there.
-TEST(regression, a_session_of_a_second_cluster_may_be_refused) {
+// A founder with an empty disk began a second cluster, and greeted a client of the first one
+// before it knew its own cluster.
+TEST(regression, a_client_with_a_session_is_refused_by_a_second_cluster) {
   clean_run_of_seed(2987);
 }
 

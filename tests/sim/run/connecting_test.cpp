@@ -38,7 +38,7 @@ TEST(connecting, an_outage_of_the_dns_is_survived) {
   clean_run_with(fault_kind::dns_outage, 0);
 }
 
-TEST(connecting, the_administrator_of_rules_is_kept_from_a_cluster_that_was_founded_by_mistake) {
+TEST(connecting, the_administrator_of_rules_uses_no_cluster_that_was_founded_by_mistake) {
   EXPECT_GT(clean_run_of_seed(2104).fired[fault_kind::emptied_founder], 0U);
 }
 

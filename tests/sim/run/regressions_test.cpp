@@ -290,5 +290,29 @@ TEST(regression, a_kind_of_command_that_is_fast_for_others_is_paced_at_first) {
   clean_run_of_seed(955);
 }
 
+// `resign` overtook the handle's own entry after an expiry, and returned before that was withdrawn.
+TEST(regression, a_candidate_can_run_as_soon_as_it_has_resigned) {
+  clean_run_of_seed(2862);
+}
+
+// A member was removed, went back to the older program, and joined after a feature had come on.
+TEST(regression, an_older_program_may_be_refused) {
+  clean_run_of_seed(502237);
+}
+
+// The only server that a client was told of moved before the client had connected.
+TEST(regression, a_member_moves_only_when_the_clients_that_know_it_alone_have_connected) {
+  scenario s;
+  s.time = 6 * second;
+  s.cluster.replicas = 3;
+  s.cluster.clients = 1;
+  s.cluster.untold = 0b110;
+  for (const sim_time at : {sim_time{1}, 3 * second})
+    s.faults.faults.push_back({.kind = fault_kind::moved_member, .start = at, .duration = second});
+  for (sim_time at = second; at < s.time; at += 100 * millisecond)
+    s.calls.push_back({at, 0, 0, at});
+  EXPECT_EQ(clean_run(s).fired[fault_kind::moved_member], 1U);
+}
+
 }  // namespace
 }  // namespace atomix::sim

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Judges the refusals with which servers close connections.
+#pragma once
+
+#include "sim/engine/world.hpp"
+
+#include "net/frame.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+
+namespace atomix::sim {
+
+class refusal_check {
+ public:
+  /// That process may refuse others, and be refused.
+  void expect_refusals(process_id process) { strangers_.insert(process); }
+  /// A member's log has a configuration with these features.
+  void note_features(const std::set<std::string>& on) { features_.insert(on.begin(), on.end()); }
+  void note_server_hello(process_id sender, const net::frame& hello);
+
+  /// Returns the reason that the refusal gives if it is not true, or no reason to refuse.
+  /// `hello` is the last one that the refusing process has got on this connection.
+  [[nodiscard]] std::optional<std::string> wrong_reason(
+      process_id refusing,
+      process_id refused,
+      const std::optional<net::frame>& hello,
+      const net::frame& refusal) const;
+
+ private:
+  [[nodiscard]] bool lacks_named_feature(const net::frame& hello, const std::string& reason) const;
+  [[nodiscard]] bool names_second_cluster(const net::frame& hello) const;
+
+  std::set<process_id> strangers_;
+  std::set<std::string> features_;
+  std::set<std::string> uuids_of_members_;  // of clusters, as their hellos have named them
+  std::set<std::string> uuids_of_strangers_;
+};
+
+/// Whether `hello` is that of a client which accepts any cluster.
+[[nodiscard]] bool accepts_any_cluster(const net::frame& hello);
+
+}  // namespace atomix::sim
