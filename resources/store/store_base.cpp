@@ -45,9 +45,10 @@ absl::StatusOr<store_range<>> unpacked_range(stores::range_answer& answer, store
     found.entries.push_back(stores::take_entry(each));
   };
   for (std::string& slice : answer.packed) {
-    if (!stores::unpack_entries(std::exchange(slice, {}), take))
+    if (!stores::unpack_entries(std::exchange(slice, {}), take)) {
       return absl::InternalError(
           "The reply could not be read. The server may be of another version.");
+    }
   }
   return found;
 }

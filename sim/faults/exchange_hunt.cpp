@@ -51,12 +51,7 @@ void exchange_hunt::on_frame(const arriving_frame& frame) {
   if (!kind || !wants(*kind)) return;
   next_strike_ = world_.now() + chance_.between(100, 1'000) * millisecond;
   const bool is_transfer = *kind == exchange::newest_snapshot || *kind == exchange::snapshot_part;
-  if (is_transfer && chance_.chance(1, 2)) {
-    const sim_duration delay = chance_.between(20, 200) * millisecond;
-    const sim_duration lasts = std::min(4 * second, last_strike_ - world_.now());
-    next_strike_ += lasts;
-    return slow_down({{asker, answerer}, {answerer, asker}}, delay, lasts);
-  }
+  if (is_transfer && chance_.chance(1, 2)) return prolong_transfer(asker, answerer);
   if (chance_.chance(1, 3))
     return restart(*kind, ".answerer", answerer, chance_.between(1, 400) * millisecond);
   hold_up_answer(asker, answerer);
@@ -79,14 +74,21 @@ void exchange_hunt::hold_up_answer(std::size_t asker, std::size_t answerer) {
   host_pairs to_others;
   for (std::size_t other = 0; other < cluster_.replicas(); ++other)
     if (other != asker && other != answerer) to_others.emplace_back(answerer, other);
-  if (!to_others.empty()) slow_down(to_others, delay, delay);
+  link_quality slow = network_.paths().normal();
+  slow.base = delay;
+  if (!to_others.empty()) actions_.change_links(fault_.with_duration(delay), to_others, slow);
   actions_.slow_disks(fault_.with_duration(delay), {answerer}, chance_.between(100, 1'000));
 }
 
-void exchange_hunt::slow_down(const host_pairs& pairs, sim_duration delay, sim_duration lasts) {
-  link_quality slow = network_.paths().normal();
-  slow.base = delay;
-  actions_.change_links(fault_.with_duration(lasts), pairs, slow);
+/// The requests for parts trickle in. So a small snapshot is under way for as long as a large one
+/// is in production, and the sender takes further snapshots meanwhile.
+void exchange_hunt::prolong_transfer(std::size_t asker, std::size_t answerer) {
+  const sim_duration lasts = std::min(5 * second, last_strike_ - world_.now());
+  next_strike_ += lasts;
+  link_quality thin = network_.paths().normal();
+  thin.bytes_per_second = chance_.between(50, 400);
+  thin.thin_until = world_.now() + lasts;
+  actions_.change_links(fault_.with_duration(lasts), {{asker, answerer}}, thin);
 }
 
 }  // namespace atomix::sim

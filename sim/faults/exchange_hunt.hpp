@@ -31,7 +31,7 @@ class exchange_hunt final : public frame_watcher {
   [[nodiscard]] bool wants(exchange kind);
   void restart(exchange kind, const char* side, std::size_t replica, sim_duration down);
   void hold_up_answer(std::size_t asker, std::size_t answerer);
-  void slow_down(const host_pairs& pairs, sim_duration delay, sim_duration lasts);
+  void prolong_transfer(std::size_t asker, std::size_t answerer);
 
   world& world_;
   network& network_;

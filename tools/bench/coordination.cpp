@@ -53,47 +53,51 @@ class prepared_work {
   absl::Status contend() {
     if (options_.outstanding > clients_.size())
       return absl::InvalidArgumentError("Each contender needs a session: raise --clients.");
-    for (std::size_t i = 0; i < options_.outstanding; ++i) {
-      loops_.emplace_back([one = clients_[i].get<lock>(name_).temporary()](const work_done& done) {
-        one.acquire().then([one, done](const absl::StatusOr<lock_grant>& granted) {
-          if (!granted.ok()) return done(granted.status());
-          one.release().then([done](const auto& released) { done(released.status()); });
-        });
-      });
-    }
+    for (std::size_t i = 0; i < options_.outstanding; ++i)
+      loops_.emplace_back(std::bind_front(take_turn, clients_[i].get<lock>(name_).temporary()));
     return absl::OkStatus();
+  }
+  static void take_turn(const lock& one, const work_done& done) {
+    one.acquire().then([one, done](const absl::StatusOr<lock_grant>& granted) {
+      if (!granted.ok()) return done(granted.status());
+      one.release().then([done](const auto& released) { done(released.status()); });
+    });
   }
 
   absl::Status renew() {
     for (std::size_t i = 0; i < options_.outstanding; ++i) {
       const absl::StatusOr<lease_id> id = store_of(i).grant(std::chrono::minutes{1}).get();
       if (!id.ok()) return id.status();
-      loops_.emplace_back([in = store_of(i), id = *id](const work_done& done) {
-        in.renew(id).then([done](const absl::StatusOr<bool>& is_there) {
-          done(
-              is_there.value_or(true) ? is_there.status()
-                                      : absl::NotFoundError("A lease has ended."));
-        });
-      });
+      loops_.emplace_back(std::bind_front(renew_once, store_of(i), *id));
     }
     return absl::OkStatus();
+  }
+  static void renew_once(const store<>& in, lease_id id, const work_done& done) {
+    in.renew(id).then([done](const absl::StatusOr<bool>& is_there) {
+      done(is_there.value_or(true) ? is_there.status() : absl::NotFoundError("A lease has ended."));
+    });
   }
 
   // Each loop writes its own key, if that is unchanged since its last write.
   absl::Status write_guarded() {
     for (std::size_t i = 0; i < options_.outstanding; ++i) {
       const auto last = std::make_shared<store_revision>(0);
-      loops_.emplace_back([in = store_of(i), key = absl::StrCat(i), value = value_, last](
-                              const work_done& done) {
-        const auto note = [last, done](const absl::StatusOr<txn_result<>>& result) {
-          if (!result.ok()) return done(result.status());
-          *last = result->revision;
-          done(result->succeeded ? absl::OkStatus() : absl::AbortedError("A guard did not hold."));
-        };
-        in.txn().when(stored_key(key).modified() == *last).put(key, value).commit().then(note);
-      });
+      loops_.emplace_back(std::bind_front(write_once, store_of(i), absl::StrCat(i), value_, last));
     }
     return absl::OkStatus();
+  }
+  static void write_once(
+      const store<>& in,
+      const std::string& key,
+      const std::string& value,
+      const std::shared_ptr<store_revision>& last,
+      const work_done& done) {
+    const auto note = [last, done](const absl::StatusOr<txn_result<>>& result) {
+      if (!result.ok()) return done(result.status());
+      *last = result->revision;
+      done(result->succeeded ? absl::OkStatus() : absl::AbortedError("A guard did not hold."));
+    };
+    in.txn().when(stored_key(key).modified() == *last).put(key, value).commit().then(note);
   }
 
   absl::Status list_whole() { return list(0); }

@@ -43,9 +43,10 @@ void shared_renewals::hand_out(
   if (!known.ok()) {
     // The lease of another principal fails the whole command, but must fail only its own request.
     const bool may_be_of_another = sent.size() > 1 && absl::IsPermissionDenied(known.status());
-    for (const request& each : sent)
+    for (const request& each : sent) {
       may_be_of_another ? store_.command<kv::Leases>(each.ids, each.done)
                         : each.done(known.status());
+    }
     return;
   }
   // The answer has the order of the command, without unknown leases.

@@ -151,9 +151,10 @@ void port_client::check_end(
   if (c.terms().requires_leader && !c.at_start.has_leader)
     refusal = absl::UnavailableError("etcdserver: no leader");
   if (has_run_out_of_time(how, c)) {
-    for (const auto& each : c.exchanges == nullptr ? store_exchanges{} : *c.exchanges)
+    for (const auto& each : c.exchanges == nullptr ? store_exchanges{} : *c.exchanges) {
       if (each->is_withdrawn && each == c.exchanges->front())
         port_.require(each->is_withdrawn(), "a write outlives its call");
+    }
   } else if (!refusal.ok()) {
     port_.require(
         refusal.message().empty() ? how.code() == refusal.code() : how == refusal,

@@ -64,6 +64,7 @@ void port_client::transact(kv::Txn request) {
         chance_.chance(1, 2) ? request : *request.add_failure()->mutable_request_txn();
     kv::Compare& unknown = *within.add_compare();
     unknown.set_key("a");
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): clients can send any number.
     unknown.set_result(static_cast<kv::Compare::Relation>(4));
   }
   kv::Txn op = request;
@@ -109,10 +110,10 @@ void port_client::maintain() {
                                                                          : std::nullopt;
       if (usage) wanted = usage->revision();
       if (usage && usage->compacted() == wanted && usage->history_bytes() != 0) wanted = -wanted;
-      if (const auto skip = each->as<kv::Skip>()) {
-        port_.require(skip->revision() == 1 - wanted, "a defragmentation drops revisions");
-        wanted = each->answer<kv::Usage>().value_or(kv::Usage{}).revision();
-      }
+      const auto skip = each->as<kv::Skip>();
+      if (!skip) continue;
+      port_.require(skip->revision() == 1 - wanted, "a defragmentation drops revisions");
+      wanted = each->answer<kv::Usage>().value_or(kv::Usage{}).revision();
     }
     port_.require(done.header().revision() == wanted, "a defragmentation has the wrong revision");
     succeed();
@@ -158,6 +159,7 @@ void port_client::read() {
   open_ends_ += reads - 1;
   for (std::size_t i = 0; i < reads; ++i) {
     kv::Range range = draw.range();
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): clients can send any number.
     if (chance_.chance(1, 64)) range.set_sort_order(static_cast<kv::Range::Order>(3));
     read_range(range, [this](const auto&) { succeed(); });
   }

@@ -229,15 +229,15 @@ void port_client::hold(const contender& c) {
             sim::as_text(c.own), " has won, but the first in line is ", sim::as_text(first)));
   });
   const auto go_on = [this, c](std::int64_t stuck_at) {
-    if (stuck_at != 0) {
-      port_.claim([c, stuck_at](const sim::specified_keys& keys) {
-        return unless(
-            entry_at(keys, stuck_at, c.own.key()).key().empty(),
-            "an observer is not told of the leader");
-      });
-    }
+    const auto has_lost = [c, stuck_at](const sim::specified_keys& keys) {
+      return unless(
+          entry_at(keys, stuck_at, c.own.key()).key().empty(),
+          "an observer is not told of the leader");
+    };
+    if (stuck_at != 0) port_.claim(has_lost);
     port_.after(chance_.below(700) * sim::millisecond, [this, c] {
-      c.is_candidate&& chance_.chance(2, 3) ? proclaim(c) : release(c);
+      const bool proclaims = c.is_candidate && chance_.chance(2, 3);
+      proclaims ? proclaim(c) : release(c);
     });
   };
   const auto is_observed = [this, c] {
@@ -298,15 +298,15 @@ void port_client::proclaim(const contender& c) {
 
 // Until then it has its key for as long as it has its lease.
 void port_client::release(const contender& c) {
-  const auto check = [this, c](const etcd::api::Done& done, const open_call&) {
-    port_.claim([c, at = done.header().revision()](const sim::specified_keys& keys) {
-      const auto exists = [&keys](std::int64_t revision, const std::string& key) {
-        return !entry_at(keys, revision, key).key().empty();
-      };
-      if (exists(at, c.own.key())) return c.own.key() + " is there after its release";
+  const auto exists = [](const sim::specified_keys& keys, std::int64_t at, const std::string& key) {
+    return !entry_at(keys, at, key).key().empty();
+  };
+  const auto check = [this, c, exists](const etcd::api::Done& done, const open_call&) {
+    port_.claim([c, exists, at = done.header().revision()](const sim::specified_keys& keys) {
+      if (exists(keys, at, c.own.key())) return c.own.key() + " is there after its release";
       return unless(
           !c.has_key_for_lease
-              || exists(at - 1, c.own.key()) == exists(at - 1, key_with(c.own.lease())),
+              || exists(keys, at - 1, c.own.key()) == exists(keys, at - 1, key_with(c.own.lease())),
           c.own.key() + " was removed before its release");
     });
     succeed();

@@ -47,9 +47,10 @@ void port_client::authenticate() {
   request.set_name(port_cluster::principal);
   request.set_password(is_right ? login_.password : absl::StrCat("secret ", login_.changes + 1));
   expectation wanted{call_terms{.is_json = chance_.chance(1, 4), .has_certificate = false}};
-  if (!is_right)
+  if (!is_right) {
     wanted.refusal = absl::InvalidArgumentError(
         "etcdserver: authentication failed, invalid user ID or password");
+  }
   if (port_.cluster().age_of_passwords_ms() > trusted_ms_max)
     wanted.refusal = absl::UnavailableError("etcdserver: no leader");
   if (login_.password.empty()) {

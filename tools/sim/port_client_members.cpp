@@ -132,9 +132,10 @@ void port_client::move_leader() {
                             const absl::Status& how, const open_call& c) {
     const bool is_serving = how != absl::UnavailableError("etcdserver: no leader");
     check_serving(is_serving, c);
-    if (has_no_vote(target))
+    if (has_no_vote(target)) {
       return !is_serving
              || how == absl::FailedPreconditionError("etcdserver: bad leader transferee");
+    }
     return !is_serving
            || (is_denied && how == absl::PermissionDeniedError("etcdserver: permission denied"));
   };

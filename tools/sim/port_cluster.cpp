@@ -35,9 +35,10 @@ absl::Status etcd_error_for(const absl::Status& error) {
       {over_quota, absl::ResourceExhaustedError("mvcc: database space exceeded")},
       {compacted, absl::OutOfRangeError("mvcc: required revision has been compacted")},
       {future_revision, absl::OutOfRangeError("mvcc: required revision is a future revision")}};
-  for (const auto& [why, there] : known)
+  for (const auto& [why, there] : known) {
     if (is_error_for(why, error))
       return {there.code(), absl::StrCat("etcdserver: ", there.message())};
+  }
   if (absl::IsPermissionDenied(error)) return {error.code(), "etcdserver: permission denied"};
   if (absl::StartsWith(error.message(), "the cluster takes no more data"))
     return absl::ResourceExhaustedError("etcdserver: mvcc: database space exceeded");

@@ -218,6 +218,9 @@ bool rule_administrator::allow_all(access_level level) {
 
 // Now each refusal can be judged too.
 bool rule_administrator::use_store_under_fixed_rules() {
+  const auto allow = [this](const access_rule& rule) {
+    return persist([&] { return rules_.allow(rule); }).ok();
+  };
   for (const tenant& each : tenants_) {
     const auto prefixes = key_prefixes_of(each);
     const auto own = static_cast<access_level>(key_chance_.between(1, 2));
@@ -226,7 +229,7 @@ bool rule_administrator::use_store_under_fixed_rules() {
     for (std::size_t i = 0; i < prefixes.size(); ++i) {
       const access_rule rule{
           each.principal(), i < levels.size() ? levels.at(i) : access_level::none, prefixes.at(i)};
-      if (!persist([&] { return rules_.allow(rule); }).ok()) return false;
+      if (!allow(rule)) return false;
     }
   }
   for (int round = 0; round < 20; ++round) {
@@ -260,9 +263,10 @@ bool rule_administrator::revoke_under_waiting_calls() {
   if (!allow_all(last_level_)) return false;
   check_list({tenants_.front().principal(), last_level_, guarded::prefix});
   // Each keeps the rule for one key, so that it can open sessions.
-  for (const tenant& each : tenants_)
+  for (const tenant& each : tenants_) {
     if (!persist([&] { return rules_.revoke(each.principal(), key_prefixes_of(each)[0]); }).ok())
       return false;
+  }
   static_cast<void>(lock_.release());
   submit_task();
   return true;

@@ -50,9 +50,10 @@ void await_losses(const audit_round& round, const audit_client& client, sim_time
     return std::ranges::all_of(
         round.subjects, [&](const subject_pointer& each) { return each->knows_losses(client); });
   };
-  if (!round.cluster.wait_until(knows_all, timer_slack))
+  if (!round.cluster.wait_until(knows_all, timer_slack)) {
     round.cluster.report(
         "times are kept", client.name() + " is not told of a loss at its deadline");
+  }
   client.block_callbacks(false);
 }
 

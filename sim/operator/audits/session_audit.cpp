@@ -55,9 +55,10 @@ class session_audit final : public audit_subject {
   [[nodiscard]] std::string of_leader(const audit_client& client) {
     const extra_server& leader = scene().leading_server();
     const cluster_view view = client.link().cluster();
-    if (client.is_closed())
+    if (client.is_closed()) {
       return client.told_leader().name.empty() ? ""
                                                : client.name() + " has a leader, but is closed";
+    }
     const cluster_leader due{leader.setup().name, leader.view().raft.state.term.value()};
     if (view.leader() != due || client.told_leader() != due)
       return absl::StrCat(client.name(), " does not know that ", due.name, " leads in ", due.term);

@@ -127,8 +127,9 @@ class worker_audit final : public audit_subject {
   }
 
   void finish(std::list<running_try>::iterator one) {
-    const running_try ended = *one;
-    tries_.erase(one);
+    std::list<running_try> taken;
+    taken.splice(taken.end(), tries_, one);
+    const running_try& ended = *one;
     if (!ended.task.revoked.is_ready()) done_.emplace(ended.task.number, &ended.by.by);
     // A stopped worker gives a task back in this way.
     if (ended.by.is_stopped && ended.task.number.value() % 2 == 0) {

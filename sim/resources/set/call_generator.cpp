@@ -56,6 +56,7 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
     check->expect(monitor(), [](const any_message& e) {
       return after_decoding_event(set_change_of(e, std::nullopt));
     });
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the subscription owns the listener.
     return typed().on_change([check](const set_event<picky_text>& e) {
       static_cast<void>(
           check->hear(e.index, text_of_all(e.kind, e.element, e.expired) + as_text(e.status)));

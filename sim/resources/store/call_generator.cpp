@@ -270,7 +270,7 @@ future<std::optional<std::string>> store_calls::update_after(
   const future<maybe> updated = it().update(key, [=, this](const maybe& present) {
     expect(*may_run, "an update ran out of turn, or after it was cancelled");
     *before = present;
-    return after;
+    return maybe{after};
   });
   updated.then([=, this](const absl::StatusOr<maybe>& written) {
     if (!written.ok()) return;

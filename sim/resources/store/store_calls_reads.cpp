@@ -189,10 +189,11 @@ void store_calls::watch(prng& chance) {
     expect(wrong.empty() || has_everything(), "a watch " + wrong);
   };
   w.reports_progress = chance.chance(3, 4);
-  if (w.reports_progress)
+  if (w.reports_progress) {
     how.on_progress = [=](store_revision at) {
       report(check->on_progress(at));
     };
+  }
   const auto last = std::make_shared<std::map<std::string, std::optional<store_entry<>>>>();
   const auto on_events = [=, this](const std::vector<store_event<>>& events) {
     report(check->on_events(changes_of(events)));

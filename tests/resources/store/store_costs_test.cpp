@@ -117,9 +117,10 @@ TEST_F(store_costs, watches_of_one_key_share_a_query_and_each_gets_every_event) 
   std::array<std::string, 3> heard;
   std::vector<store_watch> watches;
   watches.reserve(heard.size());
-  for (std::string& each : heard)
+  for (std::string& each : heard) {
     watches.push_back(
         there.watch("k", [&each](const auto& events) { each += events[0].entry->value; }));
+  }
   counted->take_queries();
   ok(here.put("k", "a"));
   EXPECT_EQ(counted->take_queries(), 1);

@@ -122,7 +122,7 @@ class judged_history : public testing::Test {
     const index_t last{committed_.size()};
     states[last] = {last, 0, resources, 1};
   }
-  std::uint64_t what_the_log_gives() const {
+  [[nodiscard]] std::uint64_t what_the_log_gives() const {
     reference_replay replayed;
     for (const committed_entry& e : committed_)
       replayed.apply(e.entry);
@@ -137,7 +137,7 @@ class judged_history : public testing::Test {
   client_history book{[this] { return now_; }, {"c1"}};
 
  private:
-  recorded_call blank() const {
+  [[nodiscard]] recorded_call blank() const {
     recorded_call c;
     c.session = session_;
     c.resource = {"n", "counter"};

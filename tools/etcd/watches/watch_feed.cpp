@@ -86,9 +86,10 @@ void watch_feed::hand_out(std::vector<kv::Event> events, std::int64_t revision) 
       std::make_move_iterator(events.begin()), std::make_move_iterator(events.end()));
   // Sorted, these are the events of each follower in their order.
   std::vector<std::pair<ticket, shared_event*>> matches;
-  for (shared_event& event : all)
+  for (shared_event& event : all) {
     ranges_.find(
         event.get().kv().key(), [&](ticket joined) { matches.emplace_back(joined, &event); });
+  }
   if (!std::ranges::is_sorted(matches)) std::ranges::sort(matches);
   event_refs share;
   for (auto next = matches.begin(); next != matches.end(); share.clear()) {
