@@ -182,7 +182,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       return said.get_future();
     };
     expected.from(
-        answers_later ? it().join_with_handler(as, later) : it().join(std::move(as)),
+        answers_later ? it().join_with_handler(as, later) : it().join(as),
         [this, asked](const absl::StatusOr<group_member>& joined) {
           is_joining_ = false;
           if (!joined.ok()) return;

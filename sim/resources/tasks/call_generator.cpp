@@ -208,12 +208,13 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const auto maybe = [&](auto value) {
       return is_first || chance.chance(2, 3) ? std::optional{value} : std::nullopt;
     };
-    const tasks_changes to{
+    tasks_changes to{
         maybe(c.tries_max),
         maybe(c.pause),
         maybe(c.pause_max),
         maybe(c.time_limit),
         maybe(c.key_lifetime)};
+    if (to.time_limit) to.pause_max = c.pause_max;  // the default is a minute
     const auto is_negative = [](const auto& time) {
       return time.value_or(0ms) < 0ms;
     };

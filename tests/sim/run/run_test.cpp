@@ -71,7 +71,7 @@ void expect_same_in_another_process(const std::string& hashes, const std::string
 TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
   run_report all;
   std::string hashes;
-  for (std::uint64_t seed = 1; seed <= 280; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 320; ++seed) {
     run_options options;
     options.seed = seed;
     options.time = 12 * second;
