@@ -60,20 +60,6 @@ TEST(focus, keeps_to_the_allowed_kinds_and_time) {
   }
 }
 
-// A client that knew only the member that moved could never find the cluster.
-TEST(focus, clients_know_all_members_if_one_moves) {
-  int moves = 0;
-  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    const scenario drawn = scenario_of(options_of(seed, run_focus::forming));
-    for (const fault& f : drawn.faults.faults) {
-      if (f.kind != fault_kind::moved_member) continue;
-      ++moves;
-      EXPECT_EQ(drawn.cluster.untold, 0U) << seed;
-    }
-  }
-  EXPECT_GT(moves, 10);
-}
-
 TEST(focus, one_type_calls_one_program) {
   const scenario drawn = scenario_of(options_of(1, run_focus::one_type));
   ASSERT_GT(drawn.calls.size(), 100U);

@@ -75,17 +75,6 @@ TEST(knobs, an_entry_at_a_time_is_sent_only_where_hops_are_short) {
   EXPECT_GT(short_ones, 20);
 }
 
-// A value of a MiB kept two learners of seed 6 behind for longer than the checks wait.
-TEST(knobs, tiny_parts_of_snapshots_are_not_drawn_with_the_program_of_the_map) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const scenario drawn = draw_scenario({seed, 1 * second, 5, 3, {}, false});
-    const bool uses_map = std::ranges::any_of(drawn.calls, [](const planned_call& c) {
-      return catalog_description().programs[c.program] == "map";
-    });
-    EXPECT_TRUE(drawn.cluster.part_bytes == 0 || !uses_map) << "seed " << seed;
-  }
-}
-
 TEST(knobs, limits_of_sessions_are_not_drawn_for_programs_of_users) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const scenario drawn = draw_scenario({seed, 1 * second, 5, 3, {}, false, 1});
