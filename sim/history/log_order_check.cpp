@@ -182,7 +182,9 @@ class log_order_check {
       const reference_command* const c = next < log.commands.size() ? &log.commands[next] : nullptr;
       const bool same = c != nullptr && is_entry_of(call, *c);
       const bool refused = call.returned && call.outcome == certainty::not_done;
-      if (refused && (!same || c->code != call.code)) continue;
+      // A call that is refused at once has not left the client, even if a later one is equal.
+      const bool was_sent = call.returned_at != call.called;
+      if (refused && (!was_sent || !same || c->code != call.code)) continue;
       ++next;
       if (c != nullptr) own = c->index;
       if (same) places_.calls[position] = c->index;

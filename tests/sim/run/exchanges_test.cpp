@@ -22,16 +22,18 @@ TEST(exchanges, each_kind_is_interrupted_on_both_sides) {
   options.time = 12 * second;
   options.nodes = 3;
   options.clients = 2;
-  options.models = false;
+  options.calm_end = false;  // campaigns judge whole runs
   options.faults = {
       fault_kind::interrupted_exchange,
       fault_kind::isolated,
       fault_kind::emptied_disk,
       fault_kind::removed_member,
       fault_kind::transferred_leader};
-  for (options.seed = 1; options.seed <= 200 && !missing.empty(); ++options.seed) {
+  for (options.seed = 1; options.seed <= 400 && !missing.empty(); ++options.seed) {
     options.focus = options.seed % 2 == 0 ? run_focus::snapshots : run_focus::members;
-    for (const auto& [point, times] : clean_run(options).points)
+    scenario drawn = scenario_of(options);
+    drawn.cluster.member_readers = 0b11;  // followers then ask for read indexes
+    for (const auto& [point, times] : expect_no_violations(run(drawn, options), drawn.seed).points)
       missing.erase(point);
   }
   EXPECT_EQ(missing, std::set<std::string>{});
