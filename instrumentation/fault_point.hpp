@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Named places in production code where the simulator may strike, and whose reaching it
-/// counts. Free in every other build.
+/// \file Named places in production code at which the simulator may inject a fault, and whose
+/// visits it counts. They cost nothing in other builds.
 #pragma once
 
 #ifdef ATOMIX_COMMON
@@ -19,14 +19,15 @@ class fault_point_listener {
   fault_point_listener(const fault_point_listener&) = delete;
   fault_point_listener& operator=(const fault_point_listener&) = delete;
   virtual ~fault_point_listener() = default;
-  /// Changes nothing that the caller can see: what it decides happens after the present step.
+  /// Must change nothing that the caller can see. Any fault that it decides on happens after the
+  /// current step.
   virtual void reached(std::string_view point) = 0;
 };
-/// For this thread. Returns the listener before; null: none.
+/// Sets the listener of this thread. Returns the previous one, or null.
 fault_point_listener* listen_to_fault_points(fault_point_listener* listener);
 
-/// Says that execution comes by here. `point` is a name such as "log.before_sync", unique in the
-/// project and never computed.
+/// Reports that execution has reached this point. `point` is a name such as "log.before_sync",
+/// unique in the project and never computed.
 void fault_point(std::string_view point);
 
 #else

@@ -30,9 +30,10 @@ class tiny_limits {
 [[nodiscard]] std::uint64_t bytes_limit(std::uint64_t usual);
 [[nodiscard]] std::uint64_t step_limit(std::uint64_t usual);
 
-/// A call of a machine may look at so many elements. The simulator lets time pass for them.
+/// Reports that a call of a machine may visit this many elements. The simulator lets time pass for
+/// them.
 void note_visits(std::uint64_t elements);
-/// The sum since the last call, on this thread.
+/// Returns the sum of `note_visits` on this thread since the last call.
 [[nodiscard]] std::uint64_t take_visits();
 
 #else

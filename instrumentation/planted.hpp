@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Bugs that are planted on purpose, so that the simulator can prove that it finds them. Only
-/// builds for the simulator contain them; each stands, as one condition, at the place where the bug
-/// would live. What each of them is, and where it was seen in the wild: `sim/run/bug_zoo.cpp`.
+/// builds for the simulator contain them; each is one condition at the place where the bug would
+/// live. What each of them is, and where it was seen in the wild: `sim/run/bug_zoo.cpp`.
 #pragma once
 
 #ifdef ATOMIX_COMMON
@@ -127,7 +127,8 @@ enum class bug : std::uint8_t {
 
 #ifdef ATOMIX_SIMULATION
 
-/// Set once, before any run: runs in several threads read it.
+/// Switches a bug on. Call it once, before any run, because runs in several threads read the
+/// setting.
 void plant(bug b);
 [[nodiscard]] bool planted(bug b);
 

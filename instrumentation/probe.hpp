@@ -180,21 +180,23 @@ class probe_listener {
   probe_listener(const probe_listener&) = delete;
   probe_listener& operator=(const probe_listener&) = delete;
   virtual ~probe_listener() = default;
-  /// Changes nothing that the caller can see: what it decides happens after the present step.
+  /// Must change nothing that the caller can see. Any fault that it decides on happens after the
+  /// current step.
   virtual void reached(probe what) = 0;
 };
-/// For this thread. Returns the listener before; null: none.
+/// Sets the listener of this thread. Returns the previous one, or null.
 probe_listener* listen_to_probes(probe_listener* listener);
 
 /// Counts this situation, for this thread, and tells the listener.
 void sometimes(probe what);
-/// Since the last call, on this thread.
+/// Returns this thread's counts since the last call.
 [[nodiscard]] probe_counts take_probes();
-/// "lone-voter". `index` is the position in `probe_counts`.
+/// Returns a probe's name, such as "lone-voter". `index` is the position in `probe_counts`.
 [[nodiscard]] std::string probe_name(std::size_t index);
 [[nodiscard]] const char* probe_description(std::size_t index);
 
-/// No probe counts while this exists: for work that is no part of the run, such as a disk audit.
+/// Probes are not counted while this exists. Use it for work that is not part of the run, such as a
+/// disk audit.
 class uncounted {
  public:
   uncounted();

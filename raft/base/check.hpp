@@ -13,8 +13,8 @@ namespace atomix {
 struct check_abort {};
 
 #ifdef ATOMIX_SIMULATION
-/// Who hears of broken invariants on this thread instead of the process's end: the simulator, which
-/// counts them as findings. `on_broken` throws; the caller that stepped the actors catches.
+/// Handles broken invariants on this thread in place of aborting the process. The simulator uses it
+/// to report them as findings. `on_broken` throws, and the code that stepped the actors catches.
 class check_listener {
  public:
   check_listener() = default;
@@ -23,7 +23,7 @@ class check_listener {
   virtual ~check_listener() = default;
   [[noreturn]] virtual void on_broken(std::string_view where, std::string_view sentence) = 0;
 };
-/// Returns the listener before; null: none.
+/// Sets the listener of this thread. Returns the previous one, or null.
 check_listener* listen_to_checks(check_listener* listener);
 #endif
 

@@ -23,7 +23,7 @@ bool has_instruction() {
   return has;
 }
 
-/// Takes and returns the register as it is, without the customary inversions.
+/// Takes and returns the CRC register without the customary inversions.
 __attribute__((target("sse4.2"))) std::uint32_t of_few(
     std::string_view bytes, std::uint32_t before) {
   std::uint64_t sum = before;

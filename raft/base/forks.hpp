@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a child process has of the library after `fork`: its memory, but none of its threads.
-/// A lock of an inherited object may be held for ever, so the child takes none.
+/// \file Safety after `fork`: the child has the library's memory, but none of its threads. A mutex
+/// of an inherited object may stay locked forever, so the child locks none.
 #pragma once
 
 #include <absl/status/status.h>
@@ -10,7 +10,7 @@
 
 namespace atomix {
 
-/// Tells whether its owner was made in a parent of this process. Lock-free.
+/// Tells whether the object that contains it was created before a `fork`, in the parent. Lock-free.
 class fork_mark {
  public:
   fork_mark() : made_after_(forks.load(std::memory_order_relaxed)) {}
@@ -28,8 +28,8 @@ class fork_mark {
 /// The error of every call on an inherited object.
 [[nodiscard]] absl::Status inherited_by_fork();
 
-/// Forks count only while one of these exists: each client and replica has one. The child then
-/// closes its copies of the library's descriptors.
+/// Forks are tracked only while a `fork_watch` exists; each client and replica has one. The child
+/// then closes its copies of the library's descriptors.
 class fork_watch {
  public:
   fork_watch();
@@ -43,10 +43,10 @@ class fork_watch {
 
 /// While it lives, a forked child closes its copy of this descriptor. The copy would keep a
 /// connection, a port or the lock of a directory after the parent has ended.
-/// Requires: it ends before the descriptor is closed.
+/// Requires: this object is destroyed before the descriptor is closed.
 class closed_in_children {
  public:
-  /// A negative descriptor is none.
+  /// A negative descriptor is ignored.
   explicit closed_in_children(int descriptor = -1);
   closed_in_children(closed_in_children&& other) noexcept;
   closed_in_children& operator=(closed_in_children&& other) noexcept;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The numbers that every layer speaks of: terms, indices, nodes, sessions, log time.
+/// \file The numeric types that all layers use: terms, indices, nodes, sessions, log time.
 #pragma once
 
 #include "raft/base/strong.hpp"
@@ -8,7 +8,7 @@ namespace atomix {
 
 using term_t = strong<struct term_tag>;    ///< Raft term; 0 before the first election.
 using index_t = strong<struct index_tag>;  ///< Position in the log, counted from 1.
-using node_id = strong<struct node_tag>;   ///< A cluster member; 0 is "nobody".
+using node_id = strong<struct node_tag>;   ///< A cluster member; 0 means none.
 
 /// A client's session: the log index of the entry that opened it.
 using session_id = strong<struct session_tag>;

@@ -11,7 +11,7 @@ namespace atomix {
 enum class member_kind : std::uint8_t {
   active = 0,   ///< votes, once it has caught up
   passive = 1,  ///< has all data and serves reads, and does not vote
-  reserve = 2,  ///< gets no entries, and only waits
+  reserve = 2,  ///< receives no entries, and waits to be promoted
 };
 
 /// The name of the enumerator, for messages.
@@ -20,7 +20,7 @@ enum class member_kind : std::uint8_t {
   return kind == member_kind::passive ? "passive" : "reserve";
 }
 
-/// An unknown number means the least that a member can do.
+/// Converts a stored number. An unknown number gives `reserve`, the kind that does the least.
 [[nodiscard]] constexpr member_kind member_kind_from(std::uint64_t number) {
   return number < 2 ? static_cast<member_kind>(number) : member_kind::reserve;
 }

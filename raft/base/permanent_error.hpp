@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Errors that a restart cannot mend: the operator must change the configuration first.
+/// \file Errors that a restart cannot fix: the operator must change the configuration first.
 #pragma once
 
 #include <absl/status/status.h>

@@ -8,7 +8,7 @@
 
 namespace atomix {
 
-/// Of a queue that exists for each session or connection: the fullest one.
+/// The fill level of a queue. If each session or connection has its own, that of the fullest.
 struct queue_level {
   std::string name;         ///< its label in the metrics
   std::uint64_t limit = 0;  ///< its capacity, in the unit of `used`

@@ -10,7 +10,7 @@
 
 namespace atomix {
 
-/// A 64-bit number that only compares with its own kind. Zero is "none".
+/// A 64-bit number that compares only with numbers of the same `Tag`. Zero means "none".
 template <class Tag>
 class strong {
  public:

@@ -11,7 +11,7 @@
 namespace atomix {
 namespace {
 
-// Absent on the user's own threads.
+// The signal mask of the user's thread that started this one. Absent on the user's own threads.
 thread_local std::optional<sigset_t> signal_mask_of_user;
 
 // A new thread inherits the mask, so no signal reaches it before it could block that itself.

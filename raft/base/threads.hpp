@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Starts the threads of the library, which live in somebody else's process.
+/// \file Starts the threads of the library, which run in the user's process.
 #pragma once
 
 #include <functional>
@@ -8,12 +8,12 @@
 
 namespace atomix {
 
-/// Runs `work` on a thread that blocks all signals but those of faults, so that signals reach the
-/// user's threads.
-/// None if the process can have no further thread at the moment.
+/// Runs `work` on a thread that blocks all signals except faults such as SIGSEGV, so that signals
+/// reach the user's threads.
+/// Returns nothing if no thread can be started at the moment.
 [[nodiscard]] std::optional<std::thread> start_thread(std::function<void()> work);
 
-/// The same for constructors. Throws std::system_error.
+/// `start_thread` for constructors. Throws std::system_error if it fails.
 [[nodiscard]] std::thread start_thread_or_throw(std::function<void()> work);
 
 /// For the child of a `fork` on such a thread: restores the signal mask of the user's thread from

@@ -20,7 +20,8 @@ namespace atomix {
          || is_within("\xe2\x81\xa6", "\xe2\x81\xa9");  // NOLINT: isolates of text direction
 }
 
-/// One line of valid UTF-8: control characters and other bytes are written as \x0a.
+/// Returns `text` as one line of valid UTF-8. Control characters and invalid bytes are written as
+/// \x0a.
 [[nodiscard]] inline std::string visible(std::string_view text) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string line;

@@ -39,7 +39,8 @@ std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
   return numbers;
 }
 
-/// Moves them out of the limits. An older leader keeps those of a member that it removes.
+/// Moves the members' offers out of the limits. An older leader keeps those of a member that it
+/// removes.
 void take_offers(configuration& c) {
   auto i = c.limits.lower_bound(offer_prefix);
   for (; i != c.limits.end() && i->first.starts_with(offer_prefix); i = c.limits.erase(i)) {
@@ -50,7 +51,7 @@ void take_offers(configuration& c) {
   }
 }
 
-/// Removes the number from the limits. 0 if there is none.
+/// Removes the named number from the limits and returns it; 0 if it is not there.
 std::uint64_t take_number(configuration& c, const std::string& name) {
   const auto found = c.limits.extract(name);
   return found.empty() ? 0 : found.mapped();
@@ -94,7 +95,7 @@ void put_facts(std::string& out, const configuration& c) {
   }
 }
 
-/// Reads one thing after the other. Once something is wrong, nothing more is read.
+/// Reads the fields of a configuration in order. After the first error nothing more is read.
 class reader {
  public:
   explicit reader(std::string_view bytes) : rest_(bytes) {}
@@ -114,7 +115,7 @@ class reader {
     return 0;
   }
 
-  /// Of things that take a byte at least.
+  /// Reads the count of a list. Each item takes at least one byte, which bounds the count.
   std::uint64_t count() {
     const std::uint64_t value = number();
     ok_ = ok_ && value <= rest_.size();
@@ -128,7 +129,7 @@ class reader {
     return found;
   }
 
-  /// In ascending order only: equal configurations have equal bytes.
+  /// Reads a set, which must be in ascending order, so that equal configurations have equal bytes.
   template <class Item, class Read>
   std::set<Item> ascending(Read read) {
     std::set<Item> found;

@@ -25,16 +25,17 @@
 
 namespace atomix::raft {
 
-/// Members without facts get empty ones.
+/// Encodes a configuration. Members without facts get empty ones.
 [[nodiscard]] std::string encode(const configuration& c);
 
-/// Errors: data_loss – not the bytes of a configuration, or of a later version of this program.
+/// Errors: data_loss – the bytes are not a configuration, or are from a later version of this
+///         program.
 [[nodiscard]] absl::StatusOr<configuration> decode_configuration(std::string_view bytes);
 
-/// Requires: `kind` is not active.
+/// Makes `member` a passive or reserve member. Requires: `kind` is not active.
 void make_spare(configuration& c, node_id member, member_kind kind);
 
-/// Voters of both halves, and learners.
+/// Returns the voters of both halves of a joint configuration, and the learners.
 [[nodiscard]] std::set<node_id> members_of(const configuration& c);
 
 }  // namespace atomix::raft

@@ -27,8 +27,9 @@ void move_behind(std::vector<T>& first, std::vector<T>&& more) {
       first.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
 }
 
-/// Tells a sender of the past which term it is. Without an answer, a leader that was cut off, or a
-/// node whose pre-votes are all refused, would never learn that it must move on (thesis 9.6).
+/// Answers a message of an earlier term with the current term. Without an answer, a leader that was
+/// cut off, or a node whose pre-votes are all refused, would never learn that it must move on
+/// (thesis 9.6).
 struct answer_to_the_past {
   term_t term;
 
@@ -51,7 +52,8 @@ constexpr bool is_one_of = (std::is_same_v<M, Any> || ...);
 template <class M>
 constexpr bool is_from_leader = is_one_of<M, append_request, heartbeat, timeout_now, log_begins>;
 
-/// Its term is one that the candidate would start, and nobody's yet (thesis 9.6).
+/// The term of a granted pre-vote is one that the candidate would start, so it is not adopted
+/// (thesis 9.6).
 template <class M>
 bool is_granted_pre_vote(const M& m) {
   if constexpr (std::is_same_v<M, vote_reply>) return m.kind == ballot::pre_vote && m.granted;
@@ -89,7 +91,7 @@ core::state::state(const raft::options& o, recovered_state recovered)
   ATOMIX_CHECK(!o.self.is_none(), "a node has a number");
   ATOMIX_CHECK(
       o.heartbeat_ticks < o.election_ticks, "the heartbeat is shorter than the election timeout");
-  // It was cut off before it could write down what it had learnt with the snapshot.
+  // The node stopped before it could save the term that it had learned with the snapshot.
   if (hard.term < recovered.start.id.term) hard = {recovered.start.id.term, node_id{}};
   const bool has_changed = !recovered.start.configured.is_none();
   configurations.emplace_back(
@@ -143,9 +145,9 @@ void core::state::on(const saved& in) {
   if (!log.holds(in.last)) sometimes(probe::saved_entry_was_replaced);
   log.note_saved(in.last);
   auto* l = leading();
-  // Only a save that ends in an entry of our own term counts. Earlier ones may still be answered
-  // late, for an entry that a save on its way replaces and a third one brings back: durable now,
-  // gone in a moment. No such thing happens to entries of our own term, which we alone write, once.
+  // Only a save that ends in an entry of our own term counts. The answer for an earlier term's
+  // entry may be stale: a later save may be replacing that entry, and a third bringing it back.
+  // Entries of our own term are written only by us, and only once.
   const bool ours = in.last.term == hard.term && log.holds(in.last);
   if (l != nullptr && !ours) sometimes(probe::save_of_earlier_term);
   if (l == nullptr || !ours) return;
@@ -176,7 +178,7 @@ void core::state::on(const raft::applied& in) {
   wanted = in.deadline;
   if (planted(bug::cache_never_trimmed)) return;
   log.trim(applied, options.cache_bytes_max);
-  // What no follower lacks is only of use after a change of leader.
+  // Entries that all followers have are needed only after a change of leader, so few are cached.
   constexpr std::size_t spare_bytes_max = 16U << 20U;
   index_t unneeded = applied;
   if (const leader* l = leading()) {
@@ -192,7 +194,8 @@ void core::state::on(const snapshot_kept& in) {
     if (last.index <= applied) log.begin_behind(last);
     return;
   }
-  // Who leads has everything that was committed, unless it is deposed by now.
+  // A leader has all committed entries and needs no snapshot. If it lacks some, it is already
+  // deposed.
   if (last.index <= commit || leading() != nullptr) return;
   sometimes(probe::snapshot_installed);
   if (last.term > hard.term) become_follower(last.term, node_id{});

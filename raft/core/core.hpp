@@ -12,20 +12,22 @@
 
 namespace atomix::raft {
 
-/// Log time stops when the leader has waited this long for its next commit, and goes on with it.
+/// Log time stops when the leader has waited this long for its next commit, and continues at that
+/// commit.
 inline constexpr std::uint64_t commit_wait_ms_max = 500;
 
 /// Times are in ticks of `tick_ms`. Requires: heartbeat_ticks < election_ticks.
 struct options {
   node_id self;
-  configuration initial;   ///< the configuration before any in the log; without voters: not known
-  std::uint64_t seed = 0;  ///< the only source of chance in the core
+  configuration initial;       ///< applies until the log has one; no voters: not known
+  std::uint64_t seed = 0;      ///< the only source of randomness in the core
   std::uint64_t tick_ms = 10;  ///< how long a `tick` is
-  /// The shortest timeout. Without a leader it is drawn from [base, 2 * base) (thesis 3.4), and
-  /// doubles up to three times while votes arrive too late.
+  /// The shortest election timeout. Without a leader it is drawn from [base, 2 * base) (thesis
+  /// 3.4), and doubles up to three times while votes arrive too late.
   unsigned election_ticks = 40;
-  unsigned heartbeat_ticks = 8;                ///< pause between heartbeats
-  std::size_t append_bytes_max = 1U << 20U;    ///< data in one append; at least one entry goes
+  unsigned heartbeat_ticks = 8;  ///< pause between heartbeats
+  /// The most data in one append; at least one entry is sent.
+  std::size_t append_bytes_max = 1U << 20U;
   std::size_t inflight_bytes_max = 8U << 20U;  ///< unacknowledged data per follower
   std::size_t cache_bytes_max = 64U << 20U;    ///< applied entries kept in memory for followers
 };
@@ -34,11 +36,13 @@ enum class role_name : std::uint8_t { follower, pre_candidate, candidate, leader
 [[nodiscard]] std::string_view to_string(role_name name);
 
 struct peer_status {
-  index_t match;                   ///< durable there, as far as the leader knows
-  bool active = false;             ///< heard from within an election timeout, and not lost since
+  index_t match;        ///< the last index that is durable on the peer, as far as the leader knows
+  bool active = false;  ///< heard from within an election timeout, and not lost since
   std::size_t inflight_bytes = 0;  ///< sent and not acknowledged
-  std::uint64_t silent_ms = 0;     ///< at most since this node began to lead
-  bool has_caught_up = false;      ///< to the last heartbeat's commit; a learner was sent that much
+  /// Time since it was last heard; at most since this node began to lead.
+  std::uint64_t silent_ms = 0;
+  /// It has the last heartbeat's commit index; a learner was sent that much.
+  bool has_caught_up = false;
 };
 
 /// Read-only view for status pages, invariants and the simulator.
@@ -50,9 +54,9 @@ struct status {
   index_t commit;
   entry_id last;
   log_time now;  ///< leader: what the next entry is stamped with; others: time of the last entry
-  node_id successor;  ///< to which this leader hands over; none: it does not
-  /// It has less than it acknowledged, so it may have forgotten votes, too. It takes no part in
-  /// anything until it is `renumbered`.
+  node_id successor;  ///< the member that this leader is handing over to; none: no transfer
+  /// The node has lost entries that it acknowledged, so it may have forgotten votes too. It takes
+  /// no part in the protocol until it is `renumbered`.
   bool has_forgotten = false;
 };
 
@@ -70,38 +74,39 @@ class core {
   [[nodiscard]] effects step(const input& in);
 
   [[nodiscard]] status view() const;
-  /// How many of the next ticks do nothing but count if they take `tick_ms` each and nothing else
-  /// is stepped: an idle host may sleep through them.
+  /// Returns how many of the next ticks will have no effect, if each takes `tick_ms` and no other
+  /// input comes. An idle host may sleep through them.
   [[nodiscard]] std::uint64_t quiet_ticks() const;
 
   /// The last entry that is known to be on this node's own disk.
   [[nodiscard]] index_t durable() const;
-  /// What a leader believes about the others; nothing if it is none.
+  /// What this leader knows of the other members; empty if this node does not lead.
   [[nodiscard]] std::map<node_id, peer_status> peers() const;
   /// The configuration in force, whether it is committed or not.
   [[nodiscard]] const configuration& members() const;
-  /// The entry that brought it; {0, 0}: none, it is `options::initial`.
+  /// The entry that holds the configuration in force; {0, 0} if that is `options::initial`.
   [[nodiscard]] entry_id configured_by() const;
-  /// Whether it names this node, and not only by an entry that may still be lost.
+  /// Whether the configuration names this node, and not only through an entry that may still be
+  /// lost.
   [[nodiscard]] bool is_member() const;
-  /// It is committed, and not joint: nothing is under way.
+  /// Whether the configuration is committed and not joint, so that no change is under way.
   [[nodiscard]] bool is_settled() const;
-  /// It gives a cluster of format 1 its UUID, and is not committed yet.
+  /// Whether the configuration gives a cluster of format 1 its UUID, and is not committed yet.
   [[nodiscard]] bool is_cluster_tentative() const;
-  /// This node leads, and another configuration may be asked for now.
+  /// Whether this node leads, and may start another change of the configuration now.
   [[nodiscard]] bool may_reconfigure() const;
-  /// The members that this leader hears are enough to change to `target`.
+  /// Whether the members that this leader hears from are enough to change to `target`.
   [[nodiscard]] bool can_carry(const configuration& target) const;
-  /// The same with those that it has heard in the last `ms` milliseconds.
+  /// As above, counting only members that it has heard from in the last `ms` milliseconds.
   [[nodiscard]] bool can_carry(const configuration& target, std::uint64_t ms) const;
   /// The entry's term, if the log still knows the entry (for checkers).
   [[nodiscard]] term_t term_at(index_t index) const;
-  /// The log holds this very entry, or a snapshot stands for it.
+  /// Whether the log holds exactly this entry, or a snapshot covers it.
   [[nodiscard]] bool holds(entry_id id) const;
   /// The oldest entry that is in memory (for checkers).
   [[nodiscard]] index_t first_cached() const;
-  /// What the log holds and the host has not applied yet, committed or not. Proposals that wait for
-  /// a transfer of leadership follow, without an id: new proposals are appended behind them.
+  /// Returns the entries that the host has not applied yet, committed or not. Proposals that wait
+  /// for a transfer of leadership follow, without an id: new proposals are appended after them.
   [[nodiscard]] std::vector<entry> unapplied() const;
 
  private:
@@ -109,8 +114,8 @@ class core {
   std::unique_ptr<state> state_;
 };
 
-/// Adds `more` behind `first`: several steps, one round of I/O. Order within each kind is kept, and
-/// everything in `after_save` waits for the joint save.
+/// Appends `more` to `first`, so that several steps need one round of I/O. Order within each kind
+/// is kept, and everything in `after_save` waits for the joint save.
 void merge(effects& first, effects more);
 
 }  // namespace atomix::raft

@@ -10,7 +10,7 @@
 namespace atomix::raft {
 namespace {
 
-/// Of the ticks until one that acts, those before it.
+/// Returns the number of quiet ticks, given that tick number `acting` has an effect.
 std::uint64_t ticks_before(std::uint64_t acting) {
   return acting == 0 ? 0 : acting - 1;
 }
@@ -40,8 +40,8 @@ void core::state::on(const tick& in) {
     if (l->ticks - l->transfer->since >= options.election_ticks) end_transfer();
     return;
   }
-  // In an idle cluster, waiting for log time would never end. The deadline stays in mind:
-  // if this entry is lost with our leadership, the next leader asks the same question.
+  // In an idle cluster log time advances only if the leader writes an entry. The deadline is kept:
+  // if this entry is lost with our leadership, the next leader writes one.
   if (time_is_wanted() && leader_now() >= wanted) {
     sometimes(probe::time_written_when_idle);
     append_own(entry_kind::time, {});
@@ -49,7 +49,7 @@ void core::state::on(const tick& in) {
   }
 }
 
-/// A lower bound is enough: who is asked too early is asked again.
+/// A lower bound is enough: a host that wakes too early asks again.
 std::uint64_t core::state::quiet_ticks() const {
   const auto* l = leading();
   if (l == nullptr) {
@@ -90,7 +90,7 @@ log_time core::state::leader_now() const {
   return later(l.clock_base, l.awaits_commit ? std::min(passed, commit_wait_ms_max) : passed);
 }
 
-/// Nobody can renew a lease while entries do not commit, so log time stops in a long wait.
+/// No client can renew a lease while entries do not commit, so log time stops in a long wait.
 void core::state::note_commit_wait(const mark& before) {
   auto* const l = leading();
   if (l == nullptr || !l->clock_start) return;
@@ -101,7 +101,7 @@ void core::state::note_commit_wait(const mark& before) {
   l->awaits_commit = awaits;
 }
 
-/// Where log time stands without a leader, as far as this node knows.
+/// Returns the log time as far as this node knows it while there is no leader.
 log_time core::state::last_known_time() const {
   const bool counts = shown.term == log.last().term;
   return counts ? std::max(log.last_time(), shown.time) : log.last_time();

@@ -17,14 +17,15 @@ node_id core::state::known_leader() const {
 }
 
 bool core::state::sticks_to_leader(node_id asking) const {
-  if (leading() != nullptr) return true;  // check-quorum ends a leader's term, nobody's wish does
+  if (leading() != nullptr) return true;  // only check-quorum deposes a leader, not a vote request
   const node_id known = known_leader();
   // A leader that asks for votes has obviously stopped leading: it restarted.
   return !known.is_none() && known != asking && election_elapsed < options.election_ticks;
 }
 
 void core::state::receive(node_id from, const vote_request& m) {
-  // Who does not know the members yet may have lost its disk, and with it what it promised.
+  // A node that does not know the members yet may have lost its disk, and with it its earlier
+  // votes.
   if (active().voters.empty()) return sometimes(probe::vote_asked_of_newcomer);
   const bool newer = m.term > hard.term;
   if (newer && !m.handed_over && sticks_to_leader(from))
@@ -32,8 +33,9 @@ void core::state::receive(node_id from, const vote_request& m) {
   if (newer && m.kind == ballot::vote) follow_nobody(m.term);
   const bool rival = m.kind == ballot::vote && m.term == hard.term && from != options.self;
   if (rival && std::holds_alternative<candidate>(role)) {
-    // If he wins we hear of it at once, and a pre-vote then harms nobody; if the votes are split,
-    // and those missing are of nodes that are down, nobody will, and a full timeout would be lost.
+    // If the other candidate wins we hear of it at once, and a pre-vote then does no harm. If the
+    // votes are split and the other nodes are down, no one wins, and waiting would cost a full
+    // timeout.
     sometimes(probe::votes_split);
     retry_soon(backoff.factor);
   }
@@ -50,7 +52,7 @@ void core::state::receive(node_id from, const vote_request& m) {
   const vote_reply reply{granted ? m.term : hard.term, m.kind, granted};
   if (m.kind == ballot::pre_vote) {
     send(from, reply);
-    // It may have ignored our request a moment before it lost the leader itself.
+    // The sender may have ignored our request a moment before it lost the leader itself.
     const auto* own = std::get_if<pre_candidate>(&role);
     if (own != nullptr && !up_to_date && !own->ballots.contains(from))
       send(from, vote_request{hard.term.next(), log.last(), ballot::pre_vote});
@@ -75,8 +77,8 @@ void core::state::receive(node_id from, const vote_reply& m) {
   }
 }
 
-/// A vote for an election that was given up, and that elected no leader: slow disks or links need
-/// more time. Without it, each election would end the one before it.
+/// A late vote, for an election that timed out without a leader, shows that slow disks or links
+/// need more time. Without a longer timeout, each election would end the one before it.
 void core::state::note_vote(const vote_reply& m) {
   if (!m.granted || m.kind != ballot::vote || planted(bug::no_election_backoff)) return;
   const bool is_candidate = std::holds_alternative<candidate>(role);
@@ -168,8 +170,8 @@ void core::state::become_follower(term_t term, node_id leader) {
   reset_election_timer();
 }
 
-/// A vote request is no reason yet to wait for the candidate: only a vote for it is (thesis 3.4).
-/// It may have asked for votes without a chance to get them.
+/// Only a granted vote resets the election timer, not a mere request (thesis 3.4). The candidate
+/// may have asked for votes without a chance to get them.
 void core::state::follow_nobody(term_t term) {
   const bool led = leading() != nullptr;
   const auto [elapsed, timeout] = std::pair{election_elapsed, election_timeout};
@@ -202,7 +204,7 @@ void core::state::reset_election_timer() {
       follows ? base + ticks_until_turn() : (base + random.below(base)) * backoff.factor;
 }
 
-/// Followers ask for votes in the order of their numbers, so that they rarely collide.
+/// Followers ask for votes in the order of their ids, so that they rarely collide.
 std::uint64_t core::state::ticks_until_turn() const {
   const std::uint64_t pause = std::max(options.election_ticks / 20, 1U);
   std::uint64_t ticks = 0;
@@ -211,7 +213,8 @@ std::uint64_t core::state::ticks_until_turn() const {
   return ticks;
 }
 
-/// A ballot is lost, or a pre-vote is under way: nobody leads, so do not wait a full timeout.
+/// Shortens the timeout after a lost ballot or during a pre-vote, when there is no leader to wait
+/// for.
 void core::state::retry_soon(unsigned factor) {
   election_elapsed = 0;
   const std::uint64_t low = std::max(options.election_ticks / 4, 1U);
@@ -219,7 +222,7 @@ void core::state::retry_soon(unsigned factor) {
   election_timeout = random.between(low, high) * factor;
 }
 
-/// The connection to the leader broke: nothing holds our vote back any more.
+/// The connection to the leader broke, so leader stickiness no longer applies.
 void core::state::leader_lost() {
   sometimes(probe::leader_connection_lost);
   election_timeout = ticks_until_turn();

@@ -14,7 +14,7 @@
 namespace atomix::raft {
 namespace {
 
-/// Facts of all members, and of nobody else: what `next` says, else what was known before.
+/// Keeps facts for exactly the members of `next`: from `next` itself, or else from `before`.
 void complete_facts(configuration& next, const configuration& before) {
   std::map<node_id, member_facts> facts;
   for (const node_id id : members_of(next)) {
@@ -51,7 +51,7 @@ void core::state::on(const raft::reconfigure& in) {
   append_configuration(first_step_to(in.target));
 }
 
-/// Both halves, if other voters count.
+/// Returns the next configuration on the way to `target`: a joint one if the voters change.
 configuration core::state::first_step_to(configuration target) const {
   const bool is_joint = !planted(bug::change_before_own_commit);
   if (target.voters != active().voters && is_joint) target.outgoing = active().voters;
@@ -63,7 +63,7 @@ void core::state::append_configuration(const configuration& next) {
   sometimes(next.outgoing.empty() ? probe::configuration_appended : probe::joint_appended);
   append_own(entry_kind::configuration, shared_bytes{encode(next)});
   replicate_to_all();
-  advance_commit();  // fewer may be a majority now
+  advance_commit();  // fewer nodes may be a majority now
 }
 
 void core::state::use_configuration(index_t at, configuration c) {
@@ -71,8 +71,9 @@ void core::state::use_configuration(index_t at, configuration c) {
   if (leading() != nullptr) keep_members();
 }
 
-/// Whom the configuration in force does not name is sent nothing more. Newcomers wait until the
-/// entry that names them is committed: they need not know of a membership that never comes true.
+/// Stops sending to nodes that the configuration in force does not name. Newcomers wait until the
+/// entry that names them is committed, so that they never learn of a membership that is rolled
+/// back.
 void core::state::keep_members() {
   auto& l = *leading();
   const std::set<node_id> members = members_of(active());
@@ -83,21 +84,22 @@ void core::state::keep_members() {
   }
 }
 
-/// Those that are new are sent `next` first.
+/// Starts tracking new members, and sends them the entry `next` first.
 void core::state::add_members(index_t next) {
   auto& l = *leading();
   for (const node_id id : members_of(active())) {
     if (id == options.self) continue;
     const auto [peer, fresh] = l.peers.try_emplace(id, next);
-    // As if it had last answered when this node began to lead, or an election timeout ago: one that
-    // was never heard must not keep a leader in office that has lost its quorum.
+    // Treat it as last heard when this node began to lead, or an election timeout ago. A member
+    // that was never heard must not keep a leader in office that has lost its quorum.
     if (fresh)
       peer->second.heard_tick = l.ticks - std::min<std::uint64_t>(l.ticks, options.election_ticks);
   }
   keep_members();
 }
 
-/// An entry that may still be lost does not make a member; but the first one is the cluster.
+/// An uncommitted configuration does not make this node a member, except for the one that founds
+/// the cluster.
 bool core::state::is_member() const {
   const auto names_it = [this](const auto& each) {
     return members_of(each.second).contains(options.self);
@@ -112,8 +114,8 @@ bool core::state::is_settled() const {
   return configurations.back().first <= commit && active().outgoing.empty();
 }
 
-/// Only a leader that knows what is committed knows which configuration is (the bug of 2015 in the
-/// changes of single servers).
+/// A leader must have committed an entry of its own term before it changes the configuration (the
+/// bug in single-server changes, found in 2015).
 bool core::state::may_reconfigure() const {
   const auto* l = leading();
   if (l == nullptr || l->transfer) return false;
@@ -121,8 +123,8 @@ bool core::state::may_reconfigure() const {
   return knows_commit && (is_settled() || planted(bug::changes_overlap));
 }
 
-/// By those that were heard in the last `ticks` and know the members: others could not even vote if
-/// this leader failed in the middle of the change.
+/// Counts the members that were heard in the last `ticks` and know the configuration. Others could
+/// not even vote if this leader failed in the middle of the change.
 bool core::state::can_carry(const configuration& target, std::uint64_t ticks) const {
   const auto* l = leading();
   return l != nullptr && has_quorum(first_step_to(target), [&](node_id id) {
@@ -136,7 +138,7 @@ bool core::state::can_carry(const configuration& target, std::uint64_t ticks) co
          });
 }
 
-/// Whoever leads goes on with what another leader has begun.
+/// A leader continues a change of members that another leader has begun.
 void core::state::continue_change() {
   auto* l = leading();
   if (l == nullptr) return;
@@ -149,7 +151,7 @@ void core::state::continue_change() {
   complete_change();
 }
 
-/// The second half of joint consensus. A leader that is to go hands over first.
+/// The second half of joint consensus. A leader that is being removed hands over first.
 void core::state::complete_change() {
   auto& l = *leading();
   if (!active().voters.contains(options.self) && !planted(bug::removed_leader_counts_itself)) {
@@ -163,9 +165,9 @@ void core::state::complete_change() {
   append_configuration(next);
 }
 
-/// Learners that lack no more than what a heartbeat period brought.
+/// Promotes the learners that lag by at most one heartbeat period.
 void core::state::promote_learners() {
-  // Each commit comes here, and the copy below is expensive.
+  // Return early: this runs at each commit, and the copy below is expensive.
   if (active().learners.size() == active().spares.size()) return;
   const auto& l = *leading();
   configuration next = active();

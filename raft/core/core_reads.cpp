@@ -28,7 +28,8 @@ void core::state::start_read_round() {
   read_rounds& r = l.reads;
   if (!r.waiting.empty() && !r.asking.empty()) sometimes(probe::read_waits_for_round);
   if (r.waiting.empty() || !r.asking.empty()) return;
-  // Until an entry of our own term is committed we do not know how much is (thesis 6.4, step 1).
+  // Until an entry of our own term is committed we do not know the commit index (thesis 6.4, step
+  // 1).
   if (commit < l.first_of_term) sometimes(probe::read_waits_for_own_commit);
   if (commit < l.first_of_term && !planted(bug::read_before_own_commit)) return;
   ++r.round;
@@ -46,7 +47,8 @@ void core::state::start_read_round() {
   confirm_reads();
 }
 
-/// Asks the other voters too. A near one that has stopped delays reads until the next tick only.
+/// Asks the other voters too. A voter of the fastest majority that has stopped delays reads until
+/// the next tick only.
 void core::state::widen_read_round() {
   auto& l = *leading();
   if (!std::exchange(l.reads.asks_nearest, false)) return;

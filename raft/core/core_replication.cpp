@@ -82,7 +82,7 @@ bool core::state::proves_loss(const message& m) const {
   return beat->term > hard.term || beat->commit > log.last().index;
 }
 
-/// Returns whether it is news.
+/// Raises the commit index to `told`, within our log. Returns whether it has changed.
 bool core::state::hear_commit(index_t told) {
   const index_t known = std::min(told, log.last().index);
   if (known <= commit) return false;
@@ -142,7 +142,7 @@ void core::state::append(entry e) {
   if (e.kind == entry_kind::configuration) {
     auto c = decode_configuration(e.data.view());
     ATOMIX_CHECK(c.ok(), "a configuration in the log can be read");
-    // In force from here on, not from its commit on (thesis 4.1).
+    // A configuration is in force once it is appended, not once it is committed (thesis 4.1).
     use_configuration(e.id.index, *std::move(c));
   }
   log.append(std::move(e));
@@ -163,7 +163,7 @@ void core::state::replicate_to_all() {
     replicate(id, p);
 }
 
-/// The last entry that may be sent there.
+/// Returns the last entry that may be sent to this follower.
 index_t core::state::end_for(const progress& p) const {
   if (p.is_reserve) return {};
   return p.learns ? commit : log.last().index;
@@ -207,7 +207,8 @@ void core::state::on(const loaded& in) {
   if (peer == l->peers.end()) return;
   progress& p = peer->second;
   p.load_ended(!in.entries.empty());
-  // Storage may have read while a write replaced the entries, or for a leader that we were before.
+  // The result may be stale: a write may have replaced the entries, or the request is from an
+  // earlier term.
   const bool ours = std::all_of(
       in.entries.begin(), in.entries.end(), [&](const entry& e) { return log.holds(e.id); });
   const bool fits = !in.entries.empty() && in.entries.front().id.index == p.next()
@@ -223,7 +224,8 @@ void core::state::on(const loaded& in) {
 }
 
 void core::state::send_heartbeat(node_id to, const progress& p) {
-  // Never beyond what the follower is known to hold: the rest of its log may not be ours.
+  // Never send a commit index beyond what the follower is known to hold: the rest of its log may
+  // not be ours.
   const index_t held = planted(bug::commit_beyond_match) ? commit : p.match();
   send(to, heartbeat{hard.term, std::min(commit, held), leading()->reads.round, leader_now()});
 }
@@ -272,12 +274,11 @@ void core::state::advance_commit() {
   change_is_due = true;
   if (changed) {
     sometimes(active().outgoing.empty() ? probe::configuration_committed : probe::joint_committed);
-    add_members(
-        commit);  // an entry that they certainly lack, so that they are asked where they are
+    add_members(commit);  // an entry that they certainly lack, so that the leader probes them
     replicate_to_all();
   }
   start_read_round();
-  // A leader that is not a member any more has done its last duty (thesis 4.2.2).
+  // A leader that is no longer a member steps down once that is committed (thesis 4.2.2).
   if (changed && !votes()) become_follower(hard.term, node_id{});
 }
 

@@ -18,7 +18,7 @@ void core::state::on(const raft::transfer& in) {
   continue_transfer();
 }
 
-/// A voter that was heard recently, and is not about to be removed.
+/// Whether `node` is a voter that was heard recently, and is not about to be removed.
 bool core::state::can_take_over(node_id node) const {
   const auto& l = *leading();
   const auto peer = l.peers.find(node);
@@ -26,7 +26,7 @@ bool core::state::can_take_over(node_id node) const {
          && l.ticks - peer->second.heard_tick <= 2 * std::uint64_t{options.heartbeat_ticks};
 }
 
-/// Of those that can, the one whose log is most complete.
+/// Returns the member with the most complete log among those that can take over.
 node_id core::state::best_successor() const {
   node_id best;
   index_t match;
@@ -39,7 +39,7 @@ node_id core::state::best_successor() const {
   return best;
 }
 
-/// Only with all entries can it win against every voter.
+/// The successor needs all entries to get the vote of every voter.
 void core::state::continue_transfer() {
   auto& l = *leading();
   if (!l.transfer || l.transfer->asked) return;
@@ -51,7 +51,7 @@ void core::state::continue_transfer() {
   send(l.transfer->to, timeout_now{hard.term});
 }
 
-/// This node still leads: what waited is appended now.
+/// Ends a failed transfer. This node still leads, so the held proposals are appended now.
 void core::state::end_transfer() {
   sometimes(probe::transfer_failed);
   auto& l = *leading();

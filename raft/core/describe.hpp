@@ -9,9 +9,10 @@
 
 namespace atomix::raft {
 
-/// `term/index`.
+/// Formats an entry id as `term/index`.
 [[nodiscard]] std::string describe(entry_id id);
-/// `term/index` and what it is; the data of commands as it is, so that scripts read well.
+/// Formats an entry as `term/index` and its kind. The data of commands is shown as it is, so that
+/// scripts read well.
 [[nodiscard]] std::string describe(const entry& e);
 /// Kind and fields, such as `append term=2 previous=1/3 commit=3 [2/4 x]`.
 [[nodiscard]] std::string describe(const message& m);

@@ -22,7 +22,7 @@ struct entry_id {
   friend auto operator<=>(const entry_id&, const entry_id&) = default;
 };
 
-/// The numbers are on disk and on the wire: only add.
+/// The numbers are on disk and on the wire: only append.
 enum class entry_kind : std::uint8_t {
   term_start = 0,     ///< first entry of a leader's term (thesis 6.4); no data
   command = 1,        ///< data belongs to the state machine
@@ -45,27 +45,29 @@ struct hard_state {
   friend bool operator==(const hard_state&, const hard_state&) = default;
 };
 
-/// How a member is told from others, and found.
+/// The identity and the address of a member.
 struct member_facts {
-  std::string uuid;  ///< of its data directory; empty: never heard of
+  std::string uuid;  ///< of its data directory; empty: not known yet
   std::string name;
   std::string address;                ///< where others reach it, "host:port"
   std::set<std::string> offers = {};  ///< features that its program has, and that are not on
   friend bool operator==(const member_facts&, const member_facts&) = default;
 };
 
-/// Who counts. While `outgoing` is not empty the configuration is joint (thesis 4.3).
+/// The members of a cluster. While `outgoing` is not empty the configuration is joint (thesis 4.3).
 struct configuration {
   std::set<node_id> voters;
   std::set<node_id> outgoing;
   std::set<node_id> learners;
-  /// Learners that replace a voter when they have caught up, and that voter. Needs `cluster`.
+  /// Maps each learner that will replace a voter, once it has caught up, to that voter. Needs
+  /// `cluster`.
   std::map<node_id, node_id> successors;
-  // What the cluster has agreed on besides. The protocol carries it and does not read it.
-  std::string cluster;  ///< UUID of the cluster; empty: none of this is known, as in format 1
-  std::map<node_id, member_facts> members;      ///< of all above
-  std::set<std::string> features;               ///< that are on: all members have them
-  std::map<std::string, std::uint64_t> limits;  ///< that change what entries mean
+  // The remaining fields are other things that the cluster has agreed on. The protocol carries them
+  // without reading them.
+  std::string cluster;  ///< the cluster's UUID; empty: these fields are unknown, as in format 1
+  std::map<node_id, member_facts> members;      ///< for all voters and learners
+  std::set<std::string> features;               ///< the features that are on; all members have them
+  std::map<std::string, std::uint64_t> limits;  ///< the limits that affect what entries mean
   index_t restored_at;  ///< where the log began after a restore or recovery; none: there was none
   /// Learners that never become voters by themselves: passive or reserve. Needs `cluster`.
   std::map<node_id, member_kind> spares = {};
@@ -82,8 +84,8 @@ struct save_batch {
   bool state_changed = false;
   hard_state state;  ///< meaningful if `state_changed`
   std::vector<entry> entries;
-  /// Before all that, the log loses its entries and begins anew behind this one, as a snapshot
-  /// stands for everything up to there; none: it goes on.
+  /// If set, the log first drops all its entries and restarts after this index, which a snapshot
+  /// covers.
   index_t begins_behind = {};
   [[nodiscard]] bool empty() const {
     return !state_changed && entries.empty() && begins_behind.is_none();
@@ -91,25 +93,26 @@ struct save_batch {
   friend bool operator==(const save_batch&, const save_batch&) = default;
 };
 
-/// The last entry that a snapshot stands for, and what held then.
+/// The last entry that a snapshot covers, and the log time and configuration at that entry.
 struct log_start {
-  entry_id id;            ///< {0, 0}: there is no snapshot
-  log_time time;          ///< of that entry
-  index_t configured;     ///< the entry that brought the members then; none: no entry had
-  configuration members;  ///< meaningful if one had
+  entry_id id;    ///< {0, 0}: there is no snapshot
+  log_time time;  ///< of that entry
+  /// The entry that holds the configuration at that point; none: there was none.
+  index_t configured;
+  configuration members;  ///< meaningful only if `configured` is set
   friend bool operator==(const log_start&, const log_start&) = default;
 };
 
 /// What a restarted node starts from: exactly what its media hold.
 struct recovered_state {
   hard_state state;
-  std::vector<entry> entries;  ///< contiguous, from the one after `start` on
+  std::vector<entry> entries;  ///< contiguous, beginning after `start`
   log_start start = {};
-  /// What the log still holds of what is before: the entry behind which it begins, then the first
-  /// one of each later term. Empty: nothing.
+  /// Describes the entries before `start` that the log still holds: the entry after which the log
+  /// begins, then the first one of each later term. Empty: there are none.
   std::vector<entry_id> earlier = {};
 
-  /// Null if the log does not hold it.
+  /// Returns the entry at `index`, or null if the log does not hold it.
   [[nodiscard]] const entry* find(index_t index) const {
     const std::uint64_t before = start.id.index.value() + 1;
     const bool is_there = index.value() >= before && index.value() - before < entries.size();

@@ -17,7 +17,8 @@ mark core::state::take_mark(const input& in) const {
 bool core::state::is_quiet(const input& in) const {
   const auto* passed = std::get_if<tick>(&in);
   if (passed == nullptr || passed->count > quiet_ticks()) return false;
-  // A clock that was ahead of its ticks, or jumped, may have reached a time that is waited for.
+  // A tick is not quiet if the clock ran ahead of the ticks or jumped: it may have reached a
+  // deadline.
   return now_ms && passed->now_ms <= *now_ms + passed->count * options.tick_ms;
 }
 
@@ -70,7 +71,7 @@ void core::state::check_transition(const mark& before) const {
         out.empty() && hard == before.hard && (leading() != nullptr) == before.leads,
         "skipped ticks have no effect");
   }
-  // A snapshot stands for the rest.
+  // A snapshot covers the entries that were not handed over.
   const index_t handed_over = std::max(before.emitted, out.save.begins_behind);
   ATOMIX_CHECK(
       out.committed.size() == commit.value() - handed_over.value(),

@@ -28,7 +28,7 @@ log_time log_view::last_time() const {
 
 term_t log_view::term_at(index_t index) const {
   if (index.is_none() || index < begin_.index || index > last_.index) return term_t{};
-  // The last run is asked for nearly always.
+  // Fast path: nearly all look-ups are in the last run.
   if (index >= runs_.back().first) return runs_.back().term;
   const auto behind = std::upper_bound(
       runs_.begin(), runs_.end(), index, [](index_t i, const run& r) { return i < r.first; });

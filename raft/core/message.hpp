@@ -16,7 +16,7 @@ struct vote_request {
   term_t term;  ///< for a pre-vote the term that the sender would campaign in
   entry_id last;
   ballot kind = ballot::vote;
-  /// The leader asked for this election, so it is no reason to refuse (thesis 4.2.3).
+  /// The leader asked for this election, so leader stickiness does not apply (thesis 4.2.3).
   bool handed_over = false;
   friend bool operator==(const vote_request&, const vote_request&) = default;
 };
@@ -47,12 +47,12 @@ struct append_reply {
   friend bool operator==(const append_reply&, const append_reply&) = default;
 };
 
-/// Says "I lead" to followers. Carries the read round that its answer confirms (thesis 6.4).
+/// Asserts leadership. Carries the read round that its answer confirms (thesis 6.4).
 struct heartbeat {
   term_t term;
   index_t commit;  ///< never beyond what the follower is known to hold
   std::uint64_t round = 0;
-  log_time time = {};  ///< the leader's, which an idle log does not show; none: not told
+  log_time time = {};  ///< the leader's log time, which an idle log does not show; none: not sent
   friend bool operator==(const heartbeat&, const heartbeat&) = default;
 };
 
@@ -68,9 +68,9 @@ struct timeout_now {
   friend bool operator==(const timeout_now&, const timeout_now&) = default;
 };
 
-/// From a leader to a follower that lacks entries which are gone from the leader's log: what that
-/// begins behind. The answer is an `append_reply` if the follower holds that entry; else it needs a
-/// snapshot.
+/// From a leader to a follower that needs entries which the leader's log has dropped. `behind` is
+/// the entry after which that log begins. A follower that holds this entry answers with an
+/// `append_reply`; any other needs a snapshot.
 struct log_begins {
   term_t term;
   entry_id behind;

@@ -10,7 +10,7 @@ absl::Status broken(const char* rule) {
   return absl::InvalidArgumentError(rule);
 }
 
-/// Entries count from index 1 and term 1; zeros name the place before them.
+/// Entries count from index 1 and term 1; {0, 0} is the position before them.
 bool is_place(const entry_id& id) {
   return id.term.is_none() == id.index.is_none();
 }
@@ -19,7 +19,7 @@ absl::Status impossible(const char* what) {
   return absl::FailedPreconditionError(what);
 }
 
-/// No cluster comes that far, and none could go on from there.
+/// No real term or index gets this large, and it would leave no room to count on.
 constexpr std::uint64_t number_max = std::uint64_t{1} << 62U;
 
 template <class M>
@@ -87,7 +87,8 @@ struct rules_of_a_node {
   }
   absl::Status operator()(const append_request& m) const {
     if (leads(m.term)) return impossible("a second member leads the same term");
-    if (m.term < now.state.term) return absl::OkStatus();  // of the past: it will be told so
+    // An earlier term; the sender is told the current one.
+    if (m.term < now.state.term) return absl::OkStatus();
     for (const entry& e : m.entries) {
       if (e.id.index > now.commit) break;
       if (!known.holds(e.id)) return impossible("an entry that was committed is replaced");

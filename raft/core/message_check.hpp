@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What no correct node sends, or writes. The core relies on it, so messages are checked on
-/// arrival, and logs when a node starts.
+/// \file Rejects what no correct node sends or writes. The core relies on that, so messages are
+/// checked on arrival, and logs at startup.
 #pragma once
 
 #include "raft/core/core.hpp"
@@ -11,15 +11,16 @@
 namespace atomix::raft {
 
 /// Errors: invalid_argument - the message contradicts itself; the sentence says how.
-/// Cost: one look at each entry; configurations are decoded.
+/// Cost: one pass over the entries; configurations are decoded.
 [[nodiscard]] absl::Status check_message(const message& m);
 
 /// Errors: failed_precondition - the message cannot be true together with what `known` has seen:
-/// some member has forgotten what it promised. The sentence says what.
-/// Cost: one look at each entry that `known` has committed.
+///         some member has forgotten what it promised. The sentence says what.
+/// Cost: one comparison for each entry that `known` has committed.
 [[nodiscard]] absl::Status check_against(const core& known, const message& m);
 
-/// The same for what a log holds: its checksums say that it was written so, not that a node did it.
+/// Checks the content of a recovered log. Its checksums prove that it is intact, not that a correct
+/// node wrote it.
 /// Errors: invalid_argument - no node can start from it; the sentence says why.
 [[nodiscard]] absl::Status check_recovered(const recovered_state& found);
 

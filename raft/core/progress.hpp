@@ -29,38 +29,40 @@ class progress {
     return !waiting_ && !loading_ && (inflight_.empty() || inflight_bytes_ < inflight_bytes_max);
   }
 
-  /// Whether only what is on its way takes up the window.
+  /// For invariants: whether the window counts no bytes unless an append is in flight.
   [[nodiscard]] bool counts_what_is_under_way() const {
     return !inflight_.empty() || inflight_bytes_ == 0;
   }
 
-  /// An append that ends with `last` leaves now.
+  /// Records that an append that ends with `last` is sent now.
   void sent(index_t last, std::size_t bytes);
-  /// The follower durably holds everything up to `index`.
+  /// Records that the follower durably holds everything up to `index`.
   void accepted(index_t index);
-  /// The follower refused the append behind `previous`; the logs may meet right before `retry`.
-  /// Late refusals, which earlier answers made void, change nothing.
+  /// Records that the follower refused the append after `previous`; the logs may match right before
+  /// `retry`. Refusals that earlier answers have made obsolete change nothing.
   void refused(index_t previous, index_t retry);
-  /// What it needs next is gone from the leader's log, and it is told so now.
+  /// Records that the entries that the follower needs are gone from the leader's log, and that it
+  /// is being told so.
   void out_of_reach();
-  /// What is on its way is lost; asks again after the next sign of life.
+  /// Treats the appends in flight as lost. The leader probes again when it next hears from the
+  /// follower.
   void lost();
 
-  /// A timed heartbeat leaves. If nothing has moved since the one before, its answer causes a
-  /// repetition: heartbeats of reads come far too often to conclude anything from them.
+  /// Records that a timed heartbeat is sent. If there was no progress since the previous one, its
+  /// answer triggers a resend. Heartbeats for reads are too frequent to serve for this.
   void heartbeat_due();
   /// Returns whether to send again, from the last known common entry on.
   [[nodiscard]] bool heartbeat_answered();
 
   void load_started() { loading_ = true; }
-  /// `found` is false if storage had nothing to give: waits for the next heartbeat then.
+  /// `found` is false if storage returned no entries. The leader then waits for the next heartbeat.
   void load_ended(bool found);
 
   std::uint64_t heard_tick = 0;  ///< the leader's tick count when it last heard of the follower
   std::uint64_t round = 0;       ///< the last read round that the follower confirmed
   bool is_near = false;          ///< it was in the majority that ended the last read round
   bool is_lost = false;          ///< its connection has ended since it was last heard
-  bool learns = false;           ///< without a vote: it is sent what is committed, and no more
+  bool learns = false;           ///< a learner: it is sent only committed entries
   bool is_reserve = false;       ///< it is sent only heartbeats
 
  private:
@@ -79,7 +81,7 @@ class progress {
   bool probing_ = true;
   bool waiting_ = false;  // sends nothing until an answer comes
   bool loading_ = false;  // storage is reading for this follower
-  bool repeat_ = false;   // the next heartbeat answer causes a repetition
+  bool repeat_ = false;   // the next heartbeat answer triggers a resend
 };
 
 }  // namespace atomix::raft

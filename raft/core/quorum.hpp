@@ -21,7 +21,7 @@ enum class poll : std::uint8_t { open, won, lost };
 [[nodiscard]] index_t quorum_index(
     const configuration& c, absl::FunctionRef<index_t(node_id)> match);
 
-/// Whether the voters that satisfy `holds` are a quorum. Never without voters.
+/// Whether the voters that satisfy `holds` are a quorum. False if there are no voters.
 [[nodiscard]] bool has_quorum(const configuration& c, absl::FunctionRef<bool(node_id)> holds);
 
 /// The state of an election. Ballots of nodes without a vote do not count.

@@ -31,47 +31,48 @@ struct pre_candidate {
 };
 
 struct candidate {
-  std::map<node_id, bool> ballots;  // our own counts like any other: once it has come back, durable
+  std::map<node_id, bool> ballots;  // our own vote counts like any other, once it is durable
 };
 
 /// Reads that wait for a quorum to confirm that we still lead.
 struct read_rounds {
   std::uint64_t round = 0;             // the number in every heartbeat
-  index_t index;                       // commit when that round started
-  std::vector<std::uint64_t> asking;   // wait for `round`
-  std::vector<std::uint64_t> waiting;  // came later: wait for the next round
+  index_t index;                       // the commit index when that round started
+  std::vector<std::uint64_t> asking;   // the reads that wait for `round`
+  std::vector<std::uint64_t> waiting;  // reads that came later, and wait for the next round
   bool has_asked_all = false;  // a round has gone to all voters since the last timed heartbeat
   bool asks_nearest = false;   // a round is open, and has gone only to the near ones
 };
 
-/// Log time as the leader of `term` last showed it. Counts only while our log ends with an entry of
-/// that term, and so is part of that leader's: to entries of another one it may be far ahead.
+/// Log time as the leader of `term` last reported it. It is valid only while our log ends with an
+/// entry of that term: it may be far ahead of another leader's entries.
 struct shown_time {
   term_t term;
   log_time time;
 };
 
-/// Leadership on its way to another node (thesis 3.10).
+/// A leadership transfer in progress (thesis 3.10).
 struct handing_over {
   node_id to;
-  std::uint64_t since = 0;     // tick of the leader
-  bool asked = false;          // `to` has everything, and was told to start an election
-  std::vector<proposal> held;  // appended if it fails; else their clients ask the next leader
+  std::uint64_t since = 0;  // the leader's tick count when it began
+  bool asked = false;       // `to` has everything, and was told to start an election
+  // Appended if the transfer fails; else their clients ask the next leader.
+  std::vector<proposal> held;
 };
 
 struct leader {
   std::map<node_id, progress> peers;  // all members but ourselves, learners too
-  index_t match;                      // our own entries of this term that are durable
+  index_t match;                      // the last durable entry of this term in our own log
   index_t first_of_term;
   read_rounds reads;
   log_time clock_base;                       // log time at our start, or at our last commit
   std::optional<std::uint64_t> clock_start;  // the host's clock then; none before its first tick
-  bool awaits_commit = false;                // since `clock_start`
-  std::uint64_t ticks = 0;                   // since we lead
-  std::uint64_t heartbeat_elapsed = 0;       // ticks since the last one
+  bool awaits_commit = false;                // a commit has been awaited since `clock_start`
+  std::uint64_t ticks = 0;                   // since this node became the leader
+  std::uint64_t heartbeat_elapsed = 0;       // ticks since the last heartbeat
   std::optional<handing_over> transfer;
-  std::uint64_t may_hand_over = 0;  // tick from which on a leader that was removed tries again
-  index_t caught_up;                // committed at the last heartbeat: learners that hold it vote
+  std::uint64_t may_hand_over = 0;  // the tick from which a removed leader tries to hand over again
+  index_t caught_up;  // commit index at the last heartbeat; learners that reach it become voters
 };
 
 using role = std::variant<follower, pre_candidate, candidate, leader>;
@@ -79,9 +80,10 @@ using role = std::variant<follower, pre_candidate, candidate, leader>;
 /// How much longer than usual an election may take. A vote waits for two syncs in a row.
 struct election_backoff {
   static constexpr unsigned factor_max = 8;
-  static constexpr unsigned stable_timeouts = 25;  // under a leader, until the factor is 1 again
+  // Election timeouts under a stable leader until the factor resets to 1.
+  static constexpr unsigned stable_timeouts = 25;
   unsigned factor = 1;
-  term_t doubled_for;  // the last election that has doubled it
+  term_t doubled_for;  // the term of the last election that doubled the factor
   std::uint64_t stable_ticks = 0;
 };
 
@@ -92,7 +94,7 @@ struct mark {
   entry_id last;
   index_t emitted;
   bool leads = false;
-  bool quiet = false;  // quiet ticks are what was stepped
+  bool quiet = false;  // the step consisted only of quiet ticks
 };
 
 struct core::state {
@@ -203,14 +205,14 @@ struct core::state {
 
   raft::options options;
   hard_state hard;
-  hard_state ordered;  // what was last given out to be saved
+  hard_state ordered;  // the hard state that was last handed out to be saved
   log_view log;
   raft::role role;
-  /// By the entry that brought it, ascending; the front is the newest committed one (or older),
-  /// what follows may still be undone.
+  /// The configurations by the index of their entries, ascending. The first is committed; later
+  /// ones may still be undone.
   std::vector<std::pair<index_t, configuration>> configurations;
   index_t commit;
-  index_t emitted;  // committed entries handed to the host
+  index_t emitted;  // the last committed entry that was handed to the host
   index_t applied;  // what the host said it has applied
   log_time wanted;  // the state machine's deadline; none: nothing
   shown_time shown;

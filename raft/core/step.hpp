@@ -10,8 +10,8 @@
 
 namespace atomix::raft {
 
-/// The host's clock: a tick is over every `options::tick_ms`. The host may let some pass and count
-/// them together, before it steps anything else, at most `core::quiet_ticks` and one more.
+/// Reports the passing of time; one tick lasts `options::tick_ms`. The host may report up to
+/// `core::quiet_ticks` + 1 ticks at once, but must do so before any other input.
 /// `now_ms` is the host's monotonic clock. Only differences count. A `count` of 0 only tells the
 /// time.
 struct tick {
@@ -49,17 +49,17 @@ struct read {
   std::uint64_t id = 0;
 };
 
-/// The host has applied everything up to `index`: older entries may leave memory. Its state machine
-/// wants log time to reach `deadline` next (none: it waits for nothing). Every node is told, so
-/// that the leader acts on it.
+/// The host has applied everything up to `index`: older entries may leave memory. `deadline` is the
+/// next log time that its state machine waits for, if any. Every node gets this input, and the
+/// leader acts on it.
 struct applied {
   index_t index;
   log_time deadline;
 };
 
-/// Hands leadership over to the voter `to`; none: to the one that is best prepared. Nothing happens
-/// if this node does not lead or nobody can take over. `status::successor` shows whether it is
-/// under way: it ends after an election timeout at the latest, and proposals wait until then.
+/// Hands leadership over to the voter `to`; none: to the most up-to-date one. Nothing happens if
+/// this node does not lead or nobody can take over. `status::successor` shows whether it is under
+/// way: it ends after an election timeout at the latest, and proposals wait until then.
 struct transfer {
   node_id to;
 };
@@ -70,28 +70,28 @@ struct found {
   shared_bytes configuration;
 };
 
-/// Asks for another configuration, by joint consensus if other voters count (thesis 4.3). Learners
+/// Asks for another configuration, by joint consensus if the voters change (thesis 4.3). Learners
 /// become voters by themselves once they have caught up, successors in place of a voter. Nothing
-/// happens unless `core::may_reconfigure` and the members that are heard can carry the change.
+/// happens unless `core::may_reconfigure` and the reachable members suffice for the change.
 /// Requires: `target.outgoing` is empty.
 struct reconfigure {
   configuration target;
 };
 
-/// The node goes on with its log under another number, which no configuration names.
-/// Requires: `status::has_forgotten`, and the host starts with that number from now on.
+/// The node continues with its log under another id, which no configuration names.
+/// Requires: `status::has_forgotten`, and the host starts with that id from now on.
 struct renumbered {
   node_id self;
 };
 
-/// The transport lost its connection to `peer`: a reason to ask for votes at once if it led.
+/// The transport lost its connection to `peer`: if that was the leader, an election starts at once.
 struct peer_lost {
   node_id peer;
 };
 
-/// There is a durable snapshot of all that `start` stands for. What the host has applied of it may
-/// leave storage, too. A log that does not reach that far, or holds another entry there, begins
-/// anew behind it: then the host goes on from the state in the snapshot.
+/// Reports a durable snapshot of everything up to `start`. Entries up to there that the host has
+/// applied may be deleted from storage. If the log does not reach that far, or holds another entry
+/// there, it restarts after the snapshot, and the host continues from the snapshot's state.
 struct snapshot_kept {
   log_start start;
 };
@@ -126,7 +126,8 @@ struct read_grant {
   friend bool operator==(const read_grant&, const read_grant&) = default;
 };
 
-/// Please read entries from `from` on (some `bytes_max` bytes) and feed `loaded` back in.
+/// Asks the host to read about `bytes_max` bytes of entries from `from` on, and to feed `loaded`
+/// back in.
 struct load_request {
   node_id peer;
   index_t from;

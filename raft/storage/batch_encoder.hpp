@@ -18,7 +18,7 @@ namespace atomix::raft {
 /// Bytes of the records of `batches`, without a segment header. 0: there is nothing to write.
 [[nodiscard]] std::uint64_t encoded_bytes(absl::Span<const save_batch> batches);
 
-/// Where one entry of the batch will stand.
+/// Where one entry of the batch will be in the segment.
 struct placed_entry {
   index_t index;
   entry_location location;
@@ -45,11 +45,11 @@ class batch_encoder {
 
   std::string buffer_;
   std::vector<placed_entry> entries_;
-  std::string salted_uuid_;  // what `salt_` was made of
+  std::string salted_uuid_;  // the UUID from which `salt_` was computed
   std::uint64_t sequence_ = 0;
   std::uint32_t salt_ = 0;
   std::uint64_t position_ = 0;
-  std::size_t last_record_ = 0;  // in the buffer
+  std::size_t last_record_ = 0;  // the offset of the last record in the buffer
 };
 
 }  // namespace atomix::raft

@@ -21,7 +21,7 @@ class chunk_reader {
 
   explicit chunk_reader(file& source) : source_(source) {}
 
-  /// The `size` bytes at `offset`; fewer only at the end of the file. Valid until the next look.
+  /// The `size` bytes at `offset`; fewer only at the end of the file. Valid until the next call.
   [[nodiscard]] absl::StatusOr<std::string_view> look_at(std::uint64_t offset, std::size_t size) {
     if (offset < start_ || offset + size > start_ + chunk_.size()) {
       if (at_end_ && offset >= start_) {
@@ -34,7 +34,7 @@ class chunk_reader {
     if (size == 0) return std::string_view{};
     return chunk_.view().substr(static_cast<std::size_t>(offset - start_), size);
   }
-  /// The same, to keep. Requires: `look_at` has just shown these bytes.
+  /// Returns such bytes in a form that may be kept. Requires: `look_at` has just returned them.
   [[nodiscard]] shared_bytes share(std::uint64_t offset, std::size_t size) const {
     return chunk_.slice(static_cast<std::size_t>(offset - start_), size);
   }

@@ -17,7 +17,7 @@ std::string path_of(const std::string& directory, index_t snapshot) {
   return absl::StrCat(directory, "/", snapshot_name(snapshot));
 }
 
-/// If it is whole.
+/// Takes the snapshot as the newest one if it is intact.
 absl::Status take_newest(absl::StatusOr<snapshot_facts> facts, found_snapshots& found) {
   if (absl::IsFailedPrecondition(facts.status())) return facts.status();
   if (facts.ok()) {
@@ -53,7 +53,7 @@ absl::StatusOr<scanned_directory> scan_directory(
     const std::vector<std::string>& names) {
   const auto last = last_segment(directory, names, owner.first);
   if (!last.ok()) return last.status();
-  // What is missing at the end of the log would look as if it had never been.
+  // Without this check, segments that are missing at the end of the log would go unnoticed.
   if (*last < owner.segments) {
     return damaged(
         absl::StrCat(
@@ -64,7 +64,7 @@ absl::StatusOr<scanned_directory> scan_directory(
   auto log = scan_log(
       files, directory, owner.uuid, {owner.first, *last, snapshots->newest, snapshots->older.id});
   if (!log.ok()) {
-    // A damaged snapshot may be why the log is of no use.
+    // Also report damaged snapshots, which may be why the log is unusable.
     snapshots->damaged.emplace_back(log.status().message());
     return absl::Status{log.status().code(), absl::StrJoin(snapshots->damaged, " ")};
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Port to durable media. The real one is POSIX, the simulator's is in memory and forgets
-/// what was not synced. Calls block: they are made by a disk worker, never by an actor.
+/// \file The interface to durable storage. The real one is POSIX, the simulator's is in memory and
+/// forgets what was not synced. Calls block: they are made by a disk worker, never by an actor.
 #pragma once
 
 #include "raft/base/shared_bytes.hpp"
@@ -40,12 +40,13 @@ class file {
   [[nodiscard]] virtual absl::Status truncate(std::uint64_t size) = 0;
   /// The length in bytes, including writes that are not synced yet.
   [[nodiscard]] virtual absl::StatusOr<std::uint64_t> size() = 0;
-  /// Makes an empty file take `bytes` of the disk. What it then holds is not defined.
+  /// Reserves `bytes` of disk space for an empty file. The content is undefined.
   [[nodiscard]] virtual absl::Status allocate(std::uint64_t bytes) {
     return write(0, std::string(bytes, '\0'));
   }
-  /// As `read`, but the result may show the file itself instead of a copy. Requires: the bytes that
-  /// are used do not change while it lives, and the file is not truncated. It may be removed.
+  /// As `read`, but the result may map the file instead of copying it.
+  /// Requires: the bytes that are used do not change while the result lives, and the file is not
+  ///           truncated. The file may be removed.
   [[nodiscard]] virtual absl::StatusOr<shared_bytes> read_shared(
       std::uint64_t offset, std::size_t size) {
     auto copy = read(offset, size);
@@ -94,11 +95,11 @@ class file_system {
   /// Names (not paths) in `directory`, sorted.
   [[nodiscard]] virtual absl::StatusOr<std::vector<std::string>> list(
       const std::string& directory) = 0;
-  /// Makes `directory` and what leads to it; ok if it is there.
+  /// Creates `directory` and its parents; ok if it exists.
   [[nodiscard]] virtual absl::Status make_directory(const std::string& directory) = 0;
   /// Makes all earlier changes of names in `directory` survive a power cut.
   [[nodiscard]] virtual absl::Status sync_directory(const std::string& directory) = 0;
-  /// Of the disk that holds `directory`. None: it is not known.
+  /// Returns the free and total space of the disk that holds `directory`, or nothing if unknown.
   [[nodiscard]] virtual std::optional<disk_space> space(const std::string& /*directory*/) {
     return std::nullopt;
   }

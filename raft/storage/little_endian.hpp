@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Numbers as they stand in log files: little endian on every machine.
+/// \file Numbers as log files store them: little-endian on every CPU.
 #pragma once
 
 #include <bit>

@@ -28,36 +28,36 @@ struct log_options {
   std::string cluster;        ///< name of the cluster; a directory of another cluster is refused
   std::string node;           ///< this member's name; a directory of another member is refused
   std::string fresh_uuid;     ///< identity for a directory that has none yet (36 characters)
-  unsigned fresh_format = 2;  ///< of such a directory; 1: as earlier programs made it, for tests
+  unsigned fresh_format = 2;  ///< for such a directory; tests use 1 to imitate earlier programs
   std::uint64_t segment_bytes = 64U << 20U;  ///< [4 KiB, 1 GiB]; files are filled ahead
   durability level = durability::disk;
   /// Names of all members, in any order. A log of format 1 does not say who they are: then a
-  /// directory that was started with others is refused. None: the list is neither compared nor
-  /// kept.
+  /// directory that was started with other members is refused. Empty: the list is neither compared
+  /// nor kept.
   std::vector<std::string> members;
 };
 
-/// So many bytes may be appended between two calls of `log::prepare` for appends to fall on blocks
-/// that are filled already: 128 KiB at most.
+/// Returns how many bytes may be appended between two calls of `log::prepare` so that appends still
+/// hit preallocated blocks; at most 128 KiB.
 [[nodiscard]] std::uint64_t prepare_distance(const log_options& options);
 
-/// What opening found.
+/// What `log::open` has found in the directory.
 struct opened_log {
   recovered_state recovered;
   std::string uuid;                  ///< identity of the data directory
-  unsigned made_in = 2;              ///< the format that it had at first
+  unsigned made_in = 2;              ///< the format in which the directory was created
   std::vector<std::string> notes;    ///< what was repaired, in sentences for the operator
-  std::uint64_t snapshot_bytes = 0;  ///< of the file with the state at `recovered.start`
-  entry_id older_snapshot;           ///< that is kept as well; {0, 0}: none
+  std::uint64_t snapshot_bytes = 0;  ///< the size of the snapshot at `recovered.start`
+  entry_id older_snapshot;           ///< an older snapshot that is also kept; {0, 0}: none
 };
 
 class log {
  public:
   /// Takes the directory's lock, creates or recovers. A torn tail is repaired: records after the
-  /// last complete one that no sync vouched for are cut. Damage with durable records behind it is
-  /// refused. Errors: data_loss – damage in the middle, with file, offset and advice;
-  ///         failed_precondition – locked, of another cluster, member or format, or of a cluster
-  ///         with other members;
+  /// last complete one that no sync vouched for are cut. Damage that is followed by durable records
+  /// is refused.
+  /// Errors: data_loss – damage in the middle, with file, offset and advice; failed_precondition –
+  ///         locked, of another cluster, member or format, or of a cluster with other members;
   ///         resource_exhausted – disk full.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<log>> open(
       file_system& files, const log_options& options, opened_log& found);
@@ -70,8 +70,8 @@ class log {
   /// Writes the batches in order and makes them durable together.
   /// Requires: entries of each batch contiguous, starting at most one after the last.
   /// Ensures:  on ok, all of it survives a power cut (level disk).
-  ///           A directory of format 1 that gets a configuration is of format 2 before that is
-  ///           written: programs that know format 1 only refuse it then.
+  /// A directory of format 1 is upgraded to format 2 before a configuration is written, so that
+  /// programs that know only format 1 refuse it.
   /// Errors:   nothing is promised; stop the node, do not retry. Every later call fails too.
   /// Cost:     one write and one sync, whatever the number of batches and entries.
   [[nodiscard]] virtual absl::Status append(absl::Span<const save_batch> batches) = 0;
@@ -82,7 +82,7 @@ class log {
   [[nodiscard]] virtual absl::Status make_room_for(absl::Span<const save_batch> /*batches*/) {
     return absl::OkStatus();
   }
-  /// The last call of `make_room_for` found none. May be called at any time.
+  /// Whether the last call of `make_room_for` found no room. May be called at any time.
   [[nodiscard]] virtual bool lacks_room() const { return false; }
 
   /// Entries from `from` on, about `bytes_max` bytes of data, at least one if there is one.
@@ -90,12 +90,13 @@ class log {
   [[nodiscard]] virtual absl::StatusOr<std::vector<entry>> read(
       index_t from, std::size_t bytes_max) = 0;
 
-  /// Removes files whose entries are all behind `upto`, for which there is a durable snapshot; so
-  /// there is for `newest`. Nothing happens as long as the log does not durably hold that entry.
-  /// May be called while another thread is in `append`. Errors: the log stays usable.
+  /// Removes the files whose entries are all at or before `upto`. Both `upto` and `newest` must
+  /// have a durable snapshot. Nothing happens as long as the log does not durably hold that entry.
+  /// May be called while another thread is in `append`.
+  /// Errors: the log stays usable.
   [[nodiscard]] virtual absl::Status cut(entry_id upto, entry_id newest) = 0;
 
-  /// That its files take, about. May be called at any time.
+  /// The approximate size of the log's files. May be called at any time.
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
 
   /// Fills the next segment ahead if it is not there yet, so that `append` never has to wait for

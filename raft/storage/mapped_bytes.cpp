@@ -12,7 +12,8 @@ namespace atomix::raft {
 namespace {
 
 constexpr std::size_t mapped_bytes_min = 256U << 10U;
-// A quarter of Linux's default limit for a process: the allocator needs mappings too.
+// The most mappings to make: a quarter of Linux's default limit for a process, because the
+// allocator needs mappings too.
 constexpr int mappings_max = 16'384;
 
 std::atomic<int>& mappings() {
@@ -20,7 +21,7 @@ std::atomic<int>& mappings() {
   return count;
 }
 
-// Reports a disk error now. Left to the first access, it would be a SIGBUS.
+// Reads the pages in, so that a disk error is reported now and not as a SIGBUS at the first access.
 bool populate([[maybe_unused]] void* start, [[maybe_unused]] std::size_t length) {
 #ifdef MADV_POPULATE_READ
   return ::madvise(start, length, MADV_POPULATE_READ) == 0;

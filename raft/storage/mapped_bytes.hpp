@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A part of a file as bytes of the page cache: no copy, and no memory that the kernel cannot
-/// reclaim. A start reads gigabytes, and new memory costs more than the reading.
+/// reclaim. Startup reads gigabytes, and allocating memory would cost more than the reading.
 #pragma once
 
 #include "raft/base/shared_bytes.hpp"
@@ -11,7 +11,8 @@
 
 namespace atomix::raft {
 
-/// None if a copy is cheaper, or if the kernel cannot map and read all of it.
+/// Maps part of a file. Returns nothing if a copy is cheaper, or if the kernel cannot map and read
+/// all of it.
 /// Requires: the file has these bytes, and keeps them while the result lives.
 [[nodiscard]] std::optional<shared_bytes> map_bytes(int fd, std::uint64_t offset, std::size_t size);
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The names of all members that a data directory was started with: a small text file.
 ///
-/// The log does not say who the members are, and a member that counts a majority of others can lead
-/// without the first ones. So a directory stays with its list. Addresses are free to change.
+/// In format 1 the log does not name the members. A member that is restarted with another list
+/// could win a majority without the original members, so a directory keeps its list. Addresses may
+/// change.
 #pragma once
 
 #include "raft/storage/file_system.hpp"
@@ -16,7 +17,8 @@
 
 namespace atomix::raft {
 
-/// Sorted names; none if there is no such file: no program of this format had to write one.
+/// Returns the sorted names, or nothing if there is no such file, which older programs did not
+/// write.
 /// Errors: data_loss – damaged; failed_precondition – newer format.
 [[nodiscard]] absl::StatusOr<std::optional<std::vector<std::string>>> read_members(
     file_system& files, const std::string& directory);
@@ -27,7 +29,7 @@ namespace atomix::raft {
 [[nodiscard]] absl::Status keep_members(
     file_system& files, const std::string& directory, std::vector<std::string> names, bool durable);
 
-/// The log says who they are. Nothing if there is no such file.
+/// Removes the file, once the log names the members. Does nothing if there is no such file.
 [[nodiscard]] absl::Status forget_members(file_system& files, const std::string& directory);
 
 }  // namespace atomix::raft

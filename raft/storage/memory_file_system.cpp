@@ -7,7 +7,7 @@
 namespace atomix::raft {
 namespace {
 
-/// It outlives its name while it is open.
+/// The content of a file. While the file is open, it outlives the file's name.
 struct memory_content {
   std::mutex mutex;
   std::string bytes;

@@ -6,7 +6,7 @@
 
 namespace atomix::raft {
 
-/// Empty at first. Every directory exists. Thread-safe.
+/// Returns a file system that is empty at first. Every directory exists. Thread-safe.
 [[nodiscard]] std::unique_ptr<file_system> memory_file_system();
 
 }  // namespace atomix::raft

@@ -24,7 +24,7 @@ std::string origin_text(const origin& from) {
           "\n"));
 }
 
-/// None if it is damaged.
+/// Returns nothing if the text is damaged.
 std::optional<origin> parse_origin(const std::string& text) {
   const std::vector<absl::string_view> words = absl::StrSplit(text, absl::ByAnyChar(" \n"));
   std::uint64_t index = 0;

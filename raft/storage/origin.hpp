@@ -22,7 +22,7 @@ struct origin {
   index_t snapshot;
 };
 
-/// Puts the file in place, all or nothing across a power cut.
+/// Writes the file atomically, even across a power cut.
 [[nodiscard]] absl::Status write_origin(
     file_system& files, const std::string& directory, const origin& from);
 
@@ -33,7 +33,7 @@ struct origin {
 [[nodiscard]] absl::Status check_origin(
     file_system& files, const std::string& directory, const found_snapshots& found);
 
-/// For a directory without an identity. Errors: data_loss – a restore has begun there.
+/// Checks a directory without an identity. Errors: data_loss – a restore has begun there.
 [[nodiscard]] absl::Status check_no_restore_began(file_system& files, const std::string& directory);
 
 }  // namespace atomix::raft

@@ -23,7 +23,7 @@
 namespace atomix::raft {
 namespace {
 
-/// What happened to which path, why, and what the operator can do about it.
+/// Returns an error that says what failed on which path, why, and what the operator can do.
 absl::Status failure(
     absl::string_view verb,
     const std::string& path,
@@ -101,7 +101,7 @@ absl::Status write_all(int fd, const std::string& path, std::uint64_t at, std::s
     const ssize_t n = ::pwrite(fd, data.data(), data.size(), static_cast<off_t>(at));
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) return failure("write to", path, errno);
-    // A regular file takes at least one byte or says why not.
+    // A write to a regular file writes at least one byte, or fails with an error.
     if (n == 0) return failure("write to", path, ENOSPC);
     data.remove_prefix(static_cast<std::size_t>(n));
     at += static_cast<std::uint64_t>(n);
@@ -117,7 +117,7 @@ class posix_file final : public file {
   absl::Status write(std::uint64_t offset, std::string_view data) override {
     const std::uint64_t end = offset + data.size();
     if (end > size_) {
-      // Another handle may have made the file longer: the log fills its blocks ahead like that.
+      // Another handle may have made the file longer: the log preallocates in that way.
       auto now = size();
       if (!now.ok()) return now.status();
       grown_ = grown_ || end > *now;
@@ -151,7 +151,8 @@ class posix_file final : public file {
   }
 
   absl::Status sync() override {
-    // On blocks that exist fdatasync spares the journal of the file system; growth needs all of it.
+    // On existing blocks fdatasync avoids the file system's journal. A file that has grown needs
+    // fsync.
     const int result = grown_ ? ::fsync(fd_.get()) : ::fdatasync(fd_.get());
     if (result != 0) return failure("sync", path_, errno);
     grown_ = false;
@@ -179,7 +180,8 @@ class posix_file final : public file {
   }
 
  private:
-  // What is asked for may lie far beyond the end of the file.
+  // Returns how many of the `wanted` bytes exist; the request may lie far beyond the end of the
+  // file.
   absl::StatusOr<std::size_t> available(std::uint64_t offset, std::size_t wanted) {
     const auto end = size();
     if (!end.ok()) return end.status();
@@ -295,7 +297,8 @@ class posix final : public file_system {
       if (errno == EWOULDBLOCK) return locked_by_another(path, fd.get());
       return failure("lock", path, errno);
     }
-    // Only for the reader of an error message: a full disk must not keep a member from starting.
+    // The pid serves only error messages, so errors are ignored: a full disk must not prevent a
+    // start.
     const std::string pid = absl::StrCat(::getpid(), "\n");
     if (::ftruncate(fd.get(), 0) == 0) (void)write_all(fd.get(), path, 0, pid);
     return std::make_unique<posix_lock>(std::move(fd));

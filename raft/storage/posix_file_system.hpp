@@ -15,7 +15,7 @@ enum class file_access : std::uint8_t {
   read,  ///< enough on a file system that is mounted read-only, or for another user's files
 };
 
-/// Without state of its own: may be shared by threads, each file by one at a time.
+/// The result is stateless, so threads may share it; each file is used by one thread at a time.
 /// Locks are advisory (`flock` on the file `lock` in the directory) and end with the process.
 [[nodiscard]] std::unique_ptr<file_system> posix_file_system(
     file_access access = file_access::read_write);

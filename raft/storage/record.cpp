@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint16_t flag_last = 1;
 
-// Where the fields stand.
+// The offsets of the header's fields.
 constexpr std::size_t at_crc = 0;
 constexpr std::size_t at_size = 4;
 constexpr std::size_t at_batch = 8;
@@ -24,7 +24,8 @@ constexpr std::size_t at_index = 24;
 constexpr std::size_t at_term = 32;
 constexpr std::size_t at_time = 40;
 
-/// Offsets are multiples of 8: nothing is lost by the shift below 32 GiB.
+/// Mixes the offset into the salt. Offsets are multiples of 8, so the division loses nothing below
+/// 32 GiB.
 std::uint32_t place(std::uint32_t salt, std::uint64_t offset) {
   return salt ^ static_cast<std::uint32_t>(offset / record_align);
 }
@@ -78,7 +79,7 @@ bool decode_header(
   if (bytes.size() < record_header_bytes) return false;
   const char* at = bytes.data();
   const auto type = get<std::uint8_t>(at + at_type);
-  if (type == 0) return false;  // cheap, and true for zeros
+  if (type == 0) return false;  // a cheap test that rejects zeros
   if (get<std::uint32_t>(at + at_crc) != crc_of_header(at, salt, offset)) return false;
   const auto kind = get<std::uint8_t>(at + at_kind);
   const auto flags = get<std::uint16_t>(at + at_flags);

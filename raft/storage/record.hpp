@@ -6,7 +6,7 @@
 ///               index_or_vote:8 term:8 time:8
 ///
 /// Both checksums start from a salt made of the directory's UUID, the segment's number and the
-/// record's offset: a record is one only in its own place, so neither stale blocks nor an entry
+/// record's offset: a record is valid only in its own place, so neither stale blocks nor an entry
 /// whose data looks like a log can be taken for records.
 #pragma once
 
@@ -19,7 +19,7 @@
 
 namespace atomix::raft {
 
-/// On disk: only add.
+/// These numbers are on disk: only append.
 enum class record_type : std::uint8_t { entry = 1, state = 2 };
 
 inline constexpr std::size_t record_header_bytes = 48;
@@ -30,10 +30,11 @@ struct record_header {
   record_type type = record_type::entry;
   entry_kind kind = entry_kind::command;
   bool last_of_batch = false;  ///< the batch (one append, one sync) is complete with this record
-  bool known = true;  ///< false: a newer program wrote it; then only the place and size count
+  bool known = true;  ///< false: a newer program wrote it, and only its position and size are known
   std::uint32_t data_bytes = 0;
   std::uint32_t data_crc = 0;
-  std::uint64_t batch = 0;  ///< counted from 1, without gaps: a later one proves this was synced
+  /// Counts from 1 without gaps; a later batch proves that this one was synced.
+  std::uint64_t batch = 0;
   std::uint64_t index_or_vote = 0;
   term_t term;
   log_time time;
@@ -50,11 +51,12 @@ struct record_header {
   return record_header_bytes + padded(data_bytes);
 }
 
-/// What checksums of one segment start from.
+/// Returns the initial value for the checksums of one segment.
 [[nodiscard]] std::uint32_t segment_salt(std::string_view uuid, std::uint64_t sequence);
 
-/// Appends a record that will stand at `offset` of its segment. `header.data_bytes` and `data_crc`
-/// are filled in here. Cost: one pass over `data`.
+/// Appends a record that will be at `offset` of its segment. `header.data_bytes` and `data_crc` are
+/// filled in here.
+/// Cost: one pass over `data`.
 void encode_record(
     std::string& out,
     record_header header,
@@ -65,11 +67,12 @@ void encode_record(
 /// Marks the record whose header starts at `header` in place as the last of its batch.
 void mark_last_of_batch(char* header, std::uint32_t salt, std::uint64_t offset);
 
-/// True if a header stands at the start of `bytes`, which start at `offset` of the segment.
+/// Decodes the header at the start of `bytes`, which begin at `offset` of the segment. Returns
+/// false if there is no valid header.
 [[nodiscard]] bool decode_header(
     std::string_view bytes, std::uint32_t salt, std::uint64_t offset, record_header& out);
 
-/// True if `padded_data` is what the header vouches for.
+/// Whether `padded_data` matches the checksum in the header.
 [[nodiscard]] bool data_intact(
     const record_header& header,
     std::string_view padded_data,

@@ -53,12 +53,12 @@ class log_scanner {
       if (sequence > range_.first) sometimes(probe::recovery_of_segments);
     }
     const std::uint64_t first_unused = sequence;
-    // What follows the good part must not prove that more was there once.
+    // Check that nothing after the intact part shows that the log was once longer.
     for (std::uint64_t rest = out_.current; rest <= last_file; ++rest) {
       const std::uint64_t from = rest == out_.current ? out_.position : 0;
       if (auto status = inspect_rest(rest, from); !status.ok()) return status;
     }
-    // A segment is made when a batch of the one before it is durable.
+    // A segment is created only after a batch of the previous one is durable.
     if (first_unused < last_file && !planted(bug::damage_taken_for_torn)) {
       return damaged(
           absl::StrCat(
@@ -76,14 +76,14 @@ class log_scanner {
     return absl::StrCat(directory_, "/", segment_name(sequence));
   }
 
-  /// Reads whole batches. False if the segment holds not even one.
+  /// Reads whole batches. Returns false if the segment holds none.
   absl::StatusOr<bool> scan_segment(std::uint64_t sequence) {
     auto opened = files_.open(path_of(sequence), open_mode::existing);
     if (!opened.ok()) return opened.status();
     chunk_reader reader(**opened);
     auto head = reader.look_at(0, segment_header_bytes);
     if (!head.ok()) return head.status();
-    // The first one is filled ahead before the directory has an identity.
+    // The first segment is preallocated before the directory has an identity.
     if (sequence == range_.first && head->size() < segment_header_bytes)
       return cut_short(head->size());
     const auto header = decode_segment_header(*head);
@@ -106,7 +106,7 @@ class log_scanner {
       if (!*found) break;
       offset += record_bytes(record.header.data_bytes);
       if (!record.header.last_of_batch) continue;
-      // A header that stands there without a whole batch was never promised.
+      // A segment header counts only with a complete batch; without one, nothing was acknowledged.
       if (begin == 0) begin_segment(*header);
       if (auto status = take_batch(sequence, batch); !status.ok()) return status;
       out_.last_batch = byte_range{sequence, begin, offset};
@@ -137,7 +137,7 @@ class log_scanner {
             path_of(range_.first), " at offset 0: the log begins here, and no records are left."));
   }
 
-  /// The first segment says where the log begins. Later ones may begin anew behind a snapshot.
+  /// The first segment says where the log begins. Later ones may restart it after a snapshot.
   void begin_segment(const segment_header& header) {
     out_.next_batch = header.first_batch;
     out_.recovered.state = header.state;
@@ -150,7 +150,7 @@ class log_scanner {
     terms_.clear();
   }
 
-  /// What the log holds, and what the snapshot stands for.
+  /// Reconciles the entries of the log with those that the snapshot covers.
   absl::Status meet_snapshot() {
     const log_start& snapshot = range_.snapshot;
     const index_t begin = out_.index.start();
@@ -183,7 +183,7 @@ class log_scanner {
     return absl::OkStatus();
   }
 
-  /// Requires: the log holds it.
+  /// Requires: the log holds the entry.
   [[nodiscard]] term_t term_at(index_t index) const {
     term_t found;
     for (const entry_id& first : terms_)
@@ -191,7 +191,7 @@ class log_scanner {
     return found;
   }
 
-  /// The record of the expected batch at `offset`; false if there is something else.
+  /// Reads the record at `offset`. Returns false unless it is a valid record of the expected batch.
   absl::StatusOr<bool> read_record(
       chunk_reader& reader, std::uint32_t salt, std::uint64_t offset, placed_record& record) {
     auto head = reader.look_at(offset, record_header_bytes);
@@ -233,7 +233,7 @@ class log_scanner {
               uuid_,
               "."));
     }
-    // Batches are counted without a gap. Only entries that the snapshot stands for may be missing.
+    // Batches are counted without a gap. Only entries that the snapshot covers may be missing.
     const bool follows = header.first_batch == out_.next_batch
                          && header.state == out_.recovered.state
                          && (header.first_index == out_.index.last().next()
@@ -286,7 +286,7 @@ class log_scanner {
                 out_.index.last().value(),
                 "."));
       }
-      // It replaces what stood in segments that are gone.
+      // This entry replaces entries of segments that were deleted.
       if (index <= out_.index.start()) begin_log(index.previous());
       const entry_location where{
           static_cast<std::uint32_t>(sequence), static_cast<std::uint32_t>(record.offset)};
@@ -298,7 +298,7 @@ class log_scanner {
     return absl::OkStatus();
   }
 
-  /// Keeps what no snapshot stands for; of the others only the terms.
+  /// Keeps the entries that no snapshot covers, and only the terms of the others.
   void take_entry(entry e) {
     const index_t index = e.id.index;
     while (!terms_.empty() && terms_.back().index >= index)
@@ -311,7 +311,7 @@ class log_scanner {
     entries.push_back(std::move(e));
   }
 
-  /// Looks at everything behind the last good batch: zeros are fine, a later batch is proof of
+  /// Inspects everything after the last good batch: zeros are fine, a later batch is proof of
   /// damage, and anything else is what a power cut left of the last write.
   absl::Status inspect_rest(std::uint64_t sequence, std::uint64_t from) {
     auto opened = files_.open(path_of(sequence), open_mode::existing);
@@ -349,7 +349,8 @@ class log_scanner {
     return absl::OkStatus();
   }
 
-  /// Among records that begin in the first `used` bytes; a header is never all zeros.
+  /// Searches the records that begin in the first `used` bytes for one of a later batch. A header
+  /// is never all zeros.
   [[nodiscard]] std::optional<std::uint64_t> later_batch(
       std::string_view chunk, std::size_t used, std::uint32_t salt, std::uint64_t start) const {
     record_header header;
@@ -366,7 +367,7 @@ class log_scanner {
   const std::string& uuid_;
   const scan_range& range_;
   scanned_log out_;
-  std::vector<entry_id> terms_;  // the first entry of each
+  std::vector<entry_id> terms_;  // the first entry of each term
 };
 
 }  // namespace

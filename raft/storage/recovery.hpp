@@ -2,8 +2,8 @@
 /// \file Reads a write-ahead log back: what is good, what was torn by a power cut, what is damaged.
 ///
 /// Each append is one batch, written at once and synced before the next begins. So only the last
-/// batch may be incomplete, in any of its pages. A bad record with a record of a *later* batch
-/// behind it had been synced: that is damage, and damage is refused, not repaired.
+/// batch may be incomplete, in any of its pages. A bad record that is followed by a record of a
+/// *later* batch had been synced: that is damage, and damage is refused, not repaired.
 #pragma once
 
 #include "raft/core/entry.hpp"
@@ -26,7 +26,7 @@ struct entry_location {
   std::uint32_t offset = 0;
 };
 
-/// Where the entries of a log stand: those behind its start.
+/// The locations of a log's entries after `start`.
 class entry_index {
  public:
   entry_index() = default;
@@ -38,8 +38,9 @@ class entry_index {
   [[nodiscard]] const entry_location& at(index_t index) const {
     return places_[static_cast<std::size_t>(index.value() - start_.value() - 1)];
   }
-  /// Puts entry `index` there; forgets those that it and its followers replace, and returns whether
-  /// there were any. Requires: `start() < index <= last() + 1`.
+  /// Records the location of entry `index`. Forgets the entries from `index` on that it replaces,
+  /// and returns whether there were any.
+  /// Requires: `start() < index <= last() + 1`.
   bool place(index_t index, entry_location where) {
     const auto before = static_cast<std::size_t>(index.value() - start_.value() - 1);
     const bool replaces = before < places_.size();
@@ -47,7 +48,7 @@ class entry_index {
     places_.push_back(where);
     return replaces;
   }
-  /// What is before goes. Requires: `start() <= start <= last()`.
+  /// Forgets the entries up to `start`. Requires: `start() <= start <= last()`.
   void begin_behind(index_t start) {
     const auto gone = static_cast<std::ptrdiff_t>(start.value() - start_.value());
     places_.erase(places_.begin(), places_.begin() + gone);
@@ -68,27 +69,27 @@ struct byte_range {
 
 /// What to read of a log.
 struct scan_range {
-  std::uint64_t first = 1;  ///< segment: a snapshot stands for those before it
-  std::uint64_t last = 1;   ///< segment
-  log_start snapshot;       ///< stands for what the log may lack; {0, 0}: nothing
-  entry_id earlier;         ///< that of an older snapshot, if there is one
+  std::uint64_t first = 1;  ///< the first segment; a snapshot covers those before it
+  std::uint64_t last = 1;   ///< the last segment
+  log_start snapshot;       ///< covers the entries that the log may lack; {0, 0}: no snapshot
+  entry_id earlier;         ///< the last entry of an older snapshot, if there is one
 };
 
 struct scanned_log {
   recovered_state recovered;
-  /// The snapshot stands for more than the log holds, or for another entry: the log is to begin
-  /// anew behind it.
+  /// The snapshot covers more than the log holds, or ends at a different entry, so the log must
+  /// restart after it.
   bool is_outdated = false;
   entry_index index;
   std::uint64_t next_batch = 1;
-  std::uint64_t current = 1;    ///< segment to go on in
-  std::uint64_t position = 0;   ///< where to go on in it; 0: not even its header is there
+  std::uint64_t current = 1;   ///< the segment in which appends continue
+  std::uint64_t position = 0;  ///< the offset for the next append; 0: the segment has no header yet
   std::uint64_t last_file = 1;  ///< segments after `current` hold nothing
   std::optional<byte_range> last_batch;
-  std::vector<byte_range> torn;  ///< behind the last complete batch: to be filled with zeros
+  std::vector<byte_range> torn;  ///< after the last complete batch; to be overwritten with zeros
 };
 
-/// Changes nothing.
+/// Reads the log, and changes nothing.
 /// Errors: data_loss – damage, with file, offset and advice; failed_precondition – newer format.
 [[nodiscard]] absl::StatusOr<scanned_log> scan_log(
     file_system& files,
@@ -98,16 +99,16 @@ struct scanned_log {
 
 /// Makes what `scan_log` found true on the media too: cuts torn tails and writes the last batch
 /// again. (Read from the page cache it may not be durable yet, and after a failed sync of an
-/// earlier process another sync alone would not make it so.) May be cut short and done again.
+/// earlier process another sync alone would not make it so.) It is safe to interrupt and repeat.
 [[nodiscard]] absl::Status settle_log(
     file_system& files, const std::string& directory, const scanned_log& scanned, bool durable);
 
-/// Of the segments among `names` from `first` on: the last one, 0 if there is none.
+/// Returns the last segment among `names` from `first` on, or 0 if there is none.
 /// Errors: data_loss – one is missing in between.
 [[nodiscard]] absl::StatusOr<std::uint64_t> last_segment(
     const std::string& directory, const std::vector<std::string>& names, std::uint64_t first = 1);
 
-/// data_loss: what is wrong, and the only safe way out.
+/// Returns a data_loss error that says what is wrong, and the only safe remedy.
 [[nodiscard]] absl::Status damaged(const std::string& what);
 
 }  // namespace atomix::raft

@@ -19,7 +19,7 @@ std::uint64_t reserve_bytes(const disk_space& space) {
 void keep_reserve(file_system& files, const std::string& directory, std::uint64_t bytes) {
   const std::string path = reserve_path(directory);
   if (const auto there = files.open(path, open_mode::existing); there.ok()) {
-    // A crash may have cut it short.
+    // A crash may have left the file too short.
     if ((*there)->size().value_or(bytes) >= bytes) return;
     release_reserve(files, directory);
   }

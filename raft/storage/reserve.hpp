@@ -10,11 +10,11 @@
 
 namespace atomix::raft {
 
-/// A sixteenth of the disk, and at most 16 MiB.
+/// The size of the reserve: a sixteenth of the disk, and at most 16 MiB.
 [[nodiscard]] std::uint64_t reserve_bytes(const disk_space& space);
-/// Creates it, unless it is there. If that fails there is none.
+/// Creates the reserve unless it exists. If that fails, there is no reserve.
 void keep_reserve(file_system& files, const std::string& directory, std::uint64_t bytes);
-/// False: there was none.
+/// Deletes the reserve. Returns false if there was none.
 bool release_reserve(file_system& files, const std::string& directory);
 
 }  // namespace atomix::raft

@@ -28,7 +28,8 @@ bool is_written_by_restore(const std::string& name) {
          || !snapshots_among({name}).empty();
 }
 
-/// No member has used the directory, and none can start from it.
+/// Whether a failed restore has left the directory: no member has used it, and none can start from
+/// it.
 bool is_failed_restore(
     file_system& files, const std::string& directory, const std::vector<std::string>& names) {
   if (!has_origin(names) || !check_segments_unused(files, directory, names).ok()) return false;
@@ -37,7 +38,7 @@ bool is_failed_restore(
   return snapshots.ok() && snapshots->newest.id.index.is_none();
 }
 
-/// The files of an earlier attempt.
+/// Returns the files of an earlier attempt.
 absl::StatusOr<std::vector<std::string>> leftovers_in(
     file_system& files, const std::string& directory) {
   auto names = files.list(directory);
@@ -70,7 +71,7 @@ absl::Status restore_directory(
   const std::string& directory = options.directory;
   if (auto s = check_log_options(options); !s.ok()) return s;
   if (auto s = files.make_directory(directory); !s.ok()) return s;
-  // Also before the lock, whose file does not belong into a foreign directory.
+  // Check before locking too, so that no lock file is created in a foreign directory.
   if (const auto found = leftovers_in(files, directory); !found.ok()) return found.status();
   const auto lock = files.lock(directory);
   if (!lock.ok()) return lock.status();

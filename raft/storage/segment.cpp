@@ -137,7 +137,7 @@ absl::StatusOr<std::shared_ptr<segment_file>> create_segment(
     return segment;
   };
   auto segment = make();
-  // Nothing was written but zeros; an attempt that fails leaves a file that recovery knows.
+  // The file holds only zeros, so recovery accepts it even if this removal fails.
   if (!segment.ok()) (void)files.remove(path);
   return segment;
 }

@@ -37,15 +37,15 @@ struct segment_header {
 };
 
 [[nodiscard]] std::string segment_name(std::uint64_t sequence);
-/// The sequence number in a file's name; none if it is not a segment's.
+/// The sequence number in a file's name; nothing if the file is not a segment.
 [[nodiscard]] std::optional<std::uint64_t> sequence_of(std::string_view name);
 
 void encode_segment_header(std::string& out, const segment_header& header);
-/// None if `bytes` do not start with an intact header (of whatever version).
+/// Returns nothing if `bytes` do not start with an intact header (of whatever version).
 [[nodiscard]] std::optional<segment_header> decode_segment_header(std::string_view bytes);
 
-/// An open segment for writing. `data` belongs to the thread that appends; everything else to who
-/// holds the log's fill lock.
+/// An open segment for writing. `data` belongs to the thread that appends; everything else to the
+/// holder of the log's fill lock.
 struct segment_file {
   std::uint64_t sequence = 0;
   std::string path;
@@ -62,8 +62,8 @@ struct segment_file {
 [[nodiscard]] absl::StatusOr<std::shared_ptr<segment_file>> open_segment(
     file_system& files, const std::string& directory, std::uint64_t sequence);
 
-/// Creates segment `sequence`, `filled` bytes of zeros; durable with its name if `durable`.
-/// A half-made file is removed again if that is possible.
+/// Creates segment `sequence` with `filled` bytes of zeros. If `durable`, the file and its name are
+/// synced. A half-made file is removed if possible.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<segment_file>> create_segment(
     file_system& files,
     const std::string& directory,

@@ -31,7 +31,7 @@ std::uint64_t fill_ahead_bytes(std::uint64_t segment_bytes) {
 }
 
 std::uint64_t prepare_distance(const log_options& options) {
-  // Often enough that the filler stays in front of the writer.
+  // Often enough that preallocation stays ahead of the writer.
   return fill_step_bytes(options.segment_bytes) / 4;
 }
 
@@ -63,7 +63,7 @@ absl::Status segmented_log::append(absl::Span<const save_batch> batches) {
   return append_records(batches);
 }
 
-/// Of what is before the new beginning only votes count.
+/// Of the batches before the log's restart, only the hard state is kept.
 absl::Status segmented_log::append_anew(
     absl::Span<const save_batch> batches, std::size_t beginning) {
   std::vector<save_batch> counted;
@@ -77,8 +77,8 @@ absl::Status segmented_log::append_anew(
 
 absl::Status segmented_log::begin_behind(index_t index) {
   if (auto s = begin_format_3(); !s.ok()) return s;
-  // A recovery sees a new beginning only if the header does not continue the log. If the old log
-  // ends at `index`, a segment without entries ends it earlier first.
+  // Recovery recognizes a restart of the log only if the header does not continue it. So if the old
+  // log ends at `index`, a segment without entries first makes it end earlier.
   if (index == last_written_ && !planted(bug::log_restart_unmarked)) {
     const save_batch vote_only{true, state_, {}, {}};
     if (auto s = restart_behind(index.previous()); !s.ok()) return s;
@@ -121,7 +121,7 @@ absl::Status segmented_log::append_records(absl::Span<const save_batch> batches)
   return status.ok() ? status : fail(std::move(status));
 }
 
-/// Configurations are what format 1 does not know.
+/// Upgrades a directory of format 1 before its first configuration entry is written.
 absl::Status segmented_log::begin_format_2(absl::Span<const save_batch> batches) {
   const auto is_configuration = [](const entry& e) {
     return e.kind == entry_kind::configuration;
@@ -141,7 +141,8 @@ absl::Status segmented_log::begin_format_2(absl::Span<const save_batch> batches)
   return absl::OkStatus();
 }
 
-/// So that nobody takes the log for whole if that segment is lost. Requires: `fill_mutex_` is held.
+/// Records the prepared segment in the identity, so that its loss is detected.
+/// Requires: `fill_mutex_` is held.
 absl::Status segmented_log::note_prepared() {
   if (prepared_ == nullptr || owner_.format == 1 || owner_.segments >= prepared_->sequence)
     return absl::OkStatus();
@@ -214,7 +215,7 @@ absl::Status segmented_log::make_room_for(absl::Span<const save_batch> batches) 
   return status.ok() || lacks_room_ ? status : fail(std::move(status));
 }
 
-/// Chooses the segment for `size` bytes of records and sees to it that they fall on written blocks.
+/// Chooses the segment for `size` bytes of records and makes sure that its blocks are preallocated.
 absl::Status segmented_log::make_room(std::uint64_t size, std::uint64_t ahead) {
   if (position_ != 0 && position_ + size > options_.segment_bytes) {
     if (auto status = switch_segment(size, ahead); !status.ok()) return status;
@@ -261,8 +262,8 @@ void segmented_log::publish() {
   last_written_ = index_.last();
 }
 
-/// After a failed write or sync nobody knows what is on the media: the first error is the last
-/// word.
+/// After a failed write or sync the content of the disk is unknown, so the first error is
+/// permanent.
 absl::Status segmented_log::fail(absl::Status first) {
   const std::lock_guard guard(state_mutex_);
   if (failure_.ok()) failure_ = std::move(first);
@@ -298,7 +299,8 @@ absl::Status segmented_log::prepare() {
 }
 
 absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
-  // Else the next start would have to do without entries that this one still has.
+  // The log must hold the snapshot's last entry, or the next start would lack entries that it has
+  // now.
   const auto held = read(newest.index, 1);
   if (!held.ok()) return held.status();
   const bool is_there = !held->empty() && held->front().id == newest;
@@ -313,7 +315,7 @@ absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
       if (!is_there && newest.index != index_.start()) return absl::OkStatus();
       needed = current_->sequence;
       if (upto.index < index_.last()) needed = index_.at(upto.index.next()).sequence;
-      // One that was never written to says nothing of votes.
+      // A segment that was never written to has no record of the vote, so keep the one before it.
       if (needed == current_->sequence && published_ == 0) --needed;
       index_.begin_behind(upto.index);
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The log that `log::open` returns: appends to the current segment, reads back by index,
-/// keeps the next segment ready. How it got there is setup.cpp and recovery.cpp.
+/// keeps the next segment ready. Creation and recovery are in setup.cpp and recovery.cpp.
 #pragma once
 
 #include "raft/storage/batch_encoder.hpp"
@@ -26,9 +26,9 @@ class segmented_log final : public log {
   struct parts {
     std::unique_ptr<directory_lock> lock;
     identity owner;
-    scanned_log scanned;  // settled
+    scanned_log scanned;  // after `settle_log`
     std::shared_ptr<segment_file> current;
-    std::shared_ptr<segment_file> prepared;  // the one after it, or null
+    std::shared_ptr<segment_file> prepared;  // the next segment, or null
   };
 
   segmented_log(file_system& files, const log_options& options, parts p);
@@ -41,17 +41,17 @@ class segmented_log final : public log {
   absl::Status cut(entry_id upto, entry_id newest) override;
   [[nodiscard]] std::uint64_t bytes() const override;
 
-  /// A snapshot stands for more than was recovered.
+  /// Whether a snapshot covers more than the recovered log.
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
-  /// All entries go, and what is appended next follows `index`. For the appending thread.
+  /// Drops all entries; the next append follows `index`. Only for the appending thread.
   [[nodiscard]] absl::Status begin_behind(index_t index);
 
  private:
   /// What a reader needs to know, taken at one moment.
   struct read_plan {
     std::vector<entry_location> locations;  // of the entries from the first wanted one on
-    std::uint64_t end = ~std::uint64_t{0};  // of what may be read in their segment
-    std::uint64_t replacements = 0;         // equal: both plans speak of the same log
+    std::uint64_t end = ~std::uint64_t{0};  // the end of what may be read in their segment
+    std::uint64_t replacements = 0;  // if it is equal in two plans, they describe the same log
   };
 
   absl::Status write_batch(absl::Span<const save_batch> batches, std::uint64_t size);
@@ -81,7 +81,7 @@ class segmented_log final : public log {
   const std::string uuid_;
   const std::unique_ptr<directory_lock> lock_;
 
-  // Of the appending thread.
+  // Used only by the appending thread.
   batch_encoder encoder_;
   std::uint64_t next_batch_;
   hard_state state_;
@@ -92,7 +92,7 @@ class segmented_log final : public log {
   std::atomic<bool> lacks_room_ = false;
 
   // Order of locking: fill, read, state.
-  std::mutex fill_mutex_;  // who extends files: guards filling, and the next two
+  std::mutex fill_mutex_;  // guards the extension of files, and the next two fields
   identity owner_;
   std::shared_ptr<segment_file> prepared_;
 
@@ -104,7 +104,7 @@ class segmented_log final : public log {
   entry_index index_;
   std::uint64_t replacements_ = 0;         // how often entries have been replaced
   std::shared_ptr<segment_file> current_;  // changed under both `fill_mutex_` and this one
-  std::uint64_t first_;                    // segment
+  std::uint64_t first_;                    // the first segment
   std::uint64_t published_;                // end of what is durable in `current_`
 };
 

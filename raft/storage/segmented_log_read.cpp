@@ -27,13 +27,13 @@ absl::StatusOr<segmented_log::read_plan> segmented_log::plan_read(
   entry_location before = first;
   for (index_t i = from; i <= index_.last(); i = i.next()) {
     const entry_location here = index_.at(i);
-    // Within one segment later entries stand further behind, or an older one was replaced.
+    // Within a segment, later entries have higher offsets, unless an older entry was replaced.
     if (here.sequence != first.sequence || here.offset < before.offset) break;
     if (here.offset - first.offset > bytes_max) break;
     plan.locations.push_back(here);
     before = here;
   }
-  // What stands behind the records of an earlier segment are zeros, up to the end of the file.
+  // In an earlier segment, only zeros follow the records, up to the end of the file.
   if (first.sequence == current_->sequence) plan.end = published_;
   return plan;
 }
@@ -59,7 +59,7 @@ absl::StatusOr<std::vector<entry>> segmented_log::read(index_t from, std::size_t
     const index_t next{from.value() + out.size()};
     auto plan = plan_read(next, bytes_max - bytes);
     if (!plan.ok()) return plan.status();
-    // What was read first and what would follow must belong to the same log.
+    // All parts of one read must come from the same log, with no replacement in between.
     if (replacements.value_or(plan->replacements) != plan->replacements) break;
     replacements = plan->replacements;
     if (plan->locations.empty()) break;

@@ -53,7 +53,7 @@ absl::Status check_owner(const log_options& o, const identity& id) {
               "twice.")));
 }
 
-/// Whose directory it is; sets up a new one.
+/// Returns the directory's identity, and sets the directory up if it is new.
 absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
   auto names = files.list(o.directory);
   if (!names.ok()) return names.status();
@@ -64,7 +64,8 @@ absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
     if (!last_file.ok()) return last_file.status();
     auto members = read_members(files, o.directory);
     if (!members.ok()) return members.status();
-    // Written after the identity: an interrupted set-up does not leave it.
+    // The list of members is written after the identity, so an interrupted set-up cannot have left
+    // it.
     if (members->has_value()) {
       return damaged(
           absl::StrCat(
@@ -77,7 +78,7 @@ absl::StatusOr<identity> claim(file_system& files, const log_options& o) {
   return **std::move(known);
 }
 
-/// A log of format 1 says nothing of its members: they are what they were at the first start.
+/// A log of format 1 does not name its members, so they must be the same as at the first start.
 absl::Status check_members(
     file_system& files, const log_options& o, const identity& owner, const recovered_state& found) {
   const auto is_configuration = [](const entry& e) {
@@ -92,7 +93,7 @@ absl::Status check_members(
   return keep_members(files, o.directory, o.members, o.level == durability::disk);
 }
 
-/// What a snapshot stands for, and what an interrupted write has left.
+/// Lists the files that a snapshot has made obsolete, and those left by an interrupted write.
 std::vector<std::string> leftovers_among(
     const std::vector<std::string>& names, const identity& owner, index_t older_snapshot) {
   std::vector<std::string> found;

@@ -18,7 +18,7 @@ namespace atomix::raft {
 [[nodiscard]] absl::StatusOr<std::uint64_t> check_segments_unused(
     file_system& files, const std::string& directory, const std::vector<std::string>& names);
 
-/// Writes the first segment, then the identity, which says that all is there.
+/// Writes the first segment, then the identity, which marks the directory as complete.
 /// Requires: the segments up to `last_file` are unused. They are removed.
 [[nodiscard]] absl::StatusOr<identity> set_up_directory(
     file_system& files, const log_options& o, std::uint64_t last_file);

@@ -27,7 +27,7 @@ constexpr std::size_t index_digits = 16;
 constexpr std::uint32_t version_known = 1;
 constexpr std::size_t file_header_bytes = snapshot_layout::header_bytes;
 constexpr std::size_t block_header_bytes = snapshot_layout::header_bytes;
-// Synced in steps: what waits for the disk meanwhile, such as the log, does not wait for long.
+// The file is synced in steps, so that other users of the disk, such as the log, never wait long.
 constexpr std::uint64_t sync_distance = block_data_bytes;
 
 constexpr std::size_t at_version = 8;
@@ -132,7 +132,7 @@ absl::Status snapshot_writer::append(std::string_view piece) {
 absl::Status snapshot_writer::write_block(bool is_last) {
   put(block_.data() + at_block_size,
       static_cast<std::uint32_t>(block_.size() - block_header_bytes));
-  block_[at_codec] = 0;  // as it is
+  block_[at_codec] = 0;  // not compressed
   block_[at_last] = is_last ? 1 : 0;
   crc_ = crc32c(std::string_view(block_).substr(at_block_size), crc_);
   put(block_.data(), crc_);
@@ -227,7 +227,7 @@ absl::Status snapshot_reader::read_block() {
   return is_last_ && position_ != size_ ? check_trailer() : absl::OkStatus();
 }
 
-// Our own checksums cover all that the hash does.
+// The hash for etcdctl is not verified, because our own checksums cover the same bytes.
 absl::Status snapshot_reader::check_trailer() const {
   constexpr std::uint64_t hash_bytes = 32;
   const std::string padding = padding_for_etcdctl(position_);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Snapshots as files: the state that the log led to, in place of all entries up to one.
-/// Format: docs/log_format.md. What the state is made of is up to the caller.
+/// \file Snapshots as files: the state at one entry, which replaces all entries up to it. Format:
+/// docs/log_format.md. What the state is made of is up to the caller.
 ///
 ///     snapshot = "ATOMIXSN" version:4 zero:4, blocks
 ///     block    = crc:4 size:4 codec:1 last:1 zero:6, data
 ///
 /// The data of all blocks are parts, each with its size (8 bytes) in front; the first one says
-/// which entry the snapshot stands for. Checksums go on from that of the block before.
+/// which entry the snapshot ends at. Each checksum continues from that of the previous block.
 #pragma once
 
 #include "raft/core/entry.hpp"
@@ -24,7 +24,7 @@
 
 namespace atomix::raft {
 
-/// Of the snapshot that stands for everything up to `index`.
+/// The file name of the snapshot that covers everything up to `index`.
 [[nodiscard]] std::string snapshot_name(index_t index);
 /// The snapshots among the names of files, the latest first.
 [[nodiscard]] std::vector<index_t> snapshots_among(const std::vector<std::string>& names);
@@ -39,17 +39,18 @@ namespace atomix::raft {
 
 class snapshot_writer {
  public:
-  /// Replaces what is there.
+  /// Creates the file, replacing any that exists.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<snapshot_writer>> create(
       file_system& files, const std::string& path, const log_start& start, bool durable);
 
   [[nodiscard]] absl::Status add(std::string_view part);
-  /// The same for one of `size` bytes, which then follow piece by piece.
+  /// Begins a part of `size` bytes, which `append` then supplies piece by piece.
   [[nodiscard]] absl::Status begin_part(std::uint64_t size);
   [[nodiscard]] absl::Status append(std::string_view piece);
-  /// The last call. Ensures: all of it is on the media, if it is to be durable. Its name is not.
+  /// Completes the file; it must be the last call.
+  /// Ensures: if `durable`, the content is synced, but not the file's name.
   [[nodiscard]] absl::Status finish();
-  /// So far.
+  /// The bytes written so far.
   [[nodiscard]] std::uint64_t bytes() const { return position_; }
 
  private:
@@ -67,21 +68,23 @@ class snapshot_writer {
 
 class snapshot_reader {
  public:
-  /// Errors: not_found; data_loss – damaged, with the place; failed_precondition – of a newer
-  /// program.
+  /// Errors: not_found; data_loss – damaged, with the place; failed_precondition – written by a
+  ///         newer program.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<snapshot_reader>> open(
       file_system& files, const std::string& path);
 
   [[nodiscard]] const log_start& start() const { return start_; }
-  /// None: there are no more, and all of the file was as it was written.
+  /// Returns the next part, or nothing at the end of an intact file.
   [[nodiscard]] absl::StatusOr<std::optional<std::string>> next();
-  /// The same without a copy of the whole part: false if there are no more. Its data follow from
-  /// `piece`. Requires: the part before was read to its end.
+  /// Begins the next part without copying it; `piece` then returns its data. Returns false if there
+  /// are no more.
+  /// Requires: the previous part was read to its end.
   [[nodiscard]] absl::StatusOr<bool> begin_part();
-  /// Empty at the end of the part. Valid until the next call.
+  /// Returns the next piece of the part, valid until the next call. It is empty at the end of the
+  /// part.
   [[nodiscard]] absl::StatusOr<std::string_view> piece();
   [[nodiscard]] const std::string& path() const { return path_; }
-  /// Of the file.
+  /// The size of the file.
   [[nodiscard]] std::uint64_t bytes() const { return size_; }
 
  private:
@@ -97,8 +100,8 @@ class snapshot_reader {
   const std::uint64_t size_;
   log_start start_;
   std::string block_;
-  std::size_t used_ = 0;    // of the block
-  std::uint64_t left_ = 0;  // of the part
+  std::size_t used_ = 0;    // the bytes of the block that were consumed
+  std::uint64_t left_ = 0;  // the bytes of the part that are left
   bool is_last_ = false;    // nothing follows the block
   std::uint32_t crc_ = 0;
   std::uint64_t position_ = 0;
@@ -108,7 +111,7 @@ struct snapshot_facts {
   log_start start;
   std::uint64_t bytes = 0;
 };
-/// Reads all of it. Errors: those of `snapshot_reader`.
+/// Reads and verifies the whole file. Errors: those of `snapshot_reader`.
 [[nodiscard]] absl::StatusOr<snapshot_facts> check_snapshot(
     file_system& files, const std::string& path);
 

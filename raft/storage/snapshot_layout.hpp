@@ -12,7 +12,7 @@ inline constexpr std::size_t header_bytes = 16;  ///< of the file, and of each b
 inline constexpr std::size_t block_data_bytes = 1U << 20U;
 inline constexpr std::size_t number_bytes = 8;
 
-// In the header of a block.
+// Offsets in the header of a block.
 inline constexpr std::size_t at_block_size = 4;
 inline constexpr std::size_t at_codec = 8;
 inline constexpr std::size_t at_last = 9;

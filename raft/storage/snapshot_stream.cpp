@@ -10,7 +10,7 @@
 namespace atomix::raft {
 namespace {
 
-// After the size of the first part, and the term.
+// The index follows the size of the first part, and the term.
 constexpr std::size_t at_snapshot_index = 2 * snapshot_layout::number_bytes;
 constexpr std::size_t beginning_bytes = at_snapshot_index + snapshot_layout::number_bytes;
 

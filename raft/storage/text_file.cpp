@@ -42,7 +42,7 @@ absl::Status write_text(
     bool durable) {
   const std::string path = absl::StrCat(directory, "/", name);
   const std::string draft = path + ".new";
-  // A draft of an earlier attempt that was cut short.
+  // Remove any draft that an interrupted attempt has left.
   if (auto s = files.remove(draft); !s.ok() && !absl::IsNotFound(s)) return s;
   {
     auto opened = files.open(draft, open_mode::create);

@@ -13,17 +13,17 @@
 
 namespace atomix::raft {
 
-/// `body` and the line "crc32c XXXXXXXX" behind it. Requires: `body` ends with a line break.
+/// Returns `body` followed by the line "crc32c XXXXXXXX". Requires: `body` ends with a line break.
 [[nodiscard]] std::string with_checksum(std::string_view body);
 /// Whether the last line of `text` is the checksum of the lines before it.
 [[nodiscard]] bool matches_checksum(std::string_view text);
 
-/// None if there is no such file.
+/// Returns the file's content, or nothing if there is no such file.
 [[nodiscard]] absl::StatusOr<std::optional<std::string>> read_text(
     file_system& files, const std::string& path);
 
-/// Puts `text` at `name` in `directory`, all or nothing across a power cut if `durable`: written
-/// beside, synced, renamed, and the directory synced. May be cut short and done again.
+/// Writes `text` to `name` in `directory`. If `durable`, it is atomic across a power cut: a draft
+/// is written, synced and renamed, and the directory is synced. It is safe to interrupt and repeat.
 [[nodiscard]] absl::Status write_text(
     file_system& files,
     const std::string& directory,
@@ -31,7 +31,7 @@ namespace atomix::raft {
     std::string_view text,
     bool durable);
 
-/// The finished file `draft` becomes `path`, all or nothing across a power cut.
+/// Renames the finished file `draft` to `path`, atomically across a power cut.
 [[nodiscard]] absl::Status put_in_place(
     file_system& files,
     const std::string& directory,
