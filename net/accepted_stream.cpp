@@ -48,7 +48,7 @@ class detecting_stream final : public byte_stream {
     return absl::OkStatus();
   }
 
-  // In plain text, which programs without TLS understand.
+  // Sends the refusal without TLS, so that programs without TLS understand it.
   void refuse(const char* why) {
     wire::Refusal refusal;
     refusal.set_code(static_cast<std::uint32_t>(absl::StatusCode::kFailedPrecondition));
@@ -58,7 +58,7 @@ class detecting_stream final : public byte_stream {
 
   const std::shared_ptr<const tls_credentials> own_;
   std::unique_ptr<byte_stream> inner_ = std::make_unique<byte_stream>();
-  std::string first_bytes_;  // if they came in pieces
+  std::string first_bytes_;  // kept if they came in pieces
   std::string refusal_;
   bool is_decided_ = false;
 };

@@ -27,13 +27,13 @@ bool is_name_character(char c) {
 }
 
 bool is_ipv6_number(std::string_view host) {
-  // A zone, as in fe80::1%eth0, is a matter of the machine and checked when it is used.
+  // A zone, as in fe80::1%eth0, depends on the computer, and is checked when it is used.
   const std::string number{host.substr(0, host.find('%'))};
   in6_addr parsed{};
   return inet_pton(AF_INET6, number.c_str(), &parsed) == 1;
 }
 
-/// "10.0.0.300" is a slip of the pen and not a name: it must not end up in a look-up.
+/// "10.0.0.300" is a typo and not a name: it must not end up in a look-up.
 bool is_broken_ipv4_number(const std::string& host) {
   const auto in_number = [](char c) {
     return (c >= '0' && c <= '9') || c == '.';
@@ -43,7 +43,7 @@ bool is_broken_ipv4_number(const std::string& host) {
          && inet_pton(AF_INET, host.c_str(), &parsed) != 1;
 }
 
-/// The sentence that says what is wrong with the host, or nothing.
+/// Returns a sentence that says what is wrong with the host; empty if nothing is.
 std::string_view fault_of_host(const std::string& host, bool bracketed) {
   if (host.empty()) return "the host is missing";
   if (bracketed) return is_ipv6_number(host) ? "" : "no IPv6 number stands in the brackets";

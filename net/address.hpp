@@ -12,12 +12,12 @@
 
 namespace atomix::net {
 
-/// A name or number and a port. Names are kept as names and looked up on each dial.
+/// A host name or IP address, and a port. Names are kept as names and looked up on each dial.
 struct address {
   std::string host;  ///< without brackets
   std::uint16_t port = 0;
 
-  /// "host:port", with brackets around an IPv6 number.
+  /// "host:port", with brackets around an IPv6 address.
   [[nodiscard]] std::string to_string() const;
   friend auto operator<=>(const address&, const address&) = default;
 };

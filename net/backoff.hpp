@@ -9,8 +9,8 @@
 
 namespace atomix::net {
 
-/// Delays that double from try to try, shortened at random by up to a half so that many who lost
-/// the same server do not come back at the same moment.
+/// Delays that double from try to try, shortened at random by up to a half so that clients that
+/// lost the same server do not reconnect at the same moment.
 class backoff {
  public:
   /// Requires: 0 < first_ms <= longest_ms.
@@ -24,9 +24,9 @@ class backoff {
     ceiling_ms_ = std::min(ceiling * 2, longest_ms_);
     return random_.between(ceiling / 2, ceiling);
   }
-  /// A connection stood and was of use: the next pause is short again.
+  /// Makes the next pause short again. Call it after a connection was useful.
   constexpr void reset() { ceiling_ms_ = first_ms_; }
-  /// Trying again soon would not help: the next pause is a long one.
+  /// Makes the next pause a long one. Call it when an early retry would not help.
   constexpr void lengthen() { ceiling_ms_ = longest_ms_; }
 
  private:

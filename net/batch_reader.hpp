@@ -18,14 +18,14 @@ class batch_reader {
   /// `payload` is an encoded batch, and outlives the reader.
   explicit batch_reader(std::string_view payload) : rest_(payload) {}
 
-  /// Reads the next item. False at the end, and at the first bytes that are none.
+  /// Reads the next item. Returns false at the end, or at malformed bytes.
   [[nodiscard]] bool next();
   [[nodiscard]] bool is_malformed() const { return is_malformed_; }
 
   // The item, valid until `next`. Null if it is of another kind.
   [[nodiscard]] const Command* command() const { return std::get_if<Command>(&call_); }
   [[nodiscard]] const Query* query() const { return std::get_if<Query>(&call_); }
-  /// Requires: it is neither.
+  /// The item, if it is neither a command nor a query.
   [[nodiscard]] Other& other() { return *parsed_; }
 
  private:

@@ -13,8 +13,8 @@ namespace {
 std::string cut_into_frames(frame_type type, std::string_view items, std::size_t bytes_max) {
   std::string out;
   protobuf_wire::ordered_fields rest{items};
-  std::size_t bytes = 0;    // of the items of the next frame
-  std::size_t payload = 0;  // the same with their tags and lengths
+  std::size_t bytes = 0;    // the size of the items of the next frame
+  std::size_t payload = 0;  // their size with tags and lengths
   while (!rest.took_all()) {
     std::string_view item;
     rest.take(batch_items_field, item);

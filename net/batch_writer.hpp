@@ -16,13 +16,14 @@ class batch_writer {
  public:
   void add(const Command& item);
   void add(const Query& item);
-  /// An empty item of any kind. The caller fills it in before the next call to this writer.
+  /// Adds and returns an empty item of any kind. The caller fills it in before the next call to
+  /// this writer.
   [[nodiscard]] Other& add();
 
   [[nodiscard]] bool empty() const { return frame_.empty(); }
   void clear();
-  /// All items in order, as frames. Those of a frame have at most `bytes_max` together, unless one
-  /// alone has more. Leaves the writer empty.
+  /// Returns all items in order as frames, and leaves the writer empty. A frame holds at most
+  /// `bytes_max`, unless a single item is larger.
   [[nodiscard]] std::string take_frames(std::size_t bytes_max);
 
  private:

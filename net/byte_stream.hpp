@@ -27,16 +27,18 @@ class byte_stream {
   [[nodiscard]] virtual absl::Status decode(std::string_view& /*bytes*/, std::string& /*scratch*/) {
     return absl::OkStatus();
   }
-  /// Takes `frames`, unless they have to wait for the handshake, and fills the empty `output`.
+  /// Encodes `frames` into the empty `output`. They stay in `frames` while the handshake is
+  /// incomplete.
   virtual void encode(std::string& frames, std::string& output) { output.swap(frames); }
-  /// The last bytes to send, which say that nothing was cut off. Requires: all else is sent.
+  /// Returns the last bytes to send, which tell the other side that nothing was truncated.
+  /// Requires: all else is sent.
   [[nodiscard]] virtual std::string closing_notice() { return {}; }
-  /// The stream has bytes of its own to send.
+  /// Whether the stream has bytes of its own to send.
   [[nodiscard]] virtual bool has_output() const { return false; }
   [[nodiscard]] virtual bool is_established() const { return true; }
-  /// The other side has sent the first bytes of a TLS record.
+  /// Whether the other side has sent the first bytes of a TLS record.
   [[nodiscard]] virtual bool has_heard_tls() const { return false; }
-  /// Null without TLS.
+  /// The OpenSSL connection; null without TLS.
   [[nodiscard]] virtual const SSL* tls() const { return nullptr; }
 };
 
@@ -50,13 +52,13 @@ inline constexpr std::string_view member_protocol = "atomix-member";
 [[nodiscard]] std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own);
 
 struct http_tls {
-  bool offers_http2 = true;  ///< it agrees on HTTP/2 or HTTP/1.1 if the client asks (ALPN)
+  bool offers_http2 = true;  ///< ALPN offers both HTTP/2 and HTTP/1.1
   bool requires_certificate = true;
 };
 /// TLS as a server of HTTP.
 [[nodiscard]] std::unique_ptr<byte_stream> tls_from_http_client(
     const tls_credentials& own, const http_tls& wanted);
-/// TLS or plain, as the first bytes say and `own` permits (null: no TLS).
+/// Returns a stream that uses TLS or not, as the first bytes show and `own` permits (null: no TLS).
 [[nodiscard]] std::unique_ptr<byte_stream> accepted_stream(
     std::shared_ptr<const tls_credentials> own);
 

@@ -13,25 +13,28 @@
 namespace atomix::net {
 
 using certificate = std::shared_ptr<X509>;
-/// As a chain: the holder's certificate first, then each issuer.
+/// A certificate chain: the holder's certificate first, then each issuer.
 using certificates = std::vector<certificate>;
 
 enum class certificate_purpose : std::uint8_t { server, client };
 
 /// All certificates of a PEM file, at least one. Errors: invalid_argument – OpenSSL's reason.
 [[nodiscard]] absl::StatusOr<certificates> read_certificates(const std::string& path);
-/// Up to the trusted authority. Empty if the other side has sent no certificate.
+/// Returns the chain up to the trusted authority. It is empty if the other side has sent no
+/// certificate.
 [[nodiscard]] certificates verified_chain(const SSL& connection);
 [[nodiscard]] certificates verified_chain(const X509_STORE_CTX& verification);
 
 /// The common name; without one, the first URI, or else the first DNS name. Empty if there is none,
-/// or if it can be read in two ways: several common names, or a zero byte.
+/// or if it is ambiguous: several common names, or a zero byte.
 [[nodiscard]] std::string name_in(const certificate& holder);
 /// The name in the other side's verified certificate; empty if there is none.
 [[nodiscard]] std::string peer_name(const SSL& connection);
-/// When the first of them expires, in seconds since 1970. The largest number if there are none.
+/// The earliest expiry of these certificates, in seconds since 1970. The largest number if there
+/// are none.
 [[nodiscard]] std::int64_t first_expiry_s(const certificates& all);
-/// `host` is a name or an IP address. Only subject alternative names count.
+/// Whether the certificate is valid for `host`, which is a name or an IP address. Only subject
+/// alternative names count.
 [[nodiscard]] bool names_host(const certificate& holder, const std::string& host);
 [[nodiscard]] bool is_ip_address(const std::string& host);
 [[nodiscard]] bool allows(const certificates& chain, certificate_purpose purpose);

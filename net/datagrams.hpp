@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Port to the network for datagrams: UDP, or the simulator's. Used on the actors' thread.
+/// \file The network interface for datagrams: UDP, or the simulator's. Used on the actors' thread.
 #pragma once
 
 #include "net/address.hpp"
@@ -25,7 +25,7 @@ class datagram_port {
   virtual void send(const address& to, std::string_view bytes) = 0;
 };
 
-/// Outlives its ports.
+/// Opens datagram ports, and must outlive them.
 class datagram_transport {
  public:
   /// Is called from the event loop, never from inside a call to the transport or a port.

@@ -47,8 +47,8 @@ template <unsigned... Outer, class Flat>
   std::apply([&](const auto&... each) { (write_field(to, ++field, each), ...); }, fields);
 }
 
-/// Takes fields in the order of their numbers. One that is not next, or not in its shortest
-/// encoding, counts as absent and is not taken.
+/// Reads fields in the order of their numbers. A field that is not next, or not in its shortest
+/// encoding, counts as absent and is not consumed.
 class ordered_fields {
  public:
   explicit ordered_fields(std::string_view message)
@@ -68,7 +68,7 @@ class ordered_fields {
   [[nodiscard]] bool took_all() const { return at_ == end_; }
 
  private:
-  // The number behind the tag.
+  // Reads the varint after the `expected` tag; 0 if another tag is next.
   std::uint64_t head(std::uint64_t expected) {
     if (end_ - at_ < 2 || *at_ != static_cast<char>(expected)) return 0;
     auto byte = static_cast<std::uint8_t>(at_[1]);
@@ -88,8 +88,8 @@ class ordered_fields {
   const char* end_;
 };
 
-/// False unless `bytes` are as `append_flat` writes them. Protobuf must decide what all other bytes
-/// mean, so that every release reads them alike.
+/// Parses a flat message. Returns false unless `bytes` are as `append_flat` writes them. Protobuf
+/// must decide what all other bytes mean, so that every release reads them alike.
 template <class Flat>
 [[nodiscard, gnu::flatten]] bool read_flat(std::string_view bytes, Flat& message) {
   ordered_fields in{bytes};
@@ -98,7 +98,7 @@ template <class Flat>
   return in.took_all();
 }
 
-/// The same for a message that is not empty, and is the only field of `bytes`.
+/// Like `read_flat`, for a non-empty message that is the only field of `bytes`.
 template <unsigned Outer, class Flat>
 [[nodiscard, gnu::flatten]] bool read_flat_in(std::string_view bytes, Flat& message) {
   ordered_fields in{bytes};

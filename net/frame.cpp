@@ -36,8 +36,8 @@ void store_u32(char* to, std::uint32_t value) {
     to[i] = static_cast<char>((value >> (8U * i)) & 0xffU);
 }
 
-/// A damaged length must be found before the reader waits for the rest of a frame that never comes:
-/// a connection once fell silent for good over one flipped bit.
+/// The header has its own check. Otherwise one flipped bit in the length could make the reader wait
+/// forever for the rest of a frame.
 std::uint16_t check_of(std::string_view header) {
   return static_cast<std::uint16_t>(crc32c(header.substr(0, check_offset)));
 }
@@ -46,7 +46,7 @@ std::uint16_t load_u16(std::string_view bytes, std::size_t offset) {
   return static_cast<std::uint16_t>(byte_at(bytes, offset) | byte_at(bytes, offset + 1) << 8);
 }
 
-/// Every message of `frame_type`; what a newer version adds is refused by name.
+/// Whether `type` is one of `frame_type`. Types that a newer version adds are refused.
 bool is_known(std::uint8_t type) {
   switch (static_cast<frame_type>(type)) {
     case frame_type::peer_hello:
@@ -72,7 +72,7 @@ bool is_known(std::uint8_t type) {
   return false;
 }
 
-/// What else the other side may be speaking, by its first bytes. Empty: nothing that we know.
+/// Guesses the other side's protocol from its first bytes. Empty if it is not recognized.
 std::string_view foreign_protocol(std::string_view bytes) {
   constexpr std::array<std::string_view, 11> http{
       "GET ", "HEAD", "POST", "PUT ", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI ", "HTTP"};
@@ -90,8 +90,8 @@ absl::Status foreign_error(std::string_view protocol) {
           ", not the Atomix protocol: check the port, and whether both sides agree on TLS."));
 }
 
-/// The checksum first: a damaged version is no other release. Its place is the same in all
-/// versions.
+/// Checks the checksum first, so that a damaged version field is not taken for another release. The
+/// checksum's position is the same in all versions.
 absl::Status check_whole_header(std::string_view bytes) {
   if (load_u16(bytes, check_offset) != check_of(bytes)) {
     return absl::DataLossError(
@@ -109,7 +109,8 @@ absl::Status check_whole_header(std::string_view bytes) {
           ": run the same release on both sides."));
 }
 
-/// Looks at as much of a header as is there, so that a stranger is refused at its first bytes.
+/// Checks as much of a header as has arrived, so that a foreign protocol is refused at its first
+/// bytes.
 absl::Status check_header(std::string_view bytes, bool first, std::size_t bytes_max) {
   if (first && looks_like_tls(bytes)) return foreign_error("TLS");
   if (bytes.size() < 4) return absl::OkStatus();
@@ -167,7 +168,7 @@ void end_frame(std::string& out, std::size_t start, frame_type type, std::string
   store_u32(header + crc_offset, tail.empty() ? crc : crc32c(tail, crc));
 }
 
-// How many bytes hold complete frames, up to the first header that cannot be right.
+// Sets `complete` to the number of bytes that hold complete frames, up to the first invalid header.
 absl::Status frame_parser::measure(std::string_view bytes, std::size_t& complete) const {
   complete = 0;
   while (true) {

@@ -23,7 +23,7 @@ class MessageLite;  // NOLINT(readability-identifier-naming)
 
 namespace atomix::net {
 
-/// The numbers are on the wire: only add. A frame holds one Protobuf message of net/wire.proto.
+/// The numbers are on the wire: only append. A frame holds one Protobuf message of net/wire.proto.
 enum class frame_type : std::uint8_t {
   peer_hello = 1,        ///< PeerHello: first frame of a node that dialled another
   raft_message = 2,      ///< RaftMessage
@@ -59,14 +59,15 @@ void append_frame(std::string& out, frame_type type, std::string_view payload);
 
 /// For callers that encode straight into the buffer: leaves room for a header, returns its place.
 [[nodiscard]] std::size_t begin_frame(std::string& out);
-/// Fills in the header; everything behind it in `out`, and then `tail`, is the payload.
+/// Fills in the header; everything after it in `out`, and then `tail`, is the payload.
 /// Requires: `start` comes from `begin_frame` on `out`; the payload is at most `frame_bytes_max`.
 void end_frame(std::string& out, std::size_t start, frame_type type, std::string_view tail = {});
 
-/// A TLS record of a handshake or an alert, versions 3.1 to 3.4. Read as a frame of ours it would
-/// be longer than 64 KiB, which the first frame of a connection, a hello, never is.
+/// Whether the bytes begin a TLS record of a handshake or an alert, versions 3.1 to 3.4. Read as a
+/// frame of ours it would be longer than 64 KiB, which the first frame of a connection, a hello,
+/// never is.
 [[nodiscard]] bool looks_like_tls(std::string_view bytes);
-inline constexpr std::size_t tls_mark_bytes = 3;  ///< that it needs
+inline constexpr std::size_t tls_mark_bytes = 3;  ///< the bytes that `looks_like_tls` needs
 
 /// Appends any message of net/wire.proto as one frame. Requires: at most `frame_bytes_max` bytes.
 void append_message_frame(
@@ -75,8 +76,8 @@ void append_message_frame(
 /// Cuts a connection's bytes into frames. After an error the connection is of no more use.
 class frame_parser {
  public:
-  /// A connection that was accepted may be allowed less: its first frame is a hello, and answers
-  /// are larger than requests.
+  /// An accepted connection may get lower limits: its first frame is a hello, and answers are
+  /// larger than requests.
   explicit frame_parser(
       std::size_t first_bytes_max = frame_bytes_max, std::size_t bytes_max = frame_bytes_max)
       : first_bytes_max_(first_bytes_max), bytes_max_(bytes_max) {}
@@ -97,7 +98,7 @@ class frame_parser {
   std::size_t first_bytes_max_;
   std::size_t bytes_max_;
   std::string rest_;   // an incomplete frame, carried over
-  bool first_ = true;  // nothing has been cut yet: the other side may speak something else
+  bool first_ = true;  // no frame is complete yet, so the other side may speak another protocol
 };
 
 }  // namespace atomix::net

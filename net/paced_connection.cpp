@@ -17,12 +17,12 @@ constexpr std::uint64_t first_window_units = 2;
 constexpr std::uint64_t largest_window_units = 2048;
 constexpr std::uint64_t largest_part_units = 64;
 
-// Beyond the shortest round trip.
+// Thresholds for the delay beyond the shortest round trip.
 constexpr std::uint64_t short_delay_ms = 150;
 constexpr std::uint64_t long_delay_ms = 400;
-// The link may have become slower meanwhile.
+// After this long without traffic, the link may have become slower.
 constexpr std::uint64_t idle_ms = 1000;
-// More is left to the transport, which closes the connection of a reader that is too slow.
+// Bytes beyond this go to the transport, which closes the connection of a reader that is too slow.
 constexpr std::size_t waiting_bytes_max = 64U << 20U;
 
 absl::Status broken_parts() {
@@ -124,7 +124,7 @@ absl::Status paced_connection::receive(
 absl::Status paced_connection::on_part(std::string_view payload, std::vector<frame>& out) {
   wire::Part part;
   if (!read_into(part, payload) || part.offset() > received_in_parts_) return broken_parts();
-  if (part.offset() < received_in_parts_) return absl::OkStatus();  // it is repeated
+  if (part.offset() < received_in_parts_) return absl::OkStatus();  // a repeated part
   received_in_parts_ += part.data().size();
   wire::Receipt receipt;
   receipt.set_sent(part.sent());
@@ -145,8 +145,8 @@ absl::Status paced_connection::on_receipt(std::string_view payload, std::uint64_
   return absl::OkStatus();
 }
 
-// The window doubles, or halves, in a round trip. One that is not used grows only to what the link
-// has just carried in a short time: then a fast link needs few receipts.
+// The window doubles, or halves, in a round trip. A window that is not used up grows only to what
+// the link has just carried in a short time: then a fast link needs few receipts.
 void paced_connection::adapt_window(
     std::uint64_t arrived_bytes, std::uint64_t sent_ms, std::uint64_t now) {
   const std::uint64_t round_trip_ms = now - std::min(now, sent_ms);

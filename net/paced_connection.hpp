@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Keeps small frames from waiting behind large ones on a slow link.
 ///
-/// What a socket has taken cannot be overtaken, and it takes megabytes. So only a window of bytes
-/// is on its way; the other side sends receipts. The rest waits here and leaves in parts, between
-/// which urgent frames pass. The window grows until the link needs about a quarter of a second for
-/// it.
+/// Bytes in a socket's buffer cannot be overtaken, and it holds megabytes. So only a window of
+/// bytes is in flight; the other side sends receipts. The rest waits here and leaves in parts,
+/// between which urgent frames pass. The window grows until the link needs about a quarter of a
+/// second for it.
 #pragma once
 
 #include "net/transport.hpp"
@@ -30,11 +30,12 @@ class paced_connection {
       std::size_t usual_bytes_max,
       std::size_t frame_bytes_limit = frame_bytes_max);
 
-  /// The other side takes parts. Until then all frames leave at once.
+  /// Call this once the other side is known to accept parts. Until then all frames are sent at
+  /// once.
   void begin_pacing() { is_pacing_ = true; }
-  /// These frames, which end with `tail`, arrive after all that were given to `send` before.
+  /// Sends `frames`, followed by `tail`, after everything given to `send` before.
   void send(std::string frames, shared_bytes tail, std::uint64_t now);
-  /// These frames overtake those that wait.
+  /// Sends `frames` ahead of those that are waiting.
   void send_ahead(std::string frames, std::uint64_t now);
 
   /// Takes a frame of the type `part` or `receipt`, and appends the frames that it completes.
@@ -45,7 +46,7 @@ class paced_connection {
   }
 
   [[nodiscard]] std::size_t waiting_bytes() const { return waiting_bytes_; }
-  /// Of a frame that has arrived in part.
+  /// The bytes of a frame that has only partly arrived.
   [[nodiscard]] std::size_t unfinished_bytes() const { return parser_.unfinished_bytes(); }
   /// Grows while parts travel, in either direction.
   [[nodiscard]] std::uint64_t progress() const { return sent_in_parts_ + received_in_parts_; }
@@ -66,7 +67,7 @@ class paced_connection {
   bool is_pacing_ = false;
   // Counts of bytes: confirmed_ <= asked_ <= sent_.
   std::uint64_t sent_ = 0;
-  std::uint64_t asked_ = 0;  // to be confirmed
+  std::uint64_t asked_ = 0;  // the bytes for which a receipt was requested
   std::uint64_t confirmed_ = 0;
   std::uint64_t sent_in_parts_ = 0;
   std::uint64_t received_in_parts_ = 0;
@@ -74,7 +75,7 @@ class paced_connection {
   std::uint64_t shortest_trip_ms_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t period_end_ms_ = 0;
   std::uint64_t confirmed_in_period_ = 0;
-  std::deque<shared_bytes> waiting_;  // none is empty
+  std::deque<shared_bytes> waiting_;  // no element is empty
   std::size_t waiting_bytes_ = 0;
   frame_parser parser_;
 };

@@ -31,7 +31,8 @@ bool is_signed_by(const shared_list& list, const certificate& authority) {
   return is_signed;
 }
 
-// By name and, if the list says it, by the identifier of the key.
+// Whether the list names `authority` as its issuer: by name and, if the list has one, by key
+// identifier.
 bool claims_to_be_of(const shared_list& list, const certificate& authority) {
   const std::shared_ptr<AUTHORITY_KEYID> key{
       static_cast<AUTHORITY_KEYID*>(

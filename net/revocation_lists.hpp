@@ -14,7 +14,7 @@
 
 namespace atomix::net {
 
-/// Immutable and thread-safe. `authorities` are always the trusted ones.
+/// Immutable and thread-safe. The parameter `authorities` always means the trusted CA certificates.
 class revocation_lists {
  public:
   /// Reads PEM or DER. Errors: invalid_argument – why the file cannot be used.
@@ -34,7 +34,7 @@ class revocation_lists {
 
   [[nodiscard]] absl::Status check_complete(const certificates& authorities) const;
   [[nodiscard]] bool has_list_of(const certificate& authority) const;
-  /// `issuer` is null if it is unknown.
+  /// Whether a list revokes `holder`. `issuer` is null if it is unknown.
   [[nodiscard]] bool names(const certificate& holder, const certificate& issuer) const;
 
   std::vector<list> lists_;

@@ -25,7 +25,8 @@ class send_queue {
     shared_.push_back(std::move(bytes));
   }
 
-  /// The first bytes. The caller may take them. Shared ones are copied here a little at a time.
+  /// Returns the first bytes, which the caller may consume. Shared bytes are copied here a little
+  /// at a time.
   [[nodiscard]] std::string& front() {
     constexpr std::size_t copied_max = 32U << 10U;
     while (own_.size() < copied_max && !shared_.empty()) {
@@ -42,7 +43,7 @@ class send_queue {
 
  private:
   std::string own_;
-  std::list<shared_bytes> shared_;  // behind `own_`
+  std::list<shared_bytes> shared_;  // sent after `own_`
   std::size_t shared_size_ = 0;
 };
 

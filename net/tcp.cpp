@@ -109,8 +109,8 @@ absl::StatusOr<address> tcp_transport::listen(const address& local, connection_h
     const std::error_code error = listener->bind(endpoint);
     if (error) {
       failure = error;
-      // Half a listener would send some who dial the name to a stranger. An address family that the
-      // machine does not have is another matter.
+      // Fail as a whole: with only some addresses bound, some callers would reach another process.
+      // An address family that the computer lacks is no error.
       if (error == asio::error::address_in_use) break;
       continue;
     }

@@ -33,7 +33,7 @@ int verify_other_side(X509_STORE_CTX* verification, void* credentials) {
   return 0;
 }
 
-// A repeated attempt that fails again is no news.
+// A repeated attempt that fails again is not reported.
 void note_attempt(tls_credentials::reload& last, bool has_changed, absl::Status outcome) {
   if (has_changed || outcome.ok()) last = {last.number + 1, std::move(outcome)};
 }

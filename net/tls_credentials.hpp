@@ -29,14 +29,15 @@ class tls_credentials {
     std::uint64_t number = 0;
     absl::Status outcome;
   };
-  using reloads = std::array<reload, 2>;  ///< of the identity, and of the lists
+  /// One for the identity, and one for the revocation lists.
+  using reloads = std::array<reload, 2>;
 
-  /// Null if TLS is off; `options.loaded`, if that is set.
+  /// Loads the files. Returns null if TLS is off, and `options.loaded` if that is set.
   /// Errors: invalid_argument – which file is wrong, and why.
   [[nodiscard]] static absl::StatusOr<std::shared_ptr<tls_credentials>> open(
       const tls_options& options);
 
-  /// From now on these belong to the member `name` at `host`. Returns warnings.
+  /// Marks these credentials as those of the member `name` at `host`. Returns warnings.
   /// Errors: invalid_argument – the certificate has another name, or its chain is not valid.
   [[nodiscard]] absl::StatusOr<std::vector<std::string>> use_for_member(
       const std::string& name, const std::string& host);
@@ -65,7 +66,7 @@ class tls_credentials {
   std::shared_ptr<const tls_identity> identity_;
   revocation_lists lists_;
   reloads reloads_;
-  std::string identity_stamp_;  // of the files when they were read last
+  std::string identity_stamp_;  // the state of the files when they were last read
   std::string lists_stamp_;
   std::int64_t tried_s_ = 0;  // when the identity was read last
 };

@@ -16,18 +16,20 @@ namespace atomix::net {
 struct tls_identity {
   std::shared_ptr<SSL_CTX> context;
   std::string name;          ///< in the certificate
-  certificates chain;        ///< the own one, as far as its issuers are known
+  certificates chain;        ///< this process's chain, as far as its issuers are known
   certificates authorities;  ///< the trusted ones
-  int verdict = 0;           ///< of `chain` against `authorities`; one of X509_V_*
+  int verdict = 0;  ///< the result of verifying `chain` against `authorities`; one of X509_V_*
 };
 
 /// Errors: invalid_argument – which file is wrong, and why.
 [[nodiscard]] absl::StatusOr<tls_identity> read_identity(const tls_options& files);
-/// Errors: invalid_argument – the own authorities do not accept the own certificate.
+/// Errors: invalid_argument – this process's own authorities do not accept its certificate.
 [[nodiscard]] absl::Status check_chain(const tls_identity& own, const tls_options& files);
-/// Why it is no certificate of a member at `host`; with an empty `host`, of one at any address.
+/// Lists why `chain` is not valid for a member at `host`; with an empty `host`, for a member at any
+/// address.
 [[nodiscard]] std::vector<std::string> defects_for_member(
     const certificates& chain, const std::string& host);
+/// Checks that a renewed identity may replace the current one.
 /// Errors: invalid_argument – `next` cannot do what `present` can.
 [[nodiscard]] absl::Status check_renewal(
     const tls_identity& present,
@@ -35,7 +37,7 @@ struct tls_identity {
     const tls_options& files,
     const std::string& host);
 
-/// "the TLS `what` 'PATH' cannot be used: `why`". A restart does not help.
+/// Returns the permanent error "the TLS `what` 'PATH' cannot be used: `why`".
 [[nodiscard]] absl::Status unusable_file(
     const char* what, const std::string& path, absl::string_view why);
 

@@ -26,7 +26,7 @@ struct tls_options {
   std::string ca = {};           ///< the authorities that the other side is checked against
   std::string crl = {};          ///< revocation lists; optional
   std::optional<tls_mode> mode = std::nullopt;  ///< not set: `require`, if there are files
-  /// For replicas: a certificate with this name is good for any member. Empty: each needs its own.
+  /// For replicas: a certificate with this name is valid for any member. Empty: each needs its own.
   std::string shared_name = {};
   /// Internal: the files, if they have been read already.
   std::shared_ptr<net::tls_credentials> loaded = nullptr;

@@ -19,7 +19,7 @@ namespace {
 
 class tls_stream final : public byte_stream {
  public:
-  /// A server if `host` is null.
+  /// The stream is a server if `host` is null.
   tls_stream(const tls_credentials& own, const std::string* host)
       : ssl_(SSL_new(own.identity()->context.get()), SSL_free) {
     BIO* const buffers = BIO_new(buffer_method());
@@ -147,7 +147,7 @@ class tls_stream final : public byte_stream {
   }
 
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
-  std::string_view input_;  // during `decode`
+  std::string_view input_;  // valid during `decode`
   std::string output_;
   std::string first_bytes_;
   bool requires_name_ = true;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Port to the network: connections that carry encoded frames between addresses. The real one
-/// is TCP (net/tcp.hpp), the simulator's delays, loses, repeats, reorders and cuts.
+/// \file The network interface: connections that carry encoded frames between addresses. The real
+/// one is TCP (net/tcp.hpp), the simulator's delays, loses, repeats, reorders and cuts.
 /// Used on one thread: the one that runs the actors.
 #pragma once
 
@@ -21,13 +21,13 @@ namespace atomix::net {
 
 using connection_id = strong<struct connection_tag>;
 
-/// In the error of a connection that this side has refused, and not the other one.
+/// Part of the error text if this side, and not the other one, has refused the connection.
 inline constexpr const char* other_certificate_refused =
     "the certificate of the other side is not accepted";
 
-/// Who is told about connections. Outlives the transport's use of it. Calls come from the event
-/// loop, never from inside a call to the transport; an implementation only posts messages to
-/// actors.
+/// Receives the events of connections. It must outlive the transport's use of it. Calls come from
+/// the event loop, never from inside a call to the transport; an implementation only posts messages
+/// to actors.
 class connection_handler {
  public:
   connection_handler() = default;
@@ -35,10 +35,11 @@ class connection_handler {
   connection_handler& operator=(const connection_handler&) = delete;
   virtual ~connection_handler() = default;
 
-  /// A dialled connection stands, or a listener accepted one. `remote` is for messages to humans.
+  /// A dialled connection is established, or a listener accepted one. `remote` is for messages to
+  /// humans.
   virtual void opened(connection_id connection, const std::string& remote) = 0;
-  /// Everything that one read brought: one call per read, not per frame. Without frames: a part of
-  /// a large one came, so the other side is alive.
+  /// Delivers the frames of one read. An empty list means that part of a large frame has arrived,
+  /// so the other side is alive.
   virtual void received(connection_id connection, std::vector<frame> frames) = 0;
   /// The connection is gone (or was never made); no call follows. `why` says what happened:
   /// unavailable – refused, reset, closed by the other side, unreachable, name unknown;
@@ -47,7 +48,8 @@ class connection_handler {
   /// unauthenticated – TLS.
   virtual void closed(connection_id connection, const absl::Status& why) = 0;
   /// A listener has no descriptor left for the next connection, or cannot keep up with the
-  /// handshakes. It goes on by itself; `why` says what to do. Told once until that has passed.
+  /// handshakes. It recovers by itself; `why` says what to do. Reported once until the condition
+  /// has passed.
   virtual void cannot_accept(const absl::Status& why) { static_cast<void>(why); }
 };
 
@@ -74,7 +76,8 @@ class transport {
   /// Queues encoded frames; they leave in one write at the end of the event loop's turn. If more
   /// than the limit waits for a slow reader the connection is closed. Unknown connections: ignored.
   virtual void send(connection_id connection, std::string frames) = 0;
-  /// The same for frames that end with `tail`. Many connections may send that without a copy.
+  /// Like `send`, for frames that end with `tail`. Many connections may share `tail` without a
+  /// copy.
   // NOLINTNEXTLINE(performance-unnecessary-value-param): transports keep it.
   virtual void send_shared(connection_id connection, std::string frames, shared_bytes tail) {
     send(connection, std::move(frames.append(tail.view())));
@@ -86,17 +89,18 @@ class transport {
       connection_id /*connection*/) const {
     return {};
   }
-  /// Closes after what was sent has left (or a second has passed); the handler hears no more of it.
+  /// Closes the connection once pending data is sent, or after a second. The handler gets no
+  /// further calls for it.
   virtual void close(connection_id connection) = 0;
-  /// No listener accepts a connection until `resume_accepting`: the operating system keeps those
-  /// who come in its queue, and they notice nothing but the delay. One more connection per listener
+  /// No listener accepts a connection until `resume_accepting`: the operating system keeps new
+  /// callers in its queue, and they notice nothing but the delay. One more connection per listener
   /// may still be opened. A transport without such a queue goes on.
   virtual void pause_accepting() {}
   virtual void resume_accepting() {}
   /// The name in the other side's certificate, once a frame has come; empty without TLS.
   [[nodiscard]] virtual std::string principal(connection_id /*connection*/) const { return {}; }
-  /// Why the other side's certificate is not that of a member at `host`. Empty if it is one, or
-  /// without TLS. With an empty `host`, only the purposes of the certificate count.
+  /// Lists why the other side's certificate is not valid for a member at `host`. Empty if it is
+  /// valid, or without TLS. With an empty `host`, only the purposes of the certificate count.
   [[nodiscard]] virtual std::vector<std::string> member_defects(
       connection_id /*connection*/, const std::string& /*host*/) const {
     return {};

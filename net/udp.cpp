@@ -43,7 +43,7 @@ class udp_socket : public std::enable_shared_from_this<udp_socket> {
       : socket_(loop), receiver_(std::move(receiver)) {}
 
   std::error_code bind(const udp::endpoint& at) {
-    constexpr int kernel_bytes = 1 << 20;  // the kernel takes the least of this and its own limit
+    constexpr int kernel_bytes = 1 << 20;  // the kernel takes the smaller of this and its own limit
     std::error_code error;
     socket_.open(at.protocol(), error);
     if (error) return error;
@@ -170,7 +170,7 @@ class udp_transport final : public datagram_transport {
       auto socket = std::make_shared<udp_socket>(loop_, shared);
       failure = socket->bind({each, bound.port});
       if (failure == asio::error::address_in_use) return udp_bind_error(failure, local);
-      if (failure) continue;  // the machine may lack this family of addresses
+      if (failure) continue;  // the computer may lack this address family
       bound.port = socket->port();
       sockets.push_back(std::move(socket));
     }

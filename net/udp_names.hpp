@@ -14,8 +14,8 @@
 
 namespace atomix::net {
 
-/// Used on the thread of its loop. Old addresses serve while a name is looked up again, and if that
-/// fails.
+/// Used on the thread of its loop. Old addresses stay in use while a name is looked up again, and
+/// if that fails.
 class udp_names {
  public:
   using addresses = std::vector<asio::ip::address>;
@@ -23,7 +23,7 @@ class udp_names {
 
   explicit udp_names(asio::any_io_executor loop) : loop_(std::move(loop)) {}
 
-  /// Null: none are known yet. Starts a look-up if one is due.
+  /// Returns the name's addresses, or null if none are known yet. Starts a look-up if one is due.
   [[nodiscard]] const addresses* find(const std::string& name);
   /// Calls `send` when the look-up that `find` has started succeeds. Drops it if no look-up runs,
   /// or if too many `bytes` wait for this one.
@@ -33,7 +33,7 @@ class udp_names {
   using clock = std::chrono::steady_clock;
   struct entry {
     addresses known;
-    clock::time_point due;  // the next look-up
+    clock::time_point due;  // when the next look-up is due
     std::unique_ptr<tcp_lookup> lookup;
     std::vector<sender> waiting;
     std::size_t waiting_bytes = 0;

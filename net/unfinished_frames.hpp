@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Bounds what connections hold together of frames that have begun to arrive.
+/// \file Bounds the total memory that connections use for incomplete frames.
 #pragma once
 
 #include "net/transport.hpp"
@@ -16,11 +16,12 @@ class unfinished_frames {
  public:
   explicit unfinished_frames(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  /// `connection` now holds `bytes` of a frame that is not complete; 0: none. Whether it has
-  /// completed one since the last note decides how old this one is.
+  /// Records that `connection` now holds `bytes` of an incomplete frame; 0: none.
+  /// `has_finished_one` says that it has completed a frame since the last call, so this frame
+  /// counts as new.
   void note(connection_id connection, std::size_t bytes, bool has_finished_one);
   void forget(connection_id connection);
-  /// If there are more bytes than allowed: the connection whose frame began first.
+  /// If the limit is exceeded, returns the connection whose frame began first.
   [[nodiscard]] std::optional<connection_id> first_of_too_many() const;
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 

@@ -10,7 +10,7 @@ namespace atomix::net::protobuf_wire {
 
 enum class wire_type : std::uint8_t { varint = 0, fixed64 = 1, bytes = 2, fixed32 = 5 };
 
-/// What stands before a field's value. Below field 16 it is one byte.
+/// The tag that precedes a field's value. Below field 16 it is one byte.
 constexpr std::uint64_t tag(unsigned field, wire_type type) {
   return (std::uint64_t{field} << 3U) | static_cast<std::uint64_t>(type);
 }
@@ -27,7 +27,7 @@ constexpr std::size_t bytes_size(std::size_t length) {
   return 1 + varint_size(length) + length;
 }
 
-/// Writes into memory of which the caller knows that it is large enough.
+/// Writes into a buffer, which the caller guarantees to be large enough.
 class writer {
  public:
   explicit writer(char* to) : to_(to) {}
@@ -43,7 +43,7 @@ class writer {
     varint(tag(field, wire_type::varint));
     varint(value);
   }
-  /// The `length` bytes themselves come next.
+  /// Writes the tag and the length. The caller writes the `length` bytes next.
   void bytes_header(unsigned field, std::size_t length) {
     varint(tag(field, wire_type::bytes));
     varint(length);
@@ -58,7 +58,7 @@ class writer {
   char* to_;
 };
 
-/// Reads fields one after the other. After a failure nothing that it returned counts.
+/// Reads fields one after the other. After a failure all that it has returned is invalid.
 class reader {
  public:
   explicit reader(std::string_view bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}

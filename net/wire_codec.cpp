@@ -70,8 +70,8 @@ std::size_t size_of(const raft::append_request& m) {
   return size;
 }
 
-/// Appends what `write` writes into a small buffer. Resizing `out` and writing in place would fill
-/// with zeros first what is overwritten right after.
+/// Appends what `write` writes into a small buffer. Resizing `out` and writing in place would first
+/// zero the bytes that are overwritten right after.
 template <std::size_t Capacity, class Write>
 void append_small(std::string& out, Write write) {
   std::array<char, Capacity> buffer;
@@ -161,8 +161,7 @@ bool read_entry(std::string_view bytes, raw_entry& e) {
   });
 }
 
-/// Adds one entry. `previous.index` may still come behind the entries: indices are given at the
-/// end.
+/// Adds one entry. `previous.index` may come after the entries, so indices are assigned at the end.
 absl::Status add_entry(
     const shared_bytes& payload, std::string_view bytes, std::vector<raft::entry>& entries) {
   raw_entry raw;
@@ -223,7 +222,7 @@ absl::StatusOr<raft::message> decode_append(const shared_bytes& payload, std::st
   return m;
 }
 
-/// The body, if `payload` is one append_request and nothing else, as every sender writes it.
+/// Returns the body if `payload` is one append_request and nothing else, as every sender writes it.
 std::optional<std::string_view> body_of_append(std::string_view payload) {
   reader in{payload};
   std::uint64_t field_tag = 0;

@@ -15,9 +15,9 @@
 
 namespace atomix::net {
 
-/// Who goes first.
+/// The priority of a handshake, highest first.
 enum class handshake_rank : std::uint8_t {
-  member,  ///< says that it is one; that is verified later, and earns nothing but this rank
+  member,  ///< claims to be a member; that is verified later, and gives only this priority
   begun,   ///< the first step is done
   fresh,
 };
@@ -33,7 +33,7 @@ class handshake_turns : public std::enable_shared_from_this<handshake_turns> {
   /// own.
   void add(handshake_rank rank, task step);
   [[nodiscard]] std::size_t size() const;
-  /// True once, and then again only after all steps that wait are done.
+  /// Returns true once, and then again only after the queue has drained.
   [[nodiscard]] bool claim_warning();
 
  private:

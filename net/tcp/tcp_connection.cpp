@@ -27,7 +27,7 @@ bool would_block(const std::error_code& error) {
          || error == asio::error::interrupted;
 }
 
-/// Options that are refused cost speed and not correctness: errors are ignored.
+/// Socket options that are refused cost only speed, so errors are ignored.
 void prepare(tcp::socket& socket, std::chrono::seconds keep_alive) {
   std::error_code ignored;
   socket.non_blocking(true, ignored);
@@ -207,7 +207,7 @@ void tcp_connection::end_after_read(const absl::Status& why) {
     return dial(address{dialled_});
   }
   if (!stream_->has_output()) return finish(why);
-  // Lingers, so that the other side learns why it is refused.
+  // The connection lingers, so that the other side learns why it is refused.
   connection_handler* const handler = std::exchange(handler_, nullptr);
   pending_ = {};
   finish_after(all_->options.linger);
@@ -234,7 +234,7 @@ void tcp_connection::note_unfinished(bool has_finished_one) {
   }
 }
 
-// Not ok: the connection is at its end; what came before still counts.
+// An error means that the connection has ended. The frames that came before it still count.
 absl::Status tcp_connection::read_frames(std::vector<frame>& frames, std::size_t& bytes) {
   auto& buffer = all_->read_buffer;
   while (bytes < fair_read_bytes) {
@@ -290,8 +290,8 @@ void tcp_connection::write() {
   if (!blocked_ && handler_ == nullptr && pending_.size() == 0) all_sent();
 }
 
-// Keep-alive only probes idle connections. With data on its way the kernel would go on sending for
-// a quarter of an hour to a machine that is gone.
+// Keep-alive only probes idle connections. With data in flight the kernel would go on sending for a
+// quarter of an hour to a computer that is gone.
 void tcp_connection::expect_acknowledgement() {
   const std::chrono::milliseconds patience = all_->options.keep_alive;
   if (patience.count() == 0 || handler_ == nullptr || std::exchange(expecting_, true)) return;
@@ -302,7 +302,8 @@ void tcp_connection::expect_acknowledgement() {
   });
 }
 
-// Twice in a row: what was written just before the first look had no time to be answered.
+// The peer must be silent at two checks in a row: what was written just before the first one had no
+// time to be answered.
 void tcp_connection::check_acknowledgement() {
   const std::chrono::milliseconds patience = all_->options.keep_alive;
   const int socket = socket_.native_handle();
@@ -316,14 +317,15 @@ void tcp_connection::check_acknowledgement() {
 
 // ---- the end -----------------------------------------------------------------------------------
 
-// Lingering and nothing left to send: the other side sees the end, and we wait for its own.
+// Half-closes a lingering connection that has nothing left to send, and waits for the other side to
+// close.
 void tcp_connection::all_sent() {
   std::error_code ignored;
   socket_.shutdown(tcp::socket::shutdown_send, ignored);
 }
 
-// May run inside a call to the transport: the handler hears of it later. What the other side said
-// before it left (why it refuses us, perhaps) is still read first.
+// May run inside a call to the transport, so the handler is told later. What the other side sent
+// before it left, such as a refusal, is still read first.
 void tcp_connection::doom(absl::Status why) {
   if (!doom_.ok()) return;
   doom_ = std::move(why);

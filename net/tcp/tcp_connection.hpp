@@ -29,8 +29,8 @@ namespace atomix::net {
 
 class tcp_connection;
 
-/// Children of this process keep no copy of the socket: it would keep the connection open when this
-/// process is dead. The result must end before the socket is closed.
+/// Makes forked children close their copy of the socket, which would keep the connection open when
+/// this process is dead. The result must be destroyed before the socket is closed.
 [[nodiscard]] closed_in_children keep_from_children(int socket);
 
 /// The connections of one transport. Flushes those that were written to once per turn of the loop.
@@ -42,18 +42,18 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
       connection_handler& handler, std::string remote);
   [[nodiscard]] std::shared_ptr<tcp_connection> find(connection_id id) const;
   void remove(connection_id id) { open_.erase(id); }
-  /// Closes all without a call to a handler. Nothing is added afterwards.
+  /// Closes all connections without calling their handlers. None may be added afterwards.
   void end();
-  /// Has `connection` flushed when the handlers that are ready now have run.
+  /// Flushes `connection` after the handlers that are ready now have run.
   void flush_soon(std::weak_ptr<tcp_connection> connection);
-  /// Looks at the files of `options.tls` every second.
+  /// Checks the files of `options.tls` for changes every second.
   void watch_credentials();
   [[nodiscard]] std::vector<queue_level> queues() const;
 
   asio::io_context& loop;
   const tcp_options options;
   std::vector<char> read_buffer;  ///< in use during one read only
-  std::string decode_buffer;      ///< likewise
+  std::string decode_buffer;      ///< also in use during one read only
   unfinished_frames unfinished;   ///< of accepted connections
   const std::shared_ptr<handshake_turns> handshakes;
 
@@ -69,7 +69,7 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
   connection_id last_;
   asio::steady_timer reload_;
   tls_credentials::reloads reported_;
-  std::vector<connection_id> unchecked_;  // against new revocation lists
+  std::vector<connection_id> unchecked_;  // not yet checked against new revocation lists
 };
 
 /// States:
@@ -78,7 +78,7 @@ class tcp_connections : public std::enable_shared_from_this<tcp_connections> {
 ///       └──────────┴────► lingering   after close(): sends what waits, then waits for the other
 ///       end
 ///
-/// Every wait holds a weak pointer: what is left in the loop finds nobody and does nothing.
+/// Every pending wait holds a weak pointer, so handlers that are left in the loop do nothing.
 class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
  public:
   tcp_connection(
@@ -93,7 +93,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   void open(asio::ip::tcp::socket socket);
   void send(std::string frames, shared_bytes tail = {});
   void close();
-  /// Ends at once and in silence.
+  /// Closes at once, without calling the handler.
   void abandon();
   void flush();
   void close_if_revoked();
@@ -125,7 +125,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
 
   std::shared_ptr<tcp_connections> all_;
   const connection_id id_;
-  connection_handler* handler_;  // null: lingering or gone, nobody listens
+  connection_handler* handler_;  // null once the connection is lingering or gone
   const std::string remote_;
   asio::ip::tcp::socket socket_;
   closed_in_children socket_mark_;
@@ -136,8 +136,9 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   bool is_handshaking_ = false;  // dialled, and `opened` is not reported yet
   bool falls_back_ = false;      // the other side has no TLS
   handshake_rank rank_ = handshake_rank::fresh;
-  std::optional<std::chrono::steady_clock::time_point> waits_since_;  // for a turn to shake hands
-  std::chrono::milliseconds waited_{0};                               // for earlier turns
+  // Since when it has waited for a handshake turn.
+  std::optional<std::chrono::steady_clock::time_point> waits_since_;
+  std::chrono::milliseconds waited_{0};  // the time spent waiting for earlier turns
   frame_parser parser_;
   bool is_accepted_ = false;
   bool has_frames_ = false;
@@ -145,11 +146,11 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   std::string writing_;                    // being written: up to `written_` the kernel has it
   std::size_t written_ = 0;                // at most writing_.size()
   send_queue pending_;                     // comes after `writing_`
-  absl::Status doom_;       // not ok: will be reported soon, nothing is sent any more
-  bool dirty_ = false;      // a flush is on its way
+  absl::Status doom_;       // not ok: this error will be reported soon, and nothing more is sent
+  bool dirty_ = false;      // a flush is scheduled
   bool blocked_ = false;    // waits until the socket is writable
-  bool expecting_ = false;  // will look whether what was written has arrived
-  bool silent_ = false;     // the last look found no answer of the other machine
+  bool expecting_ = false;  // a check is scheduled whether the written bytes have arrived
+  bool silent_ = false;     // the last check found no answer from the other computer
   bool gone_ = false;
 };
 

@@ -99,7 +99,8 @@ void tcp_connections::check_expiries() {
     connection->close_if_expired(now_s);
 }
 
-// One at a time: a check verifies signatures, and heartbeats must not wait for thousands of them.
+// Checks one connection per turn: a check verifies signatures, and heartbeats must not wait for
+// thousands of them.
 void tcp_connections::check_revocations() {
   if (unchecked_.empty()) return;
   if (const auto connection = find(unchecked_.back())) connection->close_if_revoked();

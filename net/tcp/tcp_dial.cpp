@@ -39,14 +39,14 @@ void dial_attempt::start(std::chrono::milliseconds timeout) {
   const auto number = asio::ip::make_address(remote_.host, error);
   if (error) return look_up();
   endpoints_.emplace_back(number, remote_.port);
-  // Posted: a failure at once must not call back from inside the call to `dial`.
+  // Posted, because an immediate failure must not call back from inside the call to `dial`.
   asio::post(socket_.get_executor(), [weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->try_next();
   });
 }
 
-// An outage of the DNS must not part those who knew each other. So a name that is known waits for
-// only a part of the time.
+// An outage of the DNS must not separate members. So the look-up of a name that was resolved before
+// waits for only a part of the time.
 void dial_attempt::look_up() {
   const auto now = std::chrono::steady_clock::now();
   const bool is_known = !tcp_lookup::last_known(remote_.host).empty();
@@ -92,8 +92,8 @@ void dial_attempt::try_next() {
       });
 }
 
-// No child process may inherit it, also not while it connects. If it cannot be opened, the connect
-// tries that again, and reports the error.
+// No child process may inherit the socket, not even while it connects. If it cannot be opened, the
+// connect tries that again, and reports the error.
 void dial_attempt::open_socket(const tcp& protocol) {
   socket_mark_ = closed_in_children{};
   std::error_code error;

@@ -20,7 +20,7 @@
 
 namespace atomix::net {
 
-/// Owned by the caller that waits for it; its end is the end of the attempt, without an answer.
+/// Owned by the caller that waits for it. Destroying it cancels the attempt, without an answer.
 class dial_attempt : public std::enable_shared_from_this<dial_attempt> {
  public:
   /// Called once, from the event loop: with an open socket, or with the reason.

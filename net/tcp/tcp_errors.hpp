@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the operating system says about sockets, in sentences with cause, place and remedy.
+/// \file Turns socket errors of the operating system into sentences with cause, place and remedy.
 #pragma once
 
 #include "net/address.hpp"

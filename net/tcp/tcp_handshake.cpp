@@ -14,7 +14,7 @@
 namespace atomix::net {
 namespace {
 
-/// What has arrived and was not read yet, up to the size of a TLS hello.
+/// Returns the unread bytes of the socket without consuming them, up to the size of a TLS hello.
 std::string_view peek_at(int socket, std::vector<char>& buffer) {
   constexpr std::size_t hello_bytes_max = 4096;
   const ssize_t size = ::recv(socket, buffer.data(), hello_bytes_max, MSG_PEEK | MSG_DONTWAIT);

@@ -16,12 +16,12 @@ namespace {
 using asio::ip::tcp;
 
 constexpr std::chrono::milliseconds retry_pause{50};
-/// The kernel takes the least of this and its own limit, net.core.somaxconn.
+/// The kernel takes the smaller of this and its own limit, net.core.somaxconn.
 constexpr int backlog = 1 << 16;
-/// For files of the log and connections that this process makes.
+/// Descriptors that are kept free for the log's files and for outgoing connections.
 constexpr rlim_t descriptors_kept = 64;
 
-/// New descriptors have the lowest number that is free.
+/// Whether few descriptors are left. The kernel gives each new one the lowest free number.
 bool is_one_of_the_last(int descriptor) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return false;

@@ -48,17 +48,17 @@ bool is_loopback(const std::string& host) {
 }
 
 struct tcp_lookup::waiter {
-  std::optional<asio::any_io_executor> loop;  // none: the call was taken back
-  answer done;                                // of the thread of `loop`
+  std::optional<asio::any_io_executor> loop;  // none: the call was cancelled
+  answer done;                                // used only on the thread of `loop`
 
-  /// Those who wait, by the name that is being looked up.
+  /// The waiting callers, by the name that is being looked up.
   struct all {
     fork_mark made;
     std::mutex mutex;  // guards what is below, and each `loop`
     std::map<std::string, std::vector<asio::ip::address>> known;
     std::map<std::string, std::vector<std::shared_ptr<waiter>>> by_name;
   };
-  // Never destroyed: a thread may come back while the process ends. A forked child begins anew, as
+  // Never destroyed: a look-up may return while the process exits. A forked child begins anew, as
   // it has none of the threads.
   static all& everybody() {
     static std::atomic<all*> only = nullptr;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Addresses of names, as the system's resolver tells them. It blocks, for half a minute if a
-/// name server does not answer.
+/// \file Looks up host names with the system's resolver, which blocks for half a minute if a name
+/// server does not answer.
 #pragma once
 
 #include "net/address.hpp"
@@ -21,18 +21,18 @@ struct found_addresses {
   std::vector<asio::ip::address> addresses;  // none if there is an error
 };
 
-/// Asks the resolver and waits for it. `localhost` is this machine, also where neither a file of
+/// Asks the resolver and waits for it. `localhost` is this computer, even where neither a file of
 /// hosts nor a name server says so (RFC 6761, section 6.3).
 [[nodiscard]] found_addresses look_up(const std::string& host);
 
-/// Whether `host` is a name, other than `localhost`, that has addresses of loopback only: no other
-/// machine can connect to them. On Debian a machine's own name is 127.0.1.1. Blocks as `look_up`.
+/// Whether `host` is a name, other than `localhost`, that has only loopback addresses, which no
+/// other computer can reach. On Debian a computer's own name is 127.0.1.1. Blocks as `look_up`.
 [[nodiscard]] bool is_name_of_loopback(const std::string& host);
-/// Whether all addresses of this name or number are loopback. May block.
+/// Whether all addresses of this name or IP address are loopback. May block.
 [[nodiscard]] bool is_loopback(const std::string& host);
 
-/// A look-up that holds up neither others nor the end of the process: each name has a thread of its
-/// own. Those who ask for a name while it is being looked up share the answer.
+/// An asynchronous look-up that delays neither other look-ups nor process exit: each name has its
+/// own thread. Concurrent look-ups of one name share the answer.
 class tcp_lookup {
  public:
   using answer = std::function<void(const found_addresses&)>;
@@ -41,7 +41,7 @@ class tcp_lookup {
   tcp_lookup(const std::string& host, const asio::any_io_executor& loop, answer done);
   tcp_lookup(const tcp_lookup&) = delete;
   tcp_lookup& operator=(const tcp_lookup&) = delete;
-  /// Takes the call back. Only on the thread of `loop`, and before its end.
+  /// Cancels the call. Requires: called on the thread of `loop`, before the loop is destroyed.
   ~tcp_lookup();
 
   /// The last answer that this process got for `host`. Empty if there was none, or if a name server

@@ -16,8 +16,8 @@ constexpr int probes = 3;
 
 }  // namespace
 
-// Options that are refused cost patience and not correctness: errors are ignored. Not
-// TCP_USER_TIMEOUT, which also ends connections to processes that do not read for a while.
+// Socket options that are refused only delay the detection, so errors are ignored. TCP_USER_TIMEOUT
+// is not used, because it also ends connections to processes that do not read for a while.
 void probe_when_idle(int socket, std::chrono::seconds time) {
   const int on = 1;
   const int idle = static_cast<int>(time.count());
@@ -37,8 +37,8 @@ bool is_other_machine_silent(int socket, std::chrono::milliseconds time) {
   tcp_info info{};
   socklen_t size = sizeof info;
   if (getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
-  // While there is no room the kernel asks for some, ever less often, and counts what was not
-  // answered; one question may be lost. Otherwise it sends the same again.
+  // While the peer's window is zero, the kernel sends probes with backoff and counts the unanswered
+  // ones; one may be lost. Otherwise it retransmits.
   const bool room_unanswered = info.tcpi_probes > 1;
   const bool data_unanswered =
       info.tcpi_unacked > 0 && info.tcpi_last_ack_recv > info.tcpi_last_data_sent;
