@@ -10,7 +10,7 @@ namespace atomix::resources {
 template <class... Machines>
 struct type_list {};
 
-// One type a line, so that additions do not meet.
+// One type per line, so that additions do not conflict.
 // clang-format off
 using catalog = type_list<
     value::machine,

@@ -18,7 +18,7 @@ enum class access_level : std::uint8_t {
   none = 0,   ///< grants nothing
   read = 1,   ///< queries and listeners
   write = 2,  ///< commands
-  own = 3,    ///< deleting; of the empty prefix: administration
+  own = 3,    ///< deleting; on the empty prefix, also administration
 };
 /// The name of the enumerator, for messages.
 [[nodiscard]] std::string_view to_string(access_level level);
@@ -27,10 +27,11 @@ enum class access_level : std::uint8_t {
 struct access_rule {
   std::string principal;                    ///< the name in a certificate
   access_level level = access_level::none;  ///< what the principal may do
-  std::string prefix;                       ///< of names of resources
+  std::string prefix;  ///< the rule covers the resources whose names begin with it
 };
 
-/// What braces in the place of an `access_rule` make: it is safe inside `co_await` with GCC 12.
+/// The type of a braced argument in place of an `access_rule`. Unlike that, it is safe inside
+/// `co_await` with GCC 12.
 struct access_rule_view {
   resources::option_view<std::string> principal = {};  ///< as in `access_rule`
   access_level level = access_level::none;             ///< as in `access_rule`
@@ -43,18 +44,20 @@ class access_control : private handle {
   /// Calls are made with the rights of this session's certificate.
   explicit access_control(std::shared_ptr<invoker> session);
 
-  /// Replaces the rule with this principal and prefix. False if nothing changed.
+  /// Replaces the rule with this principal and prefix. Returns false if nothing changed.
   /// Errors: permission_denied – the caller is no administrator; failed_precondition – the first
-  /// rule does not make the caller one, or the last one would go.
-  template <int = 0>  // so that braces prefer the next one
+  ///         rule does not make the caller an administrator, or the last administrator would be
+  ///         removed.
+  template <int = 0>  // a template, so that braced arguments choose the next overload
   [[nodiscard]] future<bool> allow(const access_rule& rule) const {
     return set(rule);
   }
-  /// The same for braces: `allow({"app", access_level::write, "app/"})`.
+  /// `allow` for a braced argument: `allow({"app", access_level::write, "app/"})`.
   [[nodiscard]] future<bool> allow(const access_rule_view& rule) const {
     return set({rule.principal.get(), rule.level, rule.prefix.get()});
   }
-  /// False if there is no such rule. Errors: as `allow`.
+  /// Removes the rule with this principal and prefix. Returns false if there is none.
+  /// Errors: as `allow`.
   [[nodiscard]] future<bool> revoke(const std::string& principal, const std::string& prefix) const;
   /// Removes all rules: every valid certificate may do everything again. False if there were none.
   /// Errors: permission_denied – the caller is no administrator.

@@ -48,15 +48,17 @@ class machine {
   void answer(commit_context& c, const absl::StatusOr<bool>& has_changed);
 
   rules rules_;
-  index_t changed_;                            // by this entry last
+  index_t changed_;                            // the index of the last change
   std::map<std::string, password> passwords_;  // by principal
 };
 
-/// False if nothing has changed. Errors: as `access_control::allow`; nothing has changed.
+/// Applies a change to `all`. Returns false if it changed nothing.
+/// Errors: as `access_control::allow`; `all` is then unchanged.
 [[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Set& op);
 [[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Clear& op);
 
-/// Whether `level` is enough for a command to a resource. `sample` is one of its type, or null.
+/// Whether `level` is enough for a command to a resource. `sample` is a machine of its type, or
+/// null.
 [[nodiscard]] bool permits(
     access_level level, const machine_host* sample, std::string_view operation);
 
@@ -69,9 +71,9 @@ class machine {
     const std::optional<used_keys>& used,
     access_level least);
 
-/// `machines` and this one, which is no part of the catalog.
+/// Returns `machines` plus the rules machine, which is not part of the catalog.
 [[nodiscard]] machine_registry with_rules(machine_registry machines);
-/// Null if `host` has another type.
+/// Returns the rules machine in `host`, or null if `host` has another type.
 [[nodiscard]] const machine* machine_in(const machine_host& host);
 
 }  // namespace atomix::resources::access

@@ -17,12 +17,13 @@ inline constexpr const char* system_name = "$access";
 
 /// Members may call resources of this type on behalf of other principals.
 inline constexpr std::string_view type_with_callers = "atomix.store";
-/// As such a caller, the member itself, which may write, and read the rules. No certificate has
-/// this name.
+/// The principal of a member that calls on its own behalf. It may write, and read the rules. No
+/// certificate has this name.
 inline constexpr std::string_view member_principal{"\0member", 7};
 
 struct rules {
-  std::map<std::string, std::map<std::string, access_level>> by_principal;  ///< then by prefix
+  /// By principal, then by prefix.
+  std::map<std::string, std::map<std::string, access_level>> by_principal;
 
   [[nodiscard]] bool are_on() const { return !by_principal.empty(); }
   /// The highest level of all rules that match. Without any rule everybody owns everything.
@@ -44,7 +45,7 @@ struct rules {
       return principal == member_principal || is_administrator(principal);
     return level(principal, resource) >= access_level::read;
   }
-  /// The rules of one principal. They are on, even if it has none.
+  /// Returns the rules of one principal. They count as turned on even if it has none.
   [[nodiscard]] rules of(const std::string& principal) const {
     rules own;
     auto& granted = own.by_principal[principal];

@@ -15,14 +15,14 @@ class waiting_calls;
 
 /// The result of `barrier::state`.
 struct barrier_state {
-  std::uint64_t count = 0;    ///< of the latch
-  std::uint64_t waiting = 0;  ///< at the latch
-  std::uint64_t parties = 0;  ///< of the meeting; 0 if none has arrived
+  std::uint64_t count = 0;    ///< the count of the latch
+  std::uint64_t waiting = 0;  ///< calls that wait at the latch
+  std::uint64_t parties = 0;  ///< the size of the current meeting; 0 if no call has arrived
   std::uint64_t arrived = 0;  ///< calls that wait in the meeting
 };
 
-/// A latch and a meeting, which are independent. Dropping the future of a wait unread gives the
-/// call up. Thread-safe.
+/// A countdown latch and a cyclic barrier (the "meeting"), which are independent of each other.
+/// Dropping the unread future of a wait cancels the call. Thread-safe.
 class barrier : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
@@ -34,28 +34,30 @@ class barrier : public handle {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] barrier with(consistency level) const { return asking(*this, level); }
 
-  /// The latch is open while its count is 0. A new one has 1.
+  /// Sets the count. The latch is open while its count is 0; a new latch has the count 1.
   [[nodiscard]] future<void> set_count(std::uint64_t count) const;
   /// Sets the count unless it was set or lowered before, even if the latch is open by now. So all
-  /// processes may call it. True for the one call that has set it.
+  /// processes may call it. Returns true for the one call that has set it.
   /// Errors: invalid_argument – a member of the cluster is too old for this call;
-  ///         failed_precondition – the barrier is from before that upgrade, and has the count 1.
+  ///         failed_precondition – the barrier was created before the upgrade that added this call,
+  ///         and has the count 1.
   [[nodiscard]] future<bool> try_set_count(std::uint64_t count) const;
-  /// Returns the new count, which never falls below 0.
+  /// Decrements the count and returns the new value, which never falls below 0.
   [[nodiscard]] future<std::uint64_t> count_down() const;
-  /// Until the latch opens, however briefly.
+  /// Waits until the latch opens, however briefly.
   /// Errors: cancelled – by the future; aborted – the barrier was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<void> wait() const;
-  /// The same for at most `patience` of log time; then false.
+  /// Like `wait`, for at most `patience` of log time. Returns false on timeout.
   [[nodiscard]] future<bool> try_wait(std::chrono::milliseconds patience) const;
 
-  /// Until so many calls wait here, this one included; then the next meeting begins. A call that
-  /// gives up, or whose session ends, no longer counts. All get the same number, which grows.
+  /// Waits until `parties` calls wait here, this one included; then the next meeting begins. A call
+  /// that gives up, or whose session ends, no longer counts. All calls of a meeting return the same
+  /// number, which is higher for each later meeting.
   /// Errors: invalid_argument – `parties` is outside [1, 40,000]; failed_precondition – the others
   ///         wait for another number; and those of `wait`.
   [[nodiscard]] future<index_t> meet(std::uint64_t parties) const;
-  /// The same for at most `patience` of log time; then absent.
+  /// Like `meet`, for at most `patience` of log time. Returns nothing on timeout.
   [[nodiscard]] future<std::optional<index_t>> try_meet(
       std::uint64_t parties, std::chrono::milliseconds patience) const;
 

@@ -44,7 +44,8 @@ class machine {
   void on_timer(commit_context& c, timer_key key);
   void on_upgrade(commit_context& c);
 
-  /// A latch that was used stays: a new one is closed, and its count can be set once more.
+  /// A latch that was used is never removed, because a new one would be closed, and its count could
+  /// be set again.
   [[nodiscard]] bool holds_nothing() const {
     return latch_ == latch_use::none && at_latch_.empty() && arrived_.empty();
   }
@@ -74,7 +75,7 @@ class machine {
   };
 
   void set_count(commit_context& c, std::uint64_t count);
-  /// 0 if none has arrived.
+  /// The size of the current meeting; 0 if no request has arrived.
   [[nodiscard]] std::uint64_t parties() const;
 
   std::uint64_t count_ = 1;

@@ -69,7 +69,7 @@ struct bus::exchange {
   std::mutex mutex;                                  // guards all below
   std::string address;                               // empty: this handle was not opened
   std::map<std::string, topic_consumers> consumers;  // by topic, as last read
-  bool is_current = false;                           // they have not changed since
+  bool is_current = false;                           // the consumers have not changed since
   std::optional<std::uint64_t> first_turn;
   std::uint64_t changes = 0;
   subscription news;
@@ -91,7 +91,8 @@ struct bus::exchange {
     std::rotate(order.begin(), order.begin() + first, order.end());
     return order;
   }
-  /// The turns go on. Senders begin with different consumers, as many send only one message.
+  /// Takes a new list of consumers, and continues the round robin. Senders begin with different
+  /// consumers, as many send only one message.
   void learn(const route_list& all, std::uint64_t as_of) {
     const std::lock_guard lock{mutex};
     is_current = as_of == changes;
@@ -113,7 +114,7 @@ struct bus::exchange {
 
 namespace {
 
-/// One message on its way to the first consumer that is reached.
+/// One message that tries the consumers in turn until it reaches one.
 struct delivery : std::enable_shared_from_this<delivery> {
   std::shared_ptr<direct_port> port;
   std::string service;

@@ -19,7 +19,7 @@ namespace atomix {
 
 /// One registered consumer: see `bus::routes`.
 struct bus_route {
-  std::string topic;    ///< that it consumes
+  std::string topic;    ///< the topic that it consumes
   std::string address;  ///< HOST:PORT of the consumer
 };
 
@@ -31,14 +31,15 @@ class bus_consumer {
   bus_consumer(subscription registration, listening service)
       : service_(std::move(service)), registration_(std::move(registration)) {}
 
-  /// Once the cluster has taken note. Errors: failed_precondition – the bus is not open; and as
-  /// those of a refused registration. Requires: not stopped.
+  /// Ready when the cluster has registered the consumer.
+  /// Errors: failed_precondition – the bus is not open; and those of a refused registration.
+  /// Requires: not stopped.
   [[nodiscard]] future<void> ready() const { return registration_.ready(); }
   /// Calls `listener` if an access rule ends the registration. Requires: not stopped.
   void on_denied(std::function<void(const absl::Status&)> listener) const {
     registration_.on_denied(std::move(listener));
   }
-  /// No message is handled from here on, but for one that is being handled now.
+  /// Stops consuming. A message that is being handled now is still finished.
   void stop() {
     registration_.cancel();
     service_.cancel();
@@ -65,19 +66,21 @@ class bus : public handle {
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   bus(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Takes messages at HOST:PORT, where other clients can reach it, and returns that address. Port
-  /// 0 picks one that this client has opened at that host, or else a free one. Only consumers need
-  /// this. Errors: failed_precondition – this handle is open already; and those of listening.
+  /// Listens for messages at HOST:PORT, where other clients can reach it, and returns that address.
+  /// Port 0 picks a port that this client has opened at that host, or else a free one. Only
+  /// consumers need this.
+  /// Errors: failed_precondition – this handle is open already; and those of listening.
   [[nodiscard]] future<std::string> open(const std::string& address) const;
   /// Answers messages about `topic`, on the thread of callbacks. If this client has several
   /// consumers of the topic, the newest gets them. Requires: this client has opened the bus, by any
   /// handle.
   [[nodiscard]] bus_consumer consume(const std::string& topic, consumer answer) const;
-  /// The same for a consumer that answers later. The next message does not wait for that.
+  /// Like `consume`, for a consumer that answers later. The next message does not wait for the
+  /// answer.
   [[nodiscard]] bus_consumer consume_async(const std::string& topic, async_consumer answer) const;
 
-  /// Sends a message to one consumer and returns its answer. One that is not reached is passed
-  /// over. Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;
+  /// Sends a message to one consumer and returns its answer. An unreachable consumer is skipped.
+  /// Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;
   ///         deadline_exceeded – no answer in time; internal – the consumer threw;
   ///         resource_exhausted – its answer has more than 32 MiB; and what the consumer answered.
   /// Certainty: unknown if a consumer may have handled the message, also if it answered an error.
@@ -86,13 +89,13 @@ class bus : public handle {
       std::string message,
       std::chrono::milliseconds patience = std::chrono::seconds{5}) const;
 
-  /// The consumers, in the order in which they came.
+  /// Returns the consumers in the order of their registration.
   [[nodiscard]] future<std::vector<bus_route>> routes(freshness level = {}) const;
 
  private:
   struct exchange;
-  /// Absent if the known consumers are current. Otherwise subscribes to changes, and returns how
-  /// many there were so far.
+  /// Returns nothing if the cached list of consumers is current. Otherwise subscribes to changes,
+  /// and returns the number of changes so far.
   [[nodiscard]] std::optional<std::uint64_t> changes_not_seen() const;
 
   std::shared_ptr<exchange> exchange_;

@@ -54,7 +54,7 @@ class machine {
 
   std::map<index_t, consumer> consumers_;
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
-  std::set<session_id> closed_;  // at this entry, not settled yet
+  std::set<session_id> closed_;  // sessions closed at this entry, until `settle`
 };
 
 }  // namespace atomix::resources::bus

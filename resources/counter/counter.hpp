@@ -21,9 +21,9 @@ struct counter_change {
 };
 
 /// A number that is 0 at first and wraps around at the ends of 64 bits. All arithmetic is done by
-/// the cluster, so concurrent calls never lose one another. Thread-safe.
+/// the cluster, so concurrent calls never lose an update. Thread-safe.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 class counter : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
@@ -42,7 +42,7 @@ class counter : public handle {
   [[nodiscard]] future<void> set(std::int64_t to) const;
   /// Overwrites the number, and returns the one before.
   [[nodiscard]] future<std::int64_t> get_and_set(std::int64_t to) const;
-  /// True if the number was `expect` and now is `update`.
+  /// Sets the number to `update` if it is `expect`. Returns true if it did.
   [[nodiscard]] future<bool> compare_and_set(std::int64_t expect, std::int64_t update) const;
 
   /// Adds `delta`, which may be negative, and returns the new number.

@@ -61,7 +61,8 @@ struct election::candidacy final : resources::resource_observer {
     });
   }
   void on_resigned(const absl::Status& how) {
-    // If the session ended before the answer, it may have resigned: it does not enter again.
+    // If the session ended before the answer, the candidate may have resigned, so it does not enter
+    // again.
     if (how.ok() || (enters_again_ && certainty_of(how) == certainty::unknown)) give_up();
   }
   [[nodiscard]] election_proto::Resign resignation() const {
@@ -70,7 +71,7 @@ struct election::candidacy final : resources::resource_observer {
     return op;
   }
 
-  /// Waits while too many calls are under way. Any thread may call it.
+  /// Resigns. If too many calls are under way, it waits for room. Any thread may call it.
   future<bool> resign_once() {
     const auto by = session();
     const promise<bool> resigned{by == nullptr ? nullptr : by->callbacks()};
@@ -141,7 +142,7 @@ struct election::candidacy final : resources::resource_observer {
     on_entered(*answer, entry_);
     if (answer->epoch() != 0) on_elected(index_t{answer->epoch()});
   }
-  // `resign` was called meanwhile, and came before this entry.
+  // Withdraws a renewed candidacy that a call of `resign` has overtaken.
   void withdraw() {
     send_restoring(
         encode_op<election_machine::commands>(resignation()), resources::ignore_reply, [this] {
@@ -162,8 +163,8 @@ struct election::candidacy final : resources::resource_observer {
   index_t id_;     // none: not a candidate
   index_t epoch_;  // none: not the leader
   entry entry_;
-  bool enters_again_ = false;  // the session expired while this waited for its turn
-  bool is_entering_ = false;   // the command for that is in flight
+  bool enters_again_ = false;  // the session expired while the candidate was waiting
+  bool is_entering_ = false;   // the command to enter again is in flight
 };
 
 election::election(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -213,7 +214,7 @@ fenced_grant election::leadership(index_t epoch) const {
   const auto release = [one = candidacy_] {
     return one->resign_once();
   };
-  // A candidate that waits holds an epoch that is none.
+  // A waiting candidate holds the epoch none, which must not count as a leadership.
   auto state = candidacy_->lost->state_of(epoch.is_none() ? index_t{~std::uint64_t{0}} : epoch);
   return fenced_grant{std::make_shared<const resources::grant_parts>(
       resources::grant_parts{epoch, std::move(state), session(), name(), release})};

@@ -17,13 +17,13 @@ namespace atomix {
 
 /// One entry of `election::candidates`.
 struct election_candidate {
-  session_id session;     ///< that called `run`
+  session_id session;     ///< the session that called `run`
   std::string candidate;  ///< as given to `run`
 };
 
 /// The candidate that leads.
 struct election_leader {
-  session_id session;     ///< that called `run`
+  session_id session;     ///< the session that called `run`
   index_t epoch;          ///< grows with each leader: a fencing token
   std::string candidate;  ///< as given to `run`
 };
@@ -39,9 +39,9 @@ struct election_change {
 /// session. A session is one candidate, whatever the number of its handles.
 ///
 /// A leader may be paused right after it has checked its `leadership`: pass the epoch on as a
-/// fencing token to what must not be done twice.
+/// fencing token to the systems that the leader writes to.
 ///
-/// Copies are the same handle. Thread-safe. A candidacy goes on when the handle is gone.
+/// Copies share their state. Thread-safe. Destroying the handle does not end the candidacy.
 class election : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
@@ -50,17 +50,18 @@ class election : public handle {
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   election(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Enters as `candidate`, whatever others should know: a name, an address. Ready once entered;
-  /// `elected` is called with the epoch if, and when, it is elected, unless that was lost by then.
-  /// It may lead for as long as it likes; other callbacks of this client wait for it, `on_lost`
-  /// does not. Epochs are larger than all before, even if the election was deleted meanwhile.
+  /// Enters the election. `candidate` is any text that others should see, such as a name or an
+  /// address. The future is ready once the candidate has entered. When it is elected, `elected` is
+  /// called with the epoch, unless the leadership is already lost by then. `elected` may run for
+  /// any time: other callbacks of this client wait for it, except `on_lost`. Each epoch is larger
+  /// than all earlier ones, even if the election was deleted meanwhile.
   /// If `elected` throws, this candidate still leads, as if it had returned.
   ///
   /// If the session expires while this candidate waits for its turn, it enters again in the next
   /// one. Errors: failed_precondition – this session is a candidate already.
   [[nodiscard]] future<void> run(
       std::string candidate, std::function<void(index_t epoch)> elected) const;
-  /// Ends the candidacy, and the leadership; false if there was none.
+  /// Ends the candidacy and any leadership. Returns false if this session was no candidate.
   [[nodiscard]] future<bool> resign() const;
   /// The leadership that `elected` has reported to this handle or a copy. Its `is_held` costs no
   /// request, and its `release` resigns. It is lost if that epoch is over.
@@ -77,7 +78,7 @@ class election : public handle {
   /// Removes the election if it has neither candidates nor listeners. False if it stays.
   [[nodiscard]] future<bool> prune() const;
 
-  /// Whether `epoch` is that of the present leader: true at some moment of the call.
+  /// Whether `epoch` was the current leader's at some moment during the call.
   [[nodiscard]] future<bool> is_leader(index_t epoch) const;
   /// The current leader; absent if there is no candidate.
   [[nodiscard]] future<std::optional<election_leader>> leader(freshness level = {}) const;
@@ -86,12 +87,14 @@ class election : public handle {
 
   /// Calls `listener` after each change of the leader.
   [[nodiscard]] subscription on_change(std::function<void(const election_change&)> listener) const;
-  /// Calls `listener` if the session expires while it leads by this handle or a copy: the client
-  /// notices this before the cluster, so there is no other leader yet. Or if the election is
-  /// deleted while it is a candidate, or it loses the right to write while it waits: without an
-  /// epoch if it did not lead yet. The candidacy is over: `run` again. If the last candidacy was
-  /// lost while there was no listener, `listener` is called at once, on this thread. It never waits
-  /// for a running callback, such as `elected`.
+  /// Calls `listener` in these cases:
+  /// - The session expires while it leads through this handle or a copy. The client notices this
+  ///   before the cluster does, so there is no other leader yet.
+  /// - The election is deleted while the session is a candidate, or the session loses the right to
+  ///   write while it waits. The epoch is none if it did not lead yet.
+  /// The candidacy is then over: call `run` again. If the last candidacy was lost while there was
+  /// no listener, `listener` is called at once, on this thread. It never waits for a running
+  /// callback, such as `elected`.
   [[nodiscard]] listening on_lost(const std::function<void(index_t epoch)>& listener) const;
 
  private:

@@ -94,7 +94,7 @@ void machine::on_session_closed(commit_context&, session_id session) {
   leave(session);
 }
 
-// A leader stays: it may be in the middle of its work.
+// A leader keeps its leadership: it may be in the middle of its work.
 void machine::on_revoked(commit_context&, session_id session) {
   const auto found = candidacies_.find(session);
   if (found != candidacies_.end() && found->second != leading_) leave(session);
@@ -155,7 +155,7 @@ void machine::lead(const commit_context& c, index_t candidacy) {
   epoch_ = last_epoch_ = std::max(c.index(), last_epoch_.next());
 }
 
-// Elects the next one, if the leader has left.
+// Elects the next candidate if the leader has left.
 void machine::pass_on(commit_context& c) {
   if (leading_.is_none() || candidates_.contains(leading_)) return;
   leading_ = epoch_ = {};

@@ -2,8 +2,8 @@
 /// \file The machine behind `atomix::election`: candidates in the order in which they came; the
 /// first of them leads.
 ///
-/// Invariant: there is a leader while there are candidates (but for closings that are yet to be
-/// settled).
+/// Invariant: there is a leader while there are candidates (except between a session's closing and
+/// `settle`).
 #pragma once
 
 #include "resources/election/election.pb.h"
@@ -67,11 +67,11 @@ class machine {
   void lead(const commit_context& c, index_t candidacy);
   void pass_on(commit_context& c);
 
-  std::map<index_t, candidate> candidates_;    // by candidacy, and that is the order of coming
-  std::map<session_id, index_t> candidacies_;  // the same, by session
+  std::map<index_t, candidate> candidates_;    // by candidacy index, which is the order of arrival
+  std::map<session_id, index_t> candidacies_;  // the candidacy of each session
   index_t leading_;                            // the leader's candidacy, or none
-  index_t epoch_;                              // its epoch
-  index_t last_epoch_;                         // of the last leader
+  index_t epoch_;                              // the leader's epoch
+  index_t last_epoch_;                         // the epoch of the most recent leader
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
   bool is_temporary_ = false;
 };

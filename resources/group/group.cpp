@@ -147,7 +147,8 @@ future<bool> group::leave() const {
       resources::encode_op<group_machine::commands>(op),
       [here = presence_, has_left, doubt = presence_->lost->doubt()](const auto& reply) {
         const absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
-        // If the session ended before the answer, it may have left: it does not join again.
+        // If the session ended before the answer, the member may have left, so it does not join
+        // again.
         if (answer.ok() || certainty_of(answer.status()) == certainty::unknown) here->left();
         doubt->cancel();
         if (!answer.ok()) return has_left.set(answer);

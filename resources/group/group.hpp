@@ -23,9 +23,9 @@ namespace atomix {
 /// One member of a `group`, as all clients see it.
 struct group_member {
   std::string id;        ///< unique within the group
-  std::string data;      ///< what others should know of it: an address, say
-  index_t joined;        ///< grows from one membership to the next, also of one id
-  bool is_away = false;  ///< its session has ended, and it stays
+  std::string data;      ///< free-form data for other clients, such as an address
+  index_t joined;        ///< grows with each join, even for the same id
+  bool is_away = false;  ///< its session has ended, but it stays a member
 };
 
 /// The leadership of a `group`.
@@ -36,9 +36,9 @@ struct group_term {
 
 /// What a `group_change` reports.
 enum class group_change_kind : std::uint8_t {
-  joined,   ///< or came back
-  left,     ///< the member has only `id` and `joined`
-  updated,  ///< its data changed, or it is away now
+  joined,   ///< a member joined or came back
+  left,     ///< a member left; only its `id` and `joined` are set
+  updated,  ///< a member's data changed, or it is away now
   term,     ///< another member leads, or none
 };
 
@@ -54,25 +54,27 @@ struct group_change {
 struct group_message {
   std::string topic;    ///< chosen by the sender, to tell kinds of messages apart
   std::string content;  ///< the sender's bytes
-  index_t number;       ///< grows: one that was handled comes again if its answer was lost
+  index_t number;  ///< grows with each message; a message is delivered again if its answer was lost
 };
 
-/// How a handle joins.
+/// The options of `group::join`.
 struct group_membership {
-  std::string id;  ///< UTF-8, at most 256 bytes; empty: the cluster gives one
-  /// Ids and data of a group: at most 16 MiB. Empty: a member that has stayed keeps its data.
+  std::string id;  ///< UTF-8, at most 256 bytes; empty: the cluster assigns one
+  /// The member's data. All ids and data of a group are limited to 16 MiB. Empty: a member that
+  /// comes back keeps its data.
   std::string data;
   /// How long it stays a member after its session has ended, in log time; `always`: until it is
   /// removed. It comes back by joining under its id, in any session.
   std::chrono::milliseconds stays{0};
   /// The value of `stays` for a member that never expires.
   static constexpr std::chrono::milliseconds always = std::chrono::milliseconds::max();
-  /// Handles a message, in the order of sending, and returns the answer. Without it messages fail.
-  /// So does a message for which it throws.
+  /// Handles a message, in the order of sending, and returns the answer. A message fails if this is
+  /// null or throws.
   std::function<absl::StatusOr<std::string>(const group_message&)> on_message = nullptr;
 };
 
-/// What braces in the place of a `group_membership` make: it is safe inside `co_await` with GCC 12.
+/// The type of a braced argument in place of a `group_membership`. Unlike that, it is safe inside
+/// `co_await` with GCC 12.
 struct group_membership_view {
   resources::option_view<std::string> id = {};    ///< as in `group_membership`
   resources::option_view<std::string> data = {};  ///< as in `group_membership`
@@ -88,16 +90,17 @@ struct group_membership_view {
 
 /// One member's answer to a message.
 struct group_reply {
-  std::string member;  ///< its id
-  /// Not ok: it failed, its answer was too large, or it left before it had answered.
+  std::string member;  ///< the id of the member that answered
+  /// The answer. An error if the handler failed, the answer was too large, or the member left
+  /// first.
   absl::StatusOr<std::string> content = std::string{};
 };
 
 /// A group of processes, with a leader and messages.
 /// Members join with a session and leave with it. If the client opens the next session after an
-/// outage, they join again by themselves. The member that is there longest leads.
+/// outage, they join again by themselves. The longest-standing member leads.
 ///
-/// A handle is one member at most; its copies are the same. Thread-safe.
+/// A handle and its copies represent at most one member. Thread-safe.
 class group : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
@@ -115,29 +118,29 @@ class group : public handle {
   /// Errors: failed_precondition – a member of that id is there, or this handle has joined already;
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
-  template <int = 0>  // so that braces prefer the next one
+  template <int = 0>  // a template, so that braced arguments choose the next overload
   [[nodiscard]] future<group_member> join(group_membership as = anonymous()) const {
     return join_as(std::move(as));
   }
-  /// The same for braces: `join({.data = "10.0.0.1:80"})`.
+  /// `join` for a braced argument: `join({.data = "10.0.0.1:80"})`.
   [[nodiscard]] future<group_member> join(const group_membership_view& as) const {
     return join_as(as.get());
   }
-  /// The same, with a handler that answers later in place of `as.on_message`. It gets the messages
-  /// in order, also while earlier ones are unanswered.
+  /// Like `join`, with an asynchronous `handler` in place of `as.on_message`. The handler gets the
+  /// messages in order, also while earlier ones are unanswered.
   template <int = 0>
   [[nodiscard]] future<group_member> join_with_handler(
       group_membership as, async_handler handler) const {
     return send_join(std::move(as), std::move(handler));
   }
-  /// The same for braces.
+  /// `join_with_handler` for a braced argument.
   [[nodiscard]] future<group_member> join_with_handler(
       const group_membership_view& as, async_handler handler) const {
     return send_join(as.get(), std::move(handler));
   }
-  /// Leaves the group. False if this handle is no member.
+  /// Leaves the group. Returns false if this handle has not joined.
   [[nodiscard]] future<bool> leave() const;
-  /// Replaces the data of this member. False if this handle is none.
+  /// Replaces the data of this member. Returns false if this handle has not joined.
   [[nodiscard]] future<bool> update(std::string data) const;
   /// Passes the leadership on to the next member. False if this one does not lead, or is alone.
   [[nodiscard]] future<bool> resign() const;
@@ -159,29 +162,30 @@ class group : public handle {
   /// Calls `listener` after each change, in order. To track the members, read them first, and again
   /// in `on_missed`.
   [[nodiscard]] subscription on_change(std::function<void(const group_change&)> listener) const;
-  /// Calls `listener` if this member was removed by another client, with the group, because it
-  /// may no longer write, or because another one took its id during an outage.
+  /// Calls `listener` if this member is removed: by another client, by the deletion of the group,
+  /// by the loss of write access, or because another member took its id during an outage.
   [[nodiscard]] listening on_removed(const std::function<void(std::string id)>& listener) const;
   /// Calls `listener` if this member leads and is removed, or its session expires: the client
-  /// notices that before the cluster, so there is no other leader yet. Not after `resign` or
-  /// `leave`. If the last term was lost while there was no listener, `listener` is called at once,
-  /// on this thread. It never waits for a running callback.
+  /// notices that before the cluster, so there is no other leader yet. It is not called after
+  /// `resign` or `leave`. If the last term was lost while there was no listener, `listener` is
+  /// called at once, on this thread. It never waits for a running callback.
   /// Requires `version 1 of group`: until an upgraded cluster has it, `listener` is not called.
   [[nodiscard]] listening on_lost(const std::function<void(index_t term)>& listener) const;
 
   /// Sends to all members, and is ready when each has answered, in the order of their ids. Members
-  /// that are away get the message when they are back. Empty: there was no member.
+  /// that are away get the message when they are back. The result is empty if there was no member.
   /// Errors: resource_exhausted – 10,000 messages, or 16 MiB, are not handled yet.
-  /// Certainty: unknown if the session ends before; the members get the message all the same.
+  /// Certainty: unknown if the session ends before; the members get the message anyway.
   [[nodiscard]] future<std::vector<group_reply>> send(
       const std::string& topic, std::string content) const;
-  /// To one member. Errors: as `send`; not_found – there is no such member.
+  /// Sends to the member `id`. Errors: as `send`; not_found – there is no such member.
   [[nodiscard]] future<group_reply> send_to(
       const std::string& id, const std::string& topic, std::string content) const;
-  /// To one of those that are there, each in turn. Errors: as `send_to`.
+  /// Sends to one of the present members, round robin. Errors: as `send_to`.
   [[nodiscard]] future<group_reply> send_to_next(
       const std::string& topic, std::string content) const;
-  /// To all members, and is ready when the cluster has the message: how many will get it.
+  /// Sends to all members without waiting for answers. Returns the number of recipients once the
+  /// cluster has the message.
   [[nodiscard]] future<std::uint64_t> post(const std::string& topic, std::string content) const;
 
  private:

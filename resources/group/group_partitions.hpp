@@ -9,7 +9,7 @@
 
 namespace atomix {
 
-/// Some of the partition's copies have another owner now.
+/// A change in the owners of one partition.
 struct partition_move {
   std::size_t partition = 0;      ///< its number, from 0
   std::vector<std::string> from;  ///< members that gave it up, or are gone
@@ -24,14 +24,15 @@ class group_partitions {
   /// Each partition has `copies` owners, or all members if there are fewer.
   explicit group_partitions(std::size_t partitions, std::size_t copies = 1);
 
-  /// Spreads the partitions over these members, in whatever order. Cost: partitions times members.
+  /// Assigns the partitions to these members, whose order does not matter, and returns the moves.
+  /// Cost: partitions times members.
   std::vector<partition_move> assign(const std::vector<std::string>& members);
 
   /// The number of partitions, which never changes.
   [[nodiscard]] std::size_t size() const { return owners_.size(); }
   /// Hashes `key` to a partition below `size()`. The members do not affect it.
   [[nodiscard]] std::size_t partition_of(std::string_view key) const;
-  /// The first one is preferred. Empty: there are no members.
+  /// Returns the owners of a partition, the preferred one first. Empty if there are no members.
   [[nodiscard]] const std::vector<std::string>& owners(std::size_t partition) const {
     return owners_.at(partition);
   }

@@ -68,7 +68,7 @@ void machine::apply(commit_context& c, const proto::Join& op) {
   const std::size_t freed = comes_back ? id.size() + old->data.size() : 0;
   if (members_bytes_ - freed + id.size() + data.size() > bytes_limit(members_bytes_max))
     return c.fail(too_much_data());
-  // Its leadership has ended with its last session, so another one needs a new term.
+  // The member's leadership ended with its last session, so leading again needs a new term.
   if (comes_back && id == leader_) leader_.clear();
   const index_t now = c.index();
   const index_t before{op.joined_before()};
@@ -164,7 +164,7 @@ void machine::remove(commit_context& c, members::iterator one) {
   fail_messages(c, event.member());
 }
 
-// The member that is there longest leads, counted from when it joined or resigned.
+// The longest-standing member leads, counted from when it joined or resigned.
 void machine::elect(commit_context& c) {
   const std::string* first = nullptr;
   index_t since;
@@ -241,7 +241,7 @@ void machine::on_session_closed(commit_context&, session_id session) {
   closed_.insert(session);
 }
 
-// All that end are out before the next one leads.
+// Removes the members of all closed sessions before the next leader is elected.
 void machine::settle(commit_context& c) {
   const std::set<session_id> closed = std::exchange(closed_, {});
   for (auto i = members_.begin(); i != members_.end();) {
@@ -272,7 +272,7 @@ void machine::on_deleted(commit_context& c) {
   elect(c);
 }
 
-// A message was not answered, or a member is away for too long.
+// A timer means that a message was not answered, or that a member has been away for too long.
 void machine::on_timer(commit_context& c, timer_key key) {
   const index_t number{key};
   if (const auto what = messages_.find(number); what != messages_.end()) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machine behind `atomix::group`: members with their data, the one that is there longest
-/// as the leader, and messages that members have yet to handle.
+/// \file The machine behind `atomix::group`: members with their data, the longest-standing one as
+/// the leader, and messages that members have yet to handle.
 ///
-/// Invariants: a member is away if, and only if, it has no session; the leader is there (but for
-/// closings that are yet to be settled); a message waits for members of the group only.
+/// Invariants: a member is away if, and only if, it has no session; the leader is not away (except
+/// between a session's closing and `settle`); a message waits for members of the group only.
 ///
 /// Version 1 adds no operation. group.proto says what it corrects.
 #pragma once
@@ -48,19 +48,18 @@ class machine {
       proto::Message,
       proto::Handled,
       proto::Elected>;
-  /// What a group holds at most; more is refused.
+  /// The limits of a group. Commands that exceed them are refused.
   static constexpr std::size_t member_id_bytes_max = 256;
-  static constexpr std::size_t members_bytes_max = 16U << 20U;  ///< ids and data of all
-  /// Members that are there get a message again that they have not answered: an answer may get
-  /// lost.
+  static constexpr std::size_t members_bytes_max = 16U << 20U;  ///< the ids and data of all members
+  /// An unanswered message is sent again after this time, because an answer may get lost.
   static constexpr std::uint64_t repeats_after_ms = 5'000;
-  /// Members are sent the first ones that wait for them, and the next one with each answer: more
-  /// could be too much for a session that has just been opened.
+  /// A member is sent this many messages at once, and the next one with each answer. More could
+  /// overflow a session that has just been opened.
   static constexpr std::size_t open_messages_max = 2;
-  static constexpr std::size_t messages_max = 10'000;  ///< that are not handled yet
+  static constexpr std::size_t messages_max = 10'000;  ///< unhandled messages
   static constexpr std::size_t message_bytes_max = 16U << 20U;
   /// Answers are kept until all members have answered, and then make one event.
-  static constexpr std::size_t answers_bytes_max = 24U << 20U;  ///< to one message
+  static constexpr std::size_t answers_bytes_max = 24U << 20U;  ///< for the answers to one message
   static constexpr std::size_t kept_bytes_max = 64U << 20U;     ///< of all messages and answers
 
   void apply(commit_context& c, const proto::Join& op);
@@ -86,11 +85,11 @@ class machine {
 
  private:
   struct member {
-    session_id session;  // none: it is away
+    session_id session;  // none: the member is away
     std::uint64_t handle = 0;
     std::string data;
     index_t joined;
-    index_t stands;  // for the leadership, since then
+    index_t stands;  // since when it is a candidate for the leadership
     std::uint64_t stays_ms = 0;
     bool stays_forever = false;
     index_t joined_before;  // as its `Join` said
@@ -111,7 +110,7 @@ class machine {
     std::string content;
     std::set<std::string> waits_for;
     std::map<std::string, handling> handled;
-    std::size_t bytes = 0;  // of contents
+    std::size_t bytes = 0;  // the size of the content and the answers
     auto state() { return std::tie(sender, topic, content, waits_for, handled, bytes); }
   };
   using members = std::map<std::string, member, std::less<>>;
@@ -124,7 +123,7 @@ class machine {
     if (!to.is_none()) c.publish(to, encode_op<events>(event));
   }
 
-  /// The one that joined by that handle of the session, or the end.
+  /// Returns the member that joined through this handle of the calling session, or `end()`.
   [[nodiscard]] members::iterator own(const commit_context& c, std::uint64_t handle);
   [[nodiscard]] static bool may_replace(
       const commit_context& c, const proto::Join& op, const member& known);
@@ -133,7 +132,7 @@ class machine {
   void elect(commit_context& c);
   void tell_leader(commit_context& c) const;
   [[nodiscard]] std::set<std::string> receivers(const proto::Send& op);
-  /// What the member `id` may answer now, of all that wait for it.
+  /// Returns the waiting messages that the member `id` may answer now.
   [[nodiscard]] std::set<index_t> open_messages(const std::string& id) const;
   void deliver(commit_context& c, index_t number, const members::value_type& to);
   [[nodiscard]] bool has_room_for_answer(const message& to, std::size_t bytes) const;
@@ -142,15 +141,15 @@ class machine {
 
   members members_;
   std::string leader_;         // empty: none
-  index_t term_;               // of the leader, or the last one
-  messages messages_;          // that members have yet to handle
-  std::string last_receiver_;  // of a message for one of them
-  // Follow from the others.
+  index_t term_;               // of the current leader, or else of the last one
+  messages messages_;          // the messages that members have yet to handle
+  std::string last_receiver_;  // who got the last round-robin message
+  // Derived from the other fields.
   std::size_t members_bytes_ = 0;
   std::size_t message_bytes_ = 0;
   std::map<std::string, std::set<index_t>> waiting_;  // messages by member
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
-  std::set<session_id> closed_;  // at this entry, not settled yet
+  std::set<session_id> closed_;  // sessions closed at this entry, until `settle`
 };
 
 }  // namespace atomix::resources::group

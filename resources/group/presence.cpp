@@ -27,7 +27,7 @@ void group::presence::joined(proto_join as, const proto_joined& answer, async_ha
   if (membership_.data().empty()) membership_.set_data(answer.kept_data());
   on_message_ = std::move(handler);
   stands_since_ = index_t{answer.joined()};
-  lost->lose();  // the term of an earlier membership, if this answer has overtaken its removal
+  lost->lose();  // ends the term of an earlier membership, if this answer has overtaken its removal
   if (answer.term() != 0) lost->hold(index_t{answer.term()}, deadline());
   removed->hold(answer.member());
   update_pin();
@@ -70,7 +70,8 @@ void group::presence::on_event(index_t at, std::string_view event) {
   if (message && is_mine && message->member() == membership_.member()) return handle(*message);
   const auto gone = decode_as<presence_machine::events, presence_proto::Removed>(event);
   if (!gone || !is_mine || gone->member() != membership_.member()) return;
-  // Of an earlier membership by the same id: the answer to the next join was here first.
+  // Ignore the removal of an earlier membership with the same id: the answer to the next join came
+  // first.
   if (at < index_t{membership_.joined_before()}) return;
   end_membership();
 }
@@ -167,7 +168,7 @@ void group::presence::joined_again(const absl::StatusOr<proto_joined>& answer) {
   left();
 }
 
-// `leave` was called meanwhile, and came before this membership.
+// Withdraws a renewed membership that a call of `leave` has overtaken.
 void group::presence::withdraw() {
   presence_proto::Leave op;
   op.set_handle(number());

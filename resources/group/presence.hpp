@@ -17,7 +17,8 @@
 
 namespace atomix {
 
-/// It is pinned while it is a member, to answer messages and to join again.
+/// The membership of a handle. It is pinned while the handle is a member, to answer messages and to
+/// join again.
 struct group::presence final : resources::resource_observer {
   using proto_join = resources::group::proto::Join;
   using proto_joined = resources::group::proto::Joined;
@@ -34,7 +35,7 @@ struct group::presence final : resources::resource_observer {
   void left();
   void resigned(index_t at);
   void updated(std::string data) { membership_.set_data(std::move(data)); }
-  /// Waits while too many calls are under way. Any thread may call it.
+  /// Leaves the group. If too many calls are under way, it waits for room. Any thread may call it.
   future<bool> leave_once();
 
   /// Reports the id of a member that was removed. Thread-safe.
@@ -56,11 +57,12 @@ struct group::presence final : resources::resource_observer {
 
   bool is_member_ = false;
   proto_join membership_;  // how to join again
-  index_t stands_since_;   // its last join or resignation: earlier terms are over
+  index_t stands_since_;   // the index of its last join or resignation; earlier terms are over
   async_handler on_message_;
-  bool joins_again_ = false;  // the session expired: in the next one
-  bool is_joining_ = false;   // the command for that is in flight
-  // Messages that came, until the cluster has the answer: absent while they are handled.
+  bool joins_again_ = false;  // the session expired, so it joins again in the next one
+  bool is_joining_ = false;   // the command to join again is in flight
+  // The received messages whose answer the cluster does not have yet. The answer is absent while
+  // the handler runs.
   std::map<index_t, std::optional<proto_reply>> received_;
 };
 

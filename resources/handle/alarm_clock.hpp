@@ -17,9 +17,10 @@ class alarm_clock {
 
   /// The time that the client's actors see. Lock-free.
   [[nodiscard]] virtual std::uint64_t now_ms() const = 0;
-  /// Calls `then` once `now_ms` has reached `due_ms`, never inside this call. It must not wait.
+  /// Calls `then` once `now_ms` has reached `due_ms`, never inside this call. `then` must not
+  /// block.
   virtual void call_at(std::uint64_t due_ms, std::function<void()> then) = 0;
-  /// Calls `work` soon, where it may wait without delaying anything else.
+  /// Calls `work` soon, on a thread where it may block without delaying anything else.
   virtual void call_aside(std::function<void()> work) = 0;
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the futures of a waiting call can do to the call. Their copies share it.
+/// \file Lets the futures of a waiting call cancel or abandon that call. Copies of a future share
+/// it.
 #pragma once
 
 #include "raft/base/forks.hpp"
@@ -16,14 +17,14 @@ namespace atomix::resources {
 /// Thread-safe. Its functions run on the user's thread, and must neither wait nor throw.
 class call_control {
  public:
-  /// When a call whose last future goes unread is abandoned.
+  /// Says when a call is abandoned if its last future is destroyed unread.
   enum class abandons : std::uint8_t {
     always,
     after_timeout,  ///< only if a `get_for` has run out
   };
 
-  /// `abandon` runs if the last future goes and nobody has asked for the result. It may be null.
-  /// If it is not, `cancel` must withdraw the call: see `withdrawn_by`.
+  /// `abandon` runs if the last future is destroyed and the result was never requested. It may be
+  /// null. If it is not null, `cancel` must withdraw the call: see `withdrawn_by`.
   explicit call_control(
       std::function<void()> cancel,
       std::function<void()> abandon = nullptr,
@@ -39,7 +40,8 @@ class call_control {
       abandon_();
     }
   }
-  /// For a result that is due at a time: `poll` runs whenever the user looks at the future.
+  /// Makes a control for a result that is due at a certain time. `poll` runs whenever the user
+  /// checks the future.
   [[nodiscard]] static std::shared_ptr<call_control> polled(
       std::function<void()> cancel, std::function<void()> poll) {
     auto made = std::make_shared<call_control>(std::move(cancel));
@@ -53,19 +55,20 @@ class call_control {
   void poll() const {
     if (poll_ && !made_.is_inherited()) poll_();
   }
-  /// The user has the result, or gets it when it comes.
+  /// Records that the user has taken the result, or has attached a continuation for it.
   void claim() { is_claimed_ = true; }
-  /// A wait of the user has run out, or the user has seen since that the result is there.
+  /// Records whether the user's last wait for the result timed out.
   void note_timeout(bool has_timed_out) { has_timed_out_ = has_timed_out; }
-  /// A function of `transform` or `chain` gets the result, so that cannot be given back. A wait
-  /// that is given up is still withdrawn.
+  /// Records that a function of `transform` or `chain` consumes the result, which therefore cannot
+  /// be given back. A wait that timed out is still withdrawn.
   void forward() { is_forwarded_ = true; }
   /// Ends the call if it waits, and lets any other call go on.
   void withdraw() const {
     if (withdraw_) return withdraw_();
     if (abandon_) cancel_();
   }
-  /// For a call whose `cancel` does more than `withdraw` may. Requires: no other thread has this.
+  /// Sets what `withdraw` does, for a call whose `cancel` would do too much.
+  /// Requires: no other thread uses this object yet.
   void withdrawn_by(std::function<void()> withdrawal) { withdraw_ = std::move(withdrawal); }
 
  private:
@@ -80,7 +83,7 @@ class call_control {
   std::atomic<bool> has_timed_out_ = false;
 };
 
-/// Cancels calls that follow each other: the present one, and each that begins later. Thread-safe.
+/// Cancels a chain of calls: the current one, and each that begins later. Thread-safe.
 class call_steps {
  public:
   explicit call_steps(std::function<void()> cancel_first) : cancel_(std::move(cancel_first)) {}

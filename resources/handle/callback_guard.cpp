@@ -16,7 +16,7 @@
 namespace atomix::resources {
 namespace {
 
-/// "A listener of 'prices'".
+/// Returns the subject of a log message, such as "A listener of 'prices'".
 std::string subject_of(const callback_site& site) {
   constexpr std::size_t shown_bytes_max = 200;
   std::string subject{site.kind};
@@ -39,7 +39,7 @@ std::string message_or(const std::string& other) {
 absl::Status on_exception(const callback_site& site) {
   const std::string text = text_of_exception();
   std::string sentence = subject_of(site) + " threw " + text;
-  // Names and texts are any bytes, and a sentence stays on one line.
+  // Names and texts may hold any bytes, but the message must stay on one line.
   std::replace_if(sentence.begin(), sentence.end(), absl::ascii_iscntrl, ' ');
   report_exception(site, sentence);
   if (site.may_throw) return unknown_outcome(absl::InternalError(message_or(text)));

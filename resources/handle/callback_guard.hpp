@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Calls a user's code, so that what it throws ends only the work that it stood for.
+/// \file Calls a user's code so that an exception fails only the work that this code was doing.
 #pragma once
 
 #include "resources/handle/callback_site.hpp"
@@ -10,20 +10,21 @@
 namespace atomix::resources {
 
 /// Runs `callback`, and logs what it throws. `std::bad_alloc`, the cancellation of a thread and a
-/// broken invariant pass.
-/// Errors: internal – it threw: "A codec threw int". If the site may throw, only "int", or the
-/// `what()` of a std::exception.
+/// broken invariant propagate.
+/// Errors: internal – it threw: "A codec threw int". If the site may throw, the message is only
+///         "int", or the `what()` of a std::exception.
 /// Certainty: unknown, because the callback, or the command before it, may have had an effect.
 /// Cost: no allocation, unless it throws.
 [[nodiscard]] absl::Status try_callback(
     const callback_site& site, absl::FunctionRef<void()> callback);
 
-/// The same for a callback without a result, such as a listener.
+/// `try_callback` for a callback without a result, such as a listener.
 inline void run_callback(const callback_site& site, absl::FunctionRef<void()> callback) {
   try_callback(site, callback).IgnoreError();
 }
 
-/// The same for a codec. It knows no session: the log is that of the callback around it.
+/// `try_callback` for a codec. A codec has no session, so it uses the log of the enclosing
+/// callback.
 [[nodiscard]] absl::Status try_codec(absl::FunctionRef<void()> decode);
 
 }  // namespace atomix::resources

@@ -10,9 +10,9 @@
 
 namespace atomix {
 
-/// Runs callbacks one at a time, in the order of `post`. A callback may take as long as it likes; a
-/// queue of notices then goes on beside it.
-/// What it throws is written to the log of its queue.
+/// Runs callbacks one at a time, in the order of `post`. A callback may take any time; a queue of
+/// notices then continues on another thread.
+/// A callback's exception is written to the log of its queue.
 class callback_queue : public callback_log {
  public:
   callback_queue() = default;
@@ -22,12 +22,13 @@ class callback_queue : public callback_log {
 
   /// Thread-safe; does not wait.
   virtual void post(std::function<void()> callback) = 0;
-  /// Destroys an object of the user where its destructor may wait. By default here and now.
+  /// Destroys a user's object on a thread where its destructor may block. By default it does so at
+  /// once, on the calling thread.
   // NOLINTNEXTLINE(performance-unnecessary-value-param): the caller must keep no share.
   virtual void dispose(std::shared_ptr<void> /*last*/) {}
 };
 
-/// On `queue`, or at once if there is none.
+/// Runs `callback` on `queue`, or at once if `queue` is null.
 inline void run_on(const std::shared_ptr<callback_queue>& queue, std::function<void()> callback) {
   if (queue == nullptr) return resources::run_callback({"A callback"}, callback);
   queue->post(std::move(callback));

@@ -17,14 +17,14 @@ class callback_log {
   callback_log& operator=(const callback_log&) = delete;
   virtual ~callback_log() = default;
 
-  /// By default, to standard error.
+  /// Logs the sentence; by default to standard error.
   virtual void log_exception(const std::string& sentence) const;
 };
 
 /// A place where the library calls a user's code. It owns nothing, so it costs no allocation.
 struct callback_site {
-  std::string_view kind;              ///< begins a sentence: "A listener"
-  std::string_view resource = {};     ///< its name; empty: not known
+  std::string_view kind;              ///< the subject of the log message, such as "A listener"
+  std::string_view resource = {};     ///< the name of the resource; empty: not known
   const callback_log* log = nullptr;  ///< null: standard error
   bool may_throw = false;             ///< throwing is a documented way to fail, as for a task
   bool mutes = false;                 ///< see `muted_callbacks`
@@ -60,7 +60,7 @@ class callback_listener {
   virtual ~callback_listener() = default;
   virtual void on_thrown(const std::string& sentence) = 0;
 };
-/// Returns the listener before; null: none.
+/// Sets the listener of this thread. Returns the previous one, or null.
 callback_listener* listen_to_callbacks(callback_listener* listener);
 #endif
 

@@ -3,7 +3,8 @@
 /// messages work as they are.
 ///
 /// Replicas compare and order bytes, never values: a codec should give equal bytes for equal values
-/// (Protobuf does not promise that between versions or with maps: do not compare-and-set such).
+/// (Protobuf does not promise that between versions or with maps: do not use such values in
+/// compare-and-set).
 #pragma once
 
 #include <absl/status/statusor.h>
@@ -48,7 +49,7 @@ struct codec<bool> {
 };
 
 /// Integers and floating point numbers as decimal text, so that the command line and clients in
-/// other languages read the same. The shortest text that gives the same number back.
+/// other languages read the same. It is the shortest text that parses to the same number.
 template <class T>
   requires std::is_arithmetic_v<T>
 struct codec<T> {

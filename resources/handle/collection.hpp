@@ -56,7 +56,8 @@ template <class K, class V>
   return std::pair<K, V>{*std::move(key), *std::move(value)};
 }
 
-/// `decode` makes an `absl::StatusOr<T>` of one item. Errors: the first one that it returns.
+/// Decodes each item with `decode`, which returns an `absl::StatusOr<T>`.
+/// Errors: the first one of `decode`.
 template <class T, class Stored, class Decode>
 [[nodiscard]] absl::StatusOr<std::vector<T>> decode_all(
     const std::vector<Stored>& stored, const Decode& decode) {
@@ -70,8 +71,8 @@ template <class T, class Stored, class Decode>
   return all;
 }
 
-/// For what was decoded from the reply to a command. The command took effect, so an error must not
-/// say `not_done`.
+/// Marks an error in decoding the reply to a command as an unknown outcome. The command took
+/// effect, so the error must not say `not_done`.
 template <class T>
 [[nodiscard]] absl::StatusOr<T> after_command(absl::StatusOr<T> found) {
   if (!found.ok()) return unknown_outcome(std::move(found).status());
@@ -85,8 +86,9 @@ template <class T>
   return after_command(decode_optional<T>(stored));
 }
 
-/// What `decode` makes of the value of `stored`; errors are passed on. The result takes the place
-/// of `stored`. `decode` runs where it is read: on the thread that waits, or before a continuation.
+/// Returns a future for `decode` applied to the value of `stored`; errors are passed on. Use the
+/// result in place of `stored`. `decode` runs lazily: on the thread that waits, or before a
+/// continuation.
 template <class T, class Stored, class Decode>
 [[nodiscard]] future<T> decoded(const future<Stored>& stored, Decode decode) {
   using source = future_state<absl::StatusOr<Stored>>;
@@ -108,7 +110,8 @@ template <class T, class Stored, class Decode>
   return result.get_future().controlled_by(stored.control());
 }
 
-/// For a part of an event: absent if it cannot be decoded. The first error goes to `status`.
+/// Decodes one field of an event. Returns nothing if that fails, and records the first error in
+/// `status`.
 template <class T>
 [[nodiscard]] std::optional<T> decode_part(
     const std::optional<std::string>& stored, absl::Status& status) {
@@ -126,13 +129,13 @@ template <class T, class Stored, class Decode>
       stored, [decode](const std::vector<Stored>& all) { return decode_all<T>(all, decode); });
 }
 
-/// For `is_empty`.
+/// Turns the result of `size` into that of `is_empty`.
 [[nodiscard]] inline future<bool> is_zero(const future<std::uint64_t>& size) {
   return decoded<bool>(size, [](std::uint64_t count) { return count == 0; });
 }
 
-/// Whether a listener for changes of the kind `only` (absent: all) gets one of `kind`. Clearing a
-/// collection counts as a removal.
+/// Whether a listener that wants only changes of the kind `only` (absent: all kinds) gets a change
+/// of `kind`. Clearing a collection counts as a removal.
 template <class Kind>
 [[nodiscard]] bool is_wanted(std::optional<Kind> only, Kind kind) {
   return !only || kind == *only || (*only == Kind::removed && kind == Kind::cleared);

@@ -23,8 +23,8 @@ enum class certainty : std::uint8_t {
   unknown,   ///< timed out, or the session ended in flight: it may yet take effect
 };
 
-/// Every status this library returns has an answer: ok is `done`; a status made by
-/// `unknown_outcome` is `unknown`; everything else was refused before it took effect.
+/// Classifies any status that this library returns: ok is `done`, a status made by
+/// `unknown_outcome` is `unknown`, and every other error is `not_done`.
 [[nodiscard]] certainty certainty_of(const absl::Status& status);
 
 /// The key of the payload that `unknown_outcome` sets.

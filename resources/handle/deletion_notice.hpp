@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file When a resource is deleted, each session that has used it gets an empty event, behind the
-/// last ones of the resource. It comes under another name, so that older clients ignore it.
+/// \file When a resource is deleted, each session that has used it gets an empty event, after the
+/// last events of the resource. It comes under another name, so that older clients ignore it.
 #pragma once
 
 #include <string>

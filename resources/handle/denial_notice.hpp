@@ -18,8 +18,9 @@ inline constexpr std::string_view denial_mark{"\0denied\0", 8};
 
 struct denial_notice {
   std::string reason;
-  bool may_read = false;      ///< it has lost only the right to write
-  bool ends_session = false;  ///< in place of an event that may not be withheld
+  bool may_read = false;  ///< the session has lost only the right to write
+  /// Sent in place of an event that may not be withheld, and ends the session.
+  bool ends_session = false;
 
   [[nodiscard]] absl::Status error() const { return absl::PermissionDeniedError(reason); }
   [[nodiscard]] std::string encode() const {

@@ -37,7 +37,8 @@ absl::Status error_of_service(const absl::Status& returned) {
   const bool is_thrown =
       absl::IsInternal(error) && absl::StartsWith(error.message(), "A consumer threw ");
   error = unknown_outcome(error);
-  // In the same payload: Abseil prints several in an order that differs between runs.
+  // The mark shares the existing payload, because Abseil prints several payloads in an order that
+  // differs between runs.
   if (!is_thrown) error.SetPayload(unknown_outcome_payload, absl::Cord(service_mark));
   return error;
 }

@@ -11,10 +11,11 @@ namespace atomix::resources {
 [[nodiscard]] absl::Status no_such_service();
 [[nodiscard]] absl::Status too_many_requests();
 
-/// What is sent for the error that a service returned. It never has the text of a refusal.
+/// Returns the error to send for the error that a service returned. It never has the text of a
+/// refusal.
 /// Certainty: unknown.
 [[nodiscard]] absl::Status error_of_service(const absl::Status& returned);
-/// An error as it was received: a refusal, or else an `error_of_service`.
+/// Classifies a received error as a refusal, or else as an `error_of_service`.
 [[nodiscard]] absl::Status error_of_peer(const absl::Status& received);
 /// Whether a service has returned this error. False for an exception that it threw.
 [[nodiscard]] bool is_error_of_service(const absl::Status& status);

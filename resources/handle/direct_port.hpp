@@ -16,8 +16,8 @@ namespace resources {
 class port_registry;
 }  // namespace resources
 
-/// A client has one. Thread-safe. Callbacks run on the session's thread, or with the callbacks of
-/// the client if it says so; they must not block.
+/// The endpoint for direct requests; each client has one. Thread-safe. Callbacks run on the
+/// session's thread, or with the client's callbacks where stated. They must not block.
 class direct_port {
  public:
   using answer = std::function<void(absl::StatusOr<std::string>)>;
@@ -30,11 +30,13 @@ class direct_port {
   direct_port& operator=(const direct_port&) = delete;
   virtual ~direct_port() = default;
 
-  /// Accepts connections at HOST:PORT until the session's client ends, besides those at earlier
-  /// addresses. Port 0 picks one that is open at that host already, or else a free one. `done` gets
-  /// the address with its port. Errors: as `net::transport::listen`.
+  /// Accepts connections at HOST:PORT until the session's client ends, in addition to earlier
+  /// addresses. Port 0 picks a port that is open at that host already, or else a free one. `done`
+  /// gets the address with its port.
+  /// Errors: as `net::transport::listen`.
   virtual void open(const std::string& address, answer done) = 0;
-  /// Requests for `name` go to `handle`; null: they are refused from now on.
+  /// Registers `handle` for requests to the service `name`. Null: such requests are refused from
+  /// now on.
   virtual void serve(const std::string& name, service handle) = 0;
   /// Sends a request to the service `name` at `address`. Errors: unavailable – not reached, and not
   /// sent; not_found – the other side has no such service; deadline_exceeded and aborted – no

@@ -42,7 +42,7 @@ grant_guard::grant_guard(fenced_grant held)
 
 grant_guard::grant_guard(grant_guard&& other) noexcept = default;
 
-// An exception would end the process.
+// An exception here would end the process, which is accepted: hence the linter is silenced.
 // NOLINTBEGIN(bugprone-exception-escape)
 grant_guard& grant_guard::operator=(grant_guard&& other) noexcept {
   if (this == &other) return *this;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file One shape for all that is held with a fencing token, and a guard for it.
+/// \file A common type for everything that is held with a fencing token, and a scope guard for it.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -18,7 +18,7 @@ struct grant_parts;
 
 /// Permits of a `semaphore`, a hold on a `lock` or `shared_lock`, or a leadership.
 /// It is held until `release`, or the end of its session: destroying it does not release it, see
-/// `grant_guard`. Copies are the same grant. Thread-safe.
+/// `grant_guard`. Copies refer to the same grant. Thread-safe.
 class fenced_grant {
  public:
   /// For the library. Programs get grants from handles.
@@ -28,12 +28,13 @@ class fenced_grant {
   /// The fencing token.
   /// Larger than that of every earlier grant of this name, also after a deletion.
   [[nodiscard]] index_t token() const;
-  /// False once it is lost, or `release` was called: stop what it protects. It compares the
-  /// session's deadline with the clock, so it is right even while the client is stalled.
+  /// Returns false once the grant is lost or `release` was called: stop the work that it protects.
+  /// It compares the session's deadline with the clock, so it is right even while the client is
+  /// stalled.
   [[nodiscard]] bool is_held() const;
   /// Calls `listener` if the session expires, which the client notices before the cluster, or the
   /// resource is deleted; at once if that has happened. It never waits for a running callback, and
-  /// keeps the session until the grant ends.
+  /// keeps the session open until the grant ends.
   void on_lost(std::function<void()> listener) const;
   /// Gives the grant back. False if it was lost or released before.
   future<bool> release() const;  // NOLINT(modernize-use-nodiscard): few callers need to wait
@@ -45,7 +46,7 @@ class fenced_grant {
 };
 
 /// Releases a grant of any type at the end of a scope, and does not wait for the answer. It keeps
-/// the grant's session. Moves, does not copy; the source then holds nothing.
+/// the grant's session open. Move-only.
 class grant_guard {
  public:
   /// Guards `held`. It is safe to release the grant earlier.

@@ -62,9 +62,9 @@ class future {
  public:
   using result = result_t<T>;  ///< the value or an error
 
-  /// Waits for the result; in callbacks, too. On the event loop waiting would never end, so it
-  /// throws std::logic_error there: in a function of `transform` or `chain`, in a callback without
-  /// `callback_threads`, in a program of `atomix::run`, and in the simulator.
+  /// Blocks until the result is there. Callbacks may call it too. On the event loop waiting would
+  /// never end, so it throws std::logic_error there: in a function of `transform` or `chain`, in a
+  /// callback without `callback_threads`, in a program of `atomix::run`, and in the simulator.
   [[nodiscard]] result get() const {
     wait(std::chrono::milliseconds::max());
     claim();
@@ -92,29 +92,30 @@ class future {
     const std::shared_ptr<shared> s = shared_;
     if (!s->attach(next)) s->call(next);
   }
-  /// Gives the call up. A wait for a lock or an element is withdrawn, and ends with cancelled; or
-  /// with the lock or element, if that came first: so look at the result. Any other call goes on,
-  /// and this future ends at once with cancelled and an unknown outcome.
+  /// Cancels the call. A wait for a lock or an element is withdrawn and ends with cancelled, unless
+  /// the lock or element came first: so check the result. Any other call continues in the cluster,
+  /// but this future fails at once with cancelled and an unknown outcome.
   void cancel() const {
     if (control_ != nullptr) return control_->cancel();
     const std::shared_ptr<shared> s = shared_;
     s->set(unknown_outcome(absl::CancelledError("The wait for the call was cancelled.")));
   }
 
-  /// For handles: the same result, for a call that `control` can withdraw. Null: nothing can.
+  /// For handles: returns a copy whose call `control` can withdraw. Null: the call cannot be
+  /// withdrawn.
   [[nodiscard]] future controlled_by(std::shared_ptr<resources::call_control> control) const {
     future copy{shared_};
     copy.control_ = std::move(control);
     return copy;
   }
-  /// For handles: what can withdraw the call; null if nothing can.
+  /// For handles: returns the object that can withdraw the call, or null.
   [[nodiscard]] const std::shared_ptr<resources::call_control>& control() const { return control_; }
 
   /// For `co_await`, which does not suspend if the result is there.
   [[nodiscard]] bool await_ready() const { return is_ready(); }
-  /// For `co_await`.
-  /// False, which resumes at once, if the result came meanwhile. Once attached, another thread may
-  /// already be running the coroutine, and destroy this future: nothing here is touched any more.
+  /// For `co_await`. Returns false, which resumes at once, if the result came meanwhile. After
+  /// attaching it must not touch `this`: another thread may resume the coroutine and destroy the
+  /// future.
   [[nodiscard]] bool await_suspend(std::coroutine_handle<> handle) const {
     claim();
     const std::shared_ptr<shared> s = shared_;
@@ -132,7 +133,7 @@ class future {
   using shared = resources::future_state<result>;
 
   explicit future(std::shared_ptr<shared> s) : shared_(std::move(s)) {}
-  // A wait that throws counts as one that has run out.
+  // A wait that throws counts as timed out.
   bool wait(std::chrono::milliseconds patience) const {  // NOLINT(modernize-use-nodiscard)
     if (is_ready()) return true;
     if (control_ != nullptr) control_->note_timeout(true);
@@ -148,14 +149,15 @@ class future {
   std::shared_ptr<resources::call_control> control_;
 };
 
-/// The other end. Copies share; only the first `set` counts. If all of them go without a `set`, the
-/// call was dropped on its way, and the future tells that its outcome is unknown.
+/// The producing side of a `future`. Copies share their state, and only the first `set` counts. If
+/// all copies are destroyed without a `set`, the future fails with an unknown outcome.
 template <class T>
 class promise {
  public:
   using result = result_t<T>;  ///< the value or an error
   promise() : held_(std::make_shared<holder>(nullptr, std::nullopt)) {}
-  /// For a call of a session. Continuations run on `callbacks`. In a forked child it fails.
+  /// A promise for a call of a session. Continuations run on `callbacks`. In a forked child its
+  /// future fails.
   explicit promise(std::shared_ptr<callback_queue> callbacks)
       : held_(std::make_shared<holder>(std::move(callbacks), fork_mark{})) {}
 
@@ -163,12 +165,12 @@ class promise {
   [[nodiscard]] future<T> get_future() const { return future<T>{held_->shared}; }
   /// Stores the result, wakes waiting threads and starts continuations. Later calls do nothing.
   void set(result value) const {
-    // What runs next may destroy the last promise.
+    // Keep the state alive: a continuation may destroy the last promise.
     const auto shared = held_->shared;
     shared->set(std::move(value));
   }
-  /// Runs `work`, a user's code that is to set this. If it throws, that is logged and the future
-  /// fails: see `resources::try_callback`. `kind` begins the sentence.
+  /// Runs `work`, a user's code that should set this promise. If it throws, the exception is logged
+  /// and the future fails: see `resources::try_callback`. `kind` is the subject of the log message.
   void fail_if_throws(std::string_view kind, absl::FunctionRef<void()> work) const {
     const auto shared = held_->shared;
     absl::Status thrown = resources::try_callback({kind, {}, shared->callbacks().get()}, work);
@@ -192,7 +194,7 @@ class promise {
   std::shared_ptr<holder> held_;
 };
 
-/// A future whose result is there.
+/// Returns a future that is already ready with `result`.
 template <class T>
 [[nodiscard]] future<T> ready_future(result_t<T> result) {
   const promise<T> p;
@@ -219,7 +221,8 @@ void when_ready(const future<T>& source, F next) {
       [next = std::move(next)](future_state<result_t<T>>& ready) { next(ready.value()); });
 }
 
-/// Withdraws the call of `source` if that waits. It does not keep the call.
+/// Returns a function that withdraws the call of `source` if that call is waiting. The function
+/// does not keep the call alive.
 template <class T>
 [[nodiscard]] std::function<void()> withdrawal_of(const future<T>& source) {
   return [weak = std::weak_ptr{source.control()}] {
@@ -227,7 +230,7 @@ template <class T>
   };
 }
 
-/// `change` with its captures kept off the event loop.
+/// Wraps `change` so that its captures are not destroyed on the event loop.
 template <class F>
 [[nodiscard]] auto callable_off_loop(const std::shared_ptr<callback_queue>& queue, F change) {
   if constexpr (std::is_trivially_destructible_v<F>) {
@@ -241,9 +244,9 @@ template <class F>
 
 }  // namespace resources
 
-/// What `change` makes of the result of `source`: from `result_t<T>` to `result_t<U>`. `change`
-/// may run on the event loop, where waiting throws. If it throws, the result is internal, with
-/// unknown certainty.
+/// Returns a future for `change` applied to the result of `source`. `change` maps `result_t<T>` to
+/// `result_t<U>`. It may run on the event loop, where waiting throws. If it throws, the result is
+/// internal, with unknown certainty.
 template <class U, class T, class F>
 [[nodiscard]] future<U> transform(const future<T>& source, F change) {
   const auto& callbacks = resources::future_access::state(source).callbacks();
@@ -256,8 +259,9 @@ template <class U, class T, class F>
   return p.get_future().controlled_by(source.control());
 }
 
-/// The result of the call that `next` makes with the result of `source`; its error if it has one.
-/// `next` takes a `T` and returns a `future<U>`. It must not wait. If it throws: as `transform`.
+/// Passes the value of `source` to `next`, and returns a future for the call that `next` starts. An
+/// error of `source` is passed on. `next` takes a `T`, returns a `future<U>`, and must not block.
+/// If it throws: as `transform`.
 template <class U, class T, class F>
 [[nodiscard]] future<U> chain(const future<T>& source, F next) {
   const auto& callbacks = resources::future_access::state(source).callbacks();

@@ -19,13 +19,13 @@
 
 namespace atomix::resources {
 
-/// A longer time means for ever: it would overflow the clocks.
+/// Longer timeouts count as infinite, because they would overflow the clocks.
 inline constexpr std::chrono::milliseconds longest_wait = std::chrono::years{100};
 
 /// The part that does not depend on the type of the result. Thread-safe.
 class future_signal {
  public:
-  /// `owner`: present if a session sets the result, which a forked child would wait for in vain.
+  /// `owner` is present if a session sets the result. A forked child would wait for that in vain.
   future_signal(std::shared_ptr<callback_queue> callbacks, std::optional<fork_mark> owner);
   future_signal(const future_signal&) = delete;
   future_signal& operator=(const future_signal&) = delete;
@@ -34,7 +34,8 @@ class future_signal {
   /// Where continuations run. Null: on the thread that sets the result.
   [[nodiscard]] const std::shared_ptr<callback_queue>& callbacks() const { return callbacks_; }
   [[nodiscard]] bool is_ready() const { return is_set_ || is_inherited(); }
-  /// Returns `is_ready`. Throws std::logic_error if it has to wait on a thread that may not.
+  /// Waits for the result, and returns `is_ready`. Throws std::logic_error if it would block a
+  /// thread that may not block.
   bool wait(std::chrono::milliseconds patience);
 
  protected:
@@ -48,12 +49,13 @@ class future_signal {
   const std::optional<fork_mark> owner_;
   std::atomic<bool> is_set_ = false;  // changes under the lock
   std::mutex mutex_;
-  union {  // a forked child must not destroy it: that waits for the parent's threads
+  union {  // a forked child must not destroy this: it would wait for the parent's threads
     std::condition_variable ready_;
   };
 };
 
-/// Thread-safe. Only the first `set` or `set_later` counts.
+/// The shared state of a promise and its futures. Thread-safe. Only the first `set` or `set_later`
+/// counts.
 template <class Result>
 class future_state : public future_signal,
                      public std::enable_shared_from_this<future_state<Result>> {
@@ -66,7 +68,7 @@ class future_state : public future_signal,
   future_state(const future_state&) = delete;
   future_state& operator=(const future_state&) = delete;
   ~future_state() {  // NOLINT(bugprone-exception-escape): an exception ends the process
-    // What a codec has made is an object of the user.
+    // A decoded value is a user's object, so it must not be destroyed on the event loop.
     if (make_ && value_ && callbacks() != nullptr && !may_block())
       callbacks()->dispose(std::make_shared<Result>(*std::move(value_)));
   }
@@ -75,8 +77,8 @@ class future_state : public future_signal,
   [[nodiscard]] Result value() {
     // NOLINTNEXTLINE(bugprone-unchecked-optional-access): `has_value_` says so
     if (has_value_) return *value_;
-    if (is_inherited()) return unknown_outcome(inherited_by_fork());  // the parent goes on
-    // Not under the lock, as it may wait. Threads that come at once each make their own.
+    if (is_inherited()) return unknown_outcome(inherited_by_fork());  // the parent has the call
+    // Called without the lock, because it may block. Concurrent readers each make their own value.
     Result made = make_();
     auto held = lock();
     if (!value_) value_.emplace(std::move(made));
@@ -95,7 +97,8 @@ class future_state : public future_signal,
     complete([&] { make_ = std::move(make); });
   }
 
-  /// False if the result is there already; then `added` is untouched.
+  /// Registers a continuation. Returns false, and leaves `added` untouched, if the result is
+  /// already there.
   bool attach(continuation& added) {
     if (is_inherited()) return false;
     const auto held = lock();
@@ -110,7 +113,7 @@ class future_state : public future_signal,
     }
     return true;
   }
-  /// For what must not wait behind callbacks.
+  /// Registers a hook that runs on the thread that sets the result, ahead of queued callbacks.
   void attach_at_once(hook added) {
     auto held = is_inherited() ? std::unique_lock<std::mutex>{} : lock();
     if (is_ready()) {
@@ -162,7 +165,7 @@ class future_state : public future_signal,
   std::function<Result()> make_;         // never changes once it is ready
   hook at_once_;
   continuation next_;
-  bool is_handing_out_ = false;  // `next_` is being called: what comes now is called after it
+  bool is_handing_out_ = false;  // `next_` is running; new continuations queue behind it
 };
 
 }  // namespace atomix::resources

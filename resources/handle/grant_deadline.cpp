@@ -45,7 +45,7 @@ listening grant_deadline::on_passed(std::function<void()> listener) {
 }
 
 void grant_deadline::set_alarm() {
-  // An alarm cannot be taken back, so those of distant deadlines must not pile up.
+  // An alarm cannot be cancelled, so those of distant deadlines must not pile up.
   constexpr std::uint64_t ahead_ms_max = 60'000;
   has_alarm_ = true;
   clock_->call_at(
@@ -79,7 +79,8 @@ future<void> failing_at(
     const absl::Status& why) {
   future<void> plain = ended.get_future();
   if (deadline == nullptr) return plain;
-  // Not the promise: the future must fail if its last owner drops that.
+  // This holds the state and not the promise, so that the future still fails when the promise is
+  // dropped.
   const auto fail = [state = future_access::state(plain).shared_from_this(), why] {
     state->set(absl::Status{why});
   };

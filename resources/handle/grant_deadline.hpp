@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Until when a client may believe in what a session or a lease holds.
+/// \file The deadline until which a client may rely on what a session or a lease holds.
 #pragma once
 
 #include "resources/handle/alarm_clock.hpp"
@@ -27,17 +27,18 @@ class grant_deadline : public std::enable_shared_from_this<grant_deadline> {
 
   /// Reads the clock. Lock-free.
   [[nodiscard]] bool has_passed();
-  /// Whether `has_passed` was true for anybody. Does not read the clock.
+  /// Whether `has_passed` has returned true on any thread. Does not read the clock.
   [[nodiscard]] bool was_seen_passed() const { return until_ms_ == passed; }
-  /// False once it has passed or ended, and in a forked child. Lock-free.
+  /// Whether the deadline has neither passed nor ended. False in a forked child. Lock-free.
   [[nodiscard]] bool holds();
 
-  /// False if it is too late: see `was_seen_passed`.
+  /// Moves the deadline. Returns false if it is too late: see `was_seen_passed`.
   bool extend(std::uint64_t until_ms);
-  /// Nothing is held from now on, and the event loop reports that: no listener is called.
+  /// Ends the deadline without calling listeners, because the event loop reports the loss itself.
   void end();
 
-  /// Calls `listener` once it has passed, beside the event loop, while the result lives.
+  /// Calls `listener` off the event loop once the deadline has passed, unless the result is
+  /// destroyed first.
   [[nodiscard]] listening on_passed(std::function<void()> listener);
 
  private:
@@ -60,8 +61,8 @@ class grant_deadline : public std::enable_shared_from_this<grant_deadline> {
 
 namespace resources {
 
-/// The future of `ended`, which fails with `why` as soon as `deadline` no longer holds: by the
-/// timer, and for a reader who comes before that. A null deadline always holds.
+/// Returns the future of `ended`, which fails with `why` as soon as `deadline` no longer holds. The
+/// timer notices that, or any reader that looks earlier. A null deadline always holds.
 [[nodiscard]] future<void> failing_at(
     const std::shared_ptr<grant_deadline>& deadline,
     const promise<void>& ended,

@@ -35,7 +35,8 @@ listening handle::on_denied(std::function<void(const absl::Status&)> listener) c
 
 future<void> handle::events_handled() const {
   const promise<void> handled{callbacks()};
-  // The changes are done already: a refusal would leave the caller unsure of them.
+  // Retry instead of failing: the caller's changes are already done, and a refusal would leave it
+  // unsure.
   resources::call_with_retry(
       session_,
       [](invoker& by, completion done) {

@@ -39,15 +39,15 @@ class handle {
   /// The `type_name` of the resource's machine, such as "lock".
   [[nodiscard]] const std::string& type() const { return resource_.type; }
 
-  /// Deletes the replicated state, with its listeners: they get events for what is removed, then
-  /// `on_deleted`. Calls that wait end. The next use, by any client, starts afresh.
+  /// Deletes the resource and its listeners, which get events for the removed content, then
+  /// `on_deleted`. Waiting calls end. The next use, by any client, creates a new resource.
   [[nodiscard]] future<void> destroy() const;
   /// The same as `destroy`.
   [[nodiscard]] future<void> remove() const { return destroy(); }
 
-  /// Ready when all other clients have handled the events of what this client has changed until
-  /// now, in any resource: their listeners have returned. A client that is out of reach is waited
-  /// for until its session ends.
+  /// Ready when all other clients have handled the events caused by this client's changes so far,
+  /// in any resource: their listeners have returned. A client that is out of reach is waited for
+  /// until its session ends.
   [[nodiscard]] future<void> events_handled() const;
 
   /// Calls `listener` when this client loses the right to read the resource after it has sent a
@@ -62,7 +62,7 @@ class handle {
   // NOLINTBEGIN(performance-unnecessary-value-param): the calls depend on types that are not known
   // yet, so clang-tidy does not see that they take the operation over.
 
-  /// Sends a command; `decode` makes `result_t<T>` of the `absl::StatusOr<outcome>` it gives.
+  /// Sends a command. `decode` converts the reply, an `absl::StatusOr<outcome>`, to `result_t<T>`.
   template <class T, class Decode>
   [[nodiscard]] future<T> command(std::string operation, Decode decode) const {
     const promise<T> p{callbacks()};
@@ -77,7 +77,7 @@ class handle {
         resource_, std::move(operation), level.value_or(level_), completing(p, std::move(decode)));
     return p.get_future();
   }
-  /// The same with a message of `Machine`, which is encoded here: `command<machine>(op, decode)`.
+  /// Encodes and sends a command of `Machine`: `command<machine>(op, decode)`.
   template <class Machine, class Message, class Decode, class List = typename Machine::commands>
   [[nodiscard]] auto command(const Message& op, Decode decode) const {
     return command<decoded_by<Decode>>(resources::encode_op<List>(op), std::move(decode));
@@ -88,7 +88,8 @@ class handle {
     return query<decoded_by<Decode>>(resources::encode_op<List>(op), level, std::move(decode));
   }
   // NOLINTEND(performance-unnecessary-value-param)
-  /// For calls that may end later than their command. `done` runs on the session's thread.
+  /// Sends a command, for calls that may end later than their command. `done` runs on the session's
+  /// thread.
   /// It is a template so that the guard around `done` needs no allocation of its own.
   template <class Done = completion>
   void send_command(std::string operation, Done done) const {
@@ -107,13 +108,14 @@ class handle {
 
   /// The consistency of queries that name none.
   [[nodiscard]] consistency default_level() const { return level_; }
-  /// `copy`, whose queries ask for `level` by default.
+  /// Returns `copy` with `level` as the default consistency of its queries.
   template <class Handle>
   [[nodiscard]] static Handle asking(Handle copy, consistency level) {
     copy.level_ = level;
     return copy;
   }
-  /// `copy`, whose commands ask that the resource be removed whenever it holds nothing.
+  /// Returns `copy` marked so that its commands ask to remove the resource whenever it holds
+  /// nothing.
   template <class Handle>
   [[nodiscard]] static Handle made_temporary(Handle copy) {
     copy.is_temporary_ = true;

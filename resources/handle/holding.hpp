@@ -16,23 +16,25 @@
 
 namespace atomix::resources {
 
-/// It is held until it is lost or given up; only the first of these counts. Thread-safe.
+/// The grant is held until it is lost or given up, whichever comes first. Thread-safe.
 class holding : public std::enable_shared_from_this<holding> {
  public:
-  /// It is lost at `deadline` at the latest. Null: the session has none.
+  /// Creates a holding that is lost at `deadline` at the latest. Null: the session has no deadline.
   [[nodiscard]] static std::shared_ptr<holding> until(std::shared_ptr<grant_deadline> deadline);
 
-  /// By the clock, so possibly before `lose`. Lock-free.
+  /// Whether the grant is held. It reads the clock, so it may turn false before `lose` is called.
+  /// Lock-free.
   [[nodiscard]] bool is_held() const { return doubts_ == 0 && is_in_force(); }
-  /// The same, but true also while it is in doubt.
+  /// Like `is_held`, but also true while the grant is in doubt.
   [[nodiscard]] bool is_in_force() const;
   /// `is_held` is false while the result lives: a call that may release the grant is under way.
   [[nodiscard]] listening doubt();
 
   void lose() { end(stage::lost); }
-  /// False if it has ended before.
+  /// Ends the holding without a loss. Returns false if it had already ended.
   bool give_up() { return end(stage::given_up); }
-  /// Calls `listener` inside `lose`. False, and it does not, if that is over already.
+  /// Registers `listener` to be called inside `lose`. Returns false, and drops it, if the grant is
+  /// already lost.
   [[nodiscard]] bool on_lost(std::function<void()> listener);
 
  private:
@@ -53,7 +55,7 @@ struct grant_parts {
   index_t token;
   std::shared_ptr<holding> state;
   std::weak_ptr<invoker> session;
-  std::string resource;                   ///< its name
+  std::string resource;                   ///< the name of the resource
   std::function<future<bool>()> release;  ///< is called at most once, on any thread
 };
 

@@ -30,8 +30,8 @@ class grant_deadline;
 enum class session_state : std::uint8_t {
   connecting,  ///< a session is being opened: the first, or the next after one expired
   connected,   ///< the session is open, and in touch with the cluster
-  suspended,   ///< out of touch; the session may still live, calls wait
-  expired,     ///< the cluster gave the session up; everything bound to it is lost
+  suspended,   ///< the client has no contact; the session may still be alive, and calls wait
+  expired,     ///< the session has timed out; everything bound to it is lost
   closed,      ///< closed by its owner
 };
 /// The name of the enumerator, for messages.
@@ -43,8 +43,8 @@ struct resource_name {
   std::string type;  ///< `machine::type_name`
 };
 
-/// The operation of a query that names no resource. It is answered when no other session has events
-/// left that were sent before.
+/// The operation of the query behind `handle::events_handled`; it names no resource. It is answered
+/// when all other sessions have acknowledged the events sent before it.
 inline constexpr std::string_view until_events_are_handled = "events handled";
 
 /// A reply to a command or query: encoded result, and the log index it belongs to.
@@ -57,7 +57,7 @@ using completion = std::function<void(absl::StatusOr<outcome>)>;
 
 /// Identifies a listener of one `invoker`, for `invoker::forget`.
 using listener_id = strong<struct listener_tag>;
-/// Encoded event (tag and message) of one resource and the log index of its cause.
+/// Gets an encoded event (tag and message) of one resource, and the log index of its cause.
 using event_listener = std::function<void(index_t, std::string_view event)>;
 /// Gets each new state of a session: see `client::on_state_change`.
 using state_listener = std::function<void(session_state)>;
@@ -86,41 +86,42 @@ class invoker {
   /// Removes a listener of `listen` or `watch_state`.
   virtual void forget(listener_id listener) = 0;
 
-  /// After a refusal that `is_too_many_at_once`: calls `then` once there is room for some more, or
-  /// with an error if the session ends before.
+  /// Calls `then` once more calls may be sent, or with an error if the session ends first. Use it
+  /// after a refusal for which `is_too_many_at_once` holds.
   // NOLINTNEXTLINE(performance-unnecessary-value-param): a session that waits keeps it.
   virtual void when_there_is_room(std::function<void(const absl::Status&)> then) {
     then(absl::OkStatus());
   }
 
-  /// Calls the function on the session's thread after the delay, by the client's own clock. It is
-  /// dropped if the session is over before, or has no clock.
+  /// Calls the function on the session's thread after the delay, by the client's own clock. The
+  /// call is dropped if the session ends first, or has no clock.
   virtual void call_after(
       std::chrono::milliseconds /*delay*/, const std::function<void()>& /*then*/) {}
-  /// To other clients; null if there is no such way.
+  /// Returns the port for direct requests to other clients, or null if there is none.
   [[nodiscard]] virtual std::shared_ptr<direct_port> direct() { return nullptr; }
 
   /// Where continuations and listeners of users run. Null: on the session's thread.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> callbacks() const { return nullptr; }
-  /// Where listeners for losses and states run: they never wait for a running callback, nor for
-  /// one of their own that blocks.
+  /// The queue for listeners of losses and session states. They never wait for a running callback,
+  /// nor for another such listener that blocks.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> notices() const { return nullptr; }
-  /// A further thread for users' code. The last owner waits for what runs there, and ends the
-  /// thread. Null: this session may be used by one thread only.
+  /// Starts another thread for users' code. Its last owner waits for the running callback and ends
+  /// the thread. Returns null if this session may be used by one thread only.
   [[nodiscard]] virtual std::shared_ptr<callback_queue> new_thread() const { return nullptr; }
-  /// None: the session is simulated, or in a `local_replica`.
+  /// Returns the wall-clock time, or nothing if the session is simulated or in a `local_replica`.
   [[nodiscard]] virtual std::optional<std::chrono::system_clock::time_point> time_of_day() const {
     return std::nullopt;
   }
   /// An orderly close lets `work` finish first, if it still exists.
   virtual void finish_before_close(const std::weak_ptr<background_work>& /*work*/) {}
 
-  /// Until when the present session's grants may be believed. A completion or listener gets that of
-  /// the session in which it runs. Null: there is none, and only the states tell of an end.
+  /// Returns the deadline until which the current session's grants are valid. A completion or
+  /// listener gets the deadline of the session in which it runs. Null: there is no deadline, and
+  /// only state changes report the end of a session.
   [[nodiscard]] virtual std::shared_ptr<grant_deadline> deadline() const { return nullptr; }
-  /// For deadlines that do not follow the session. Null: it has none.
+  /// Returns a clock for deadlines that are independent of the session, or null if there is none.
   [[nodiscard]] virtual std::shared_ptr<alarm_clock> clock() const { return nullptr; }
-  /// For the handles of the library.
+  /// The state that the library's handles of this session share.
   [[nodiscard]] resources::shared_observers& observers() { return observers_; }
 
  private:

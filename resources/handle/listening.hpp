@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A listener or watcher that is forgotten with its owner. If the machine only sends events
-/// after a `Listen` command, use `subscription`.
+/// \file Removes a listener or state watcher on destruction. If the machine only sends events after
+/// a `Listen` command, use `subscription`.
 #pragma once
 
 #include "resources/handle/invoker.hpp"
@@ -13,8 +13,8 @@
 
 namespace atomix {
 
-/// Keeps a listener registered until it is destroyed. One that a handle has returned keeps the
-/// handle's session too.
+/// Keeps a listener registered until it is destroyed. If a handle returned it, it also keeps that
+/// handle's session alive.
 class listening {
  public:
   listening() = default;
@@ -45,7 +45,8 @@ class listening {
     const auto forget = std::exchange(forget_, nullptr);
     if (forget && !made_.is_inherited()) forget();
   }
-  /// For handles: the same listener, which also keeps `needed` until it is removed.
+  /// For handles: returns the same listener, which keeps `needed` alive until the listener is
+  /// removed.
   [[nodiscard]] listening keeping(std::shared_ptr<const void> needed) && {
     return listening{[forget = std::exchange(forget_, nullptr), needed = std::move(needed)] {
       if (forget) forget();

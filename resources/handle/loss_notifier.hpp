@@ -36,8 +36,8 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
       const char* kind = "An on_lost listener")
       : notices_(std::move(notices)), resource_(std::move(resource)), kind_(kind) {}
 
-  /// From now on `what` is held, at most until `deadline`; null: without one. An earlier loss that
-  /// was not reported is dropped.
+  /// Records that `what` is held from now on, at most until `deadline` (null: no deadline). An
+  /// earlier loss that was not reported is dropped.
   void hold(T what, std::shared_ptr<grant_deadline> deadline = nullptr) {
     const auto next = holding::until(std::move(deadline));
     std::unique_lock lock{mutex_};
@@ -53,7 +53,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
     };
     if (!next->on_lost(report)) report();
   }
-  /// Nothing if nothing is held.
+  /// Reports the loss of what is held, if anything is.
   void lose() {
     if (const auto state = current()) state->lose();
   }
@@ -61,9 +61,10 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   void give_up() {
     if (const auto state = current()) state->give_up();
   }
-  /// False as soon as it is lost, before listeners are called.
+  /// Whether `what` is held. It turns false as soon as it is lost, before listeners are called.
   [[nodiscard]] bool is_held(const T& what) const { return state_of(what)->is_held(); }
-  /// If `what` is not the last thing that was held, one that is lost.
+  /// Returns the holding of `what`. If `what` is not the last thing that was held, the result is
+  /// already lost.
   [[nodiscard]] std::shared_ptr<holding> state_of(const T& what) const {
     if (!made_.is_inherited()) {
       const std::lock_guard lock{mutex_};
@@ -117,7 +118,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   void schedule(const std::shared_ptr<round>& loss) {
     run_on(notices_, [self = this->shared_from_this(), loss] { self->notify(loss); });
   }
-  // Each listener is a callback of its own, so that one that blocks hides no other.
+  // Each listener is a callback of its own, so that one that blocks does not delay the others.
   void notify(const std::shared_ptr<round>& loss) {
     const auto [next, others] = take_next(*loss);
     if (next && notices_ == nullptr) call(next, loss->what);
@@ -125,7 +126,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
       schedule(loss);
     if (next && notices_ != nullptr) call(next, loss->what);
   }
-  // The first listener of a round comes with the number of the others.
+  // Returns the next listener. For the first of a round, also returns how many others there are.
   std::pair<listener, std::size_t> take_next(round& loss) {
     const std::lock_guard lock{mutex_};
     const bool is_first = loss.last_called == 0;
@@ -145,7 +146,7 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
     return {last_, std::exchange(missed_, std::nullopt)};
   }
   void forget(std::uint64_t id) {
-    // What a listener holds may be the last of a handle: not to be destroyed under the lock.
+    // A listener may own the last reference to a handle, so it is destroyed outside the lock.
     typename all::node_type ended;
     const std::lock_guard lock{mutex_};
     ended = listeners_.extract(id);
@@ -156,11 +157,11 @@ class loss_notifier : public std::enable_shared_from_this<loss_notifier<T>> {
   const char* const kind_;
   const fork_mark made_;
   mutable std::mutex mutex_;  // guards all below
-  std::optional<T> held_;     // last, and perhaps no longer
+  std::optional<T> held_;     // the last thing that was held; it may be lost by now
   std::shared_ptr<holding> state_;
   std::uint64_t doubts_ = 0;
   listening in_doubt_;          // of `state_`, while there are doubts
-  std::uint64_t holdings_ = 0;  // until now, for the order of holdings and notices
+  std::uint64_t holdings_ = 0;  // counts the holdings, to order them with their notices
   std::optional<T> missed_;     // lost while there was no listener
   std::uint64_t last_ = 0;
   all listeners_;

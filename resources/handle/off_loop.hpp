@@ -10,7 +10,8 @@
 
 namespace atomix::resources {
 
-/// Whichever owner is the last, `queue` disposes of `value`. Null: that owner does.
+/// Returns a shared pointer to `value` that `queue` destroys, whichever owner is the last. If
+/// `queue` is null, the last owner destroys it.
 template <class T>
 [[nodiscard]] std::shared_ptr<T> owned_off_loop(
     const std::shared_ptr<callback_queue>& queue, T value) {
@@ -22,7 +23,8 @@ template <class T>
           }};
 }
 
-/// The same for a function that the library keeps. Its copies share the captures.
+/// `owned_off_loop` for a callback that the library stores. Copies of the result share the
+/// captures.
 template <class Result, class... Arguments>
 [[nodiscard]] std::function<Result(Arguments...)> kept_off_loop(
     const std::shared_ptr<callback_queue>& queue, std::function<Result(Arguments...)> callback) {

@@ -30,7 +30,7 @@ class option_view {
         }) {}
   // NOLINTEND(*-explicit-constructor)
 
-  /// A copy; a default `Value` if the field was left out.
+  /// Returns a copy of the value, or a default `Value` if the field was left out.
   [[nodiscard]] Value get() const { return from_ == nullptr ? Value{} : convert_(from_); }
 
  private:

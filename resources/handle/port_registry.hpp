@@ -18,7 +18,7 @@ class port_registry : public std::enable_shared_from_this<port_registry> {
   explicit port_registry(std::uint64_t seed) : turn_(seed) {}
 
   void set_address(const std::string& resource, std::string address);
-  /// The last one that was set; empty if there is none.
+  /// Returns the address last set for the resource; empty if there is none.
   [[nodiscard]] std::string address_of(const std::string& resource) const;
 
   /// Requests for `name` go to the newest service of that name. Returns a number for `remove`.
@@ -26,13 +26,14 @@ class port_registry : public std::enable_shared_from_this<port_registry> {
       direct_port& port, const std::string& name, direct_port::service service);
   void remove(direct_port& port, const std::string& name, std::uint64_t number);
 
-  /// Where a new sender begins its turns. It differs between clients, and from call to call.
+  /// Returns where a new sender starts its round robin. It differs between clients, and from call
+  /// to call.
   [[nodiscard]] std::uint64_t draw_first_turn();
 
  private:
   using services = std::map<std::uint64_t, std::shared_ptr<const direct_port::service>>;
 
-  /// Null if there is none.
+  /// Returns the newest service of that name, or null.
   [[nodiscard]] std::shared_ptr<const direct_port::service> newest(const std::string& name) const;
 
   mutable std::mutex mutex_;  // guards all below

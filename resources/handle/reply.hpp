@@ -32,7 +32,7 @@ template <class Reply>
       absl::InternalError("The reply could not be read. The server may be of another version."));
 }
 
-/// The field `yes` of a reply.
+/// Returns the field `yes` of a reply.
 template <class Reply>
 [[nodiscard]] absl::StatusOr<bool> yes_or_no(const absl::StatusOr<outcome>& reply) {
   const auto answer = parse_reply<Reply>(reply);
@@ -40,7 +40,7 @@ template <class Reply>
   return answer->yes();
 }
 
-/// Decodes a reply with `read`, which takes the message of type `Reply`.
+/// Returns a decoder that parses a `Reply` and converts it with `read`.
 template <class U, class Reply, class Read>
 [[nodiscard]] auto reading(Read read) {
   return [read = std::move(read)](const absl::StatusOr<outcome>& reply) -> absl::StatusOr<U> {
@@ -49,7 +49,7 @@ template <class U, class Reply, class Read>
     return read(*message);
   };
 }
-/// The same with the type that `read` returns.
+/// As above, with the result type deduced from `read`.
 template <class Reply, class Read>
 [[nodiscard]] auto reading(Read read) {
   return reading<std::decay_t<std::invoke_result_t<Read, Reply&>>, Reply, Read>(std::move(read));

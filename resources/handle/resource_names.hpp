@@ -13,8 +13,8 @@ namespace atomix::resources {
 
 inline constexpr std::size_t name_bytes_max = 1024;
 
-/// `session`; or, if `name` is not UTF-8 or is too long, a session that refuses every call and says
-/// why.
+/// Returns `session`. If `name` is not UTF-8 or is too long, it returns a session that refuses
+/// every call and says why.
 [[nodiscard]] std::shared_ptr<invoker> session_for_name(
     std::shared_ptr<invoker> session, std::string_view name);
 

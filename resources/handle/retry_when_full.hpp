@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Calls that handles make by themselves: no user could repeat them.
+/// \file Retries for calls that handles make by themselves, which no user could repeat.
 #pragma once
 
 #include "resources/handle/consistency.hpp"
@@ -12,7 +12,8 @@
 
 namespace atomix::resources {
 
-/// The call was not sent, because no server has opened a session. One may do so later.
+/// Whether the call was not sent because no server has opened a session. A later attempt may
+/// succeed.
 [[nodiscard]] inline bool is_without_session(const absl::Status& error) {
   return absl::IsUnavailable(error) || absl::IsUnauthenticated(error);
 }
@@ -34,8 +35,9 @@ inline void call_with_retry(
   });
 }
 
-/// `is_wanted` is asked before each try, because other calls can overtake one that waits. If it
-/// says no, the command is cancelled. Null: always.
+/// Sends a command with `call_with_retry`. `is_wanted` is asked before each try, because other
+/// calls can overtake one that waits. If it says no, the command is cancelled. Null: it is always
+/// wanted.
 inline void command_with_retry(
     const std::shared_ptr<invoker>& session,
     const resource_name& resource,

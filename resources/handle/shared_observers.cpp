@@ -9,7 +9,7 @@ shared_observers::observer shared_observers::find_or_add(
   std::unique_lock lock{mutex_};
   if (observer living = by_key_[key].lock()) return living;
   lock.unlock();
-  observer made = make();  // calls the session
+  observer made = make();  // `make` calls the session
   lock.lock();
   constexpr std::size_t spare = 16;
   if (by_key_.size() > 2 * living_at_last_sweep_ + spare) {

@@ -15,12 +15,12 @@
 
 namespace atomix::resources {
 
-/// Owns none of them. Thread-safe.
+/// A registry of weak pointers to such shared state, by key. Thread-safe.
 class shared_observers {
  public:
   using observer = std::shared_ptr<void>;
 
-  /// The observer that lives under `key`, or else that of `make`.
+  /// Returns the live observer under `key`, or adds the one that `make` creates.
   [[nodiscard]] observer find_or_add(const std::string& key, absl::FunctionRef<observer()> make);
 
  private:

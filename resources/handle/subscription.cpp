@@ -26,12 +26,13 @@ struct subscription::body : std::enable_shared_from_this<body> {
   event_listener listener;
   listener_id events{};
   listener_id states{};
-  listener_id notices{};  // of a deletion; none: the machine sends a dismissal
+  // Listens for the notice of a deletion; none: the machine sends a dismissal.
+  listener_id notices{};
   promise<void> ready;
   std::atomic<bool> has_ended = false;
   // Only the session's thread uses these three.
   index_t registered_at;  // none: it is not registered
-  bool lost = false;      // with its session, or for lack of one
+  bool lost = false;      // the registration ended with its session, or there was no session
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
   listening missed_listener;
@@ -59,8 +60,8 @@ struct subscription::body : std::enable_shared_from_this<body> {
     denied->lose();
   }
 
-  // `has_gap`: events may have been missed before. So they may if the command has to be repeated,
-  // because later calls overtake it.
+  // Registers the listener. `has_gap` says that events may have been missed before. They may also
+  // be missed if the command has to be repeated, because later calls overtake it.
   void listen(bool has_gap) {
     const auto tries = std::make_shared<std::uint64_t>(0);
     const std::weak_ptr<body> weak = weak_from_this();
@@ -81,7 +82,8 @@ struct subscription::body : std::enable_shared_from_this<body> {
 
   void send_listen(completion done) const {
     session->command(resource, operations.listen(events), std::move(done));
-    if (is_cancelled()) unlisten();  // by another thread, whose command may have come first
+    // Another thread has cancelled, and its command may have come first.
+    if (is_cancelled()) unlisten();
   }
 
   void unlisten() const {

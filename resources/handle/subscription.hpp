@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A listener of a resource's events for as long as its owner keeps it.
+/// \file A listener for a resource's events that stays registered until it is destroyed.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -24,11 +24,11 @@ struct listen_operations {
 };
 
 /// Keeps a listener registered with a resource.
-/// Ends with its owner, or by `cancel`. If the session expires and the client opens the next one,
-/// it listens again there: events in between are lost, and `on_missed` is called. Deleting the
+/// It ends on destruction or with `cancel`. If the session expires and the client opens the next
+/// one, it listens again there: events in between are lost, and `on_missed` is called. Deleting the
 /// resource ends it too, and `on_deleted` is called. So does the loss of access, with `on_denied`.
 ///
-/// May be destroyed on any thread; a call of a listener that runs at that moment may still end.
+/// May be destroyed on any thread. A listener call that is already running may still finish.
 class subscription {
  public:
   subscription() = default;
@@ -55,9 +55,10 @@ class subscription {
   ///         registered in the next session, and `on_missed` is called.
   [[nodiscard]] future<void> ready() const;
   /// Calls `listener` when events may have been missed: the session expired and another one took
-  /// its place, or the registration was delayed. It already listens again: read now what you
-  /// follow, and nothing is lost. The last listener given counts; one that comes too late is called
-  /// at once. Requires: not cancelled.
+  /// its place, or the registration was delayed. The subscription is already active again, so read
+  /// the state now to catch up. A later listener replaces an earlier one. If the gap has already
+  /// happened, `listener` is called at once.
+  /// Requires: not cancelled.
   void on_missed(std::function<void()> listener) const;
   /// Calls `listener` when the resource is deleted, after its last events. To go on, subscribe
   /// again. Otherwise as `on_missed`.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How long what is written lives: values and entries of maps.
+/// \file The time to live of values and of entries of maps.
 #pragma once
 
 #include <absl/status/status.h>
@@ -8,13 +8,13 @@
 
 namespace atomix {
 
-/// How long what is written lives in log time; zero: for ever. It ends at most an election timeout
-/// and a tick late, never early.
+/// How long written data lives, in log time; zero: forever. The data expires at most an election
+/// timeout and a tick late, never early.
 using time_to_live = std::chrono::milliseconds;
 
 namespace resources {
 
-/// What a write is refused with.
+/// The error for a write with a negative time to live.
 [[nodiscard]] inline absl::Status negative_ttl() {
   return absl::InvalidArgumentError("A time to live must not be negative; zero means for ever.");
 }

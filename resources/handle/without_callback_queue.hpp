@@ -11,9 +11,9 @@
 
 namespace atomix::resources {
 
-/// The same session, but its subscriptions call their listeners on the session's thread. They must
-/// not block. It lives until its commands have ended: the last one of a subscription may have to be
-/// repeated. It does not own the session, which would then end on its own thread.
+/// Wraps a session so that subscriptions call their listeners on the session's thread. They must
+/// not block. The wrapper lives until its commands have ended: the last one of a subscription may
+/// have to be repeated. It does not own the session, which would then end on its own thread.
 /// Requires: owned by a shared pointer.
 class without_callback_queue final : public invoker,
                                      public std::enable_shared_from_this<without_callback_queue> {

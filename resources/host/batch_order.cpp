@@ -10,8 +10,8 @@
 namespace atomix::resources {
 namespace {
 
-// Fires what is due at each of these entries. What is set by a firing timer for now or the past
-// waits for the next entry: no endless loop.
+// Fires the timers that are due at each of these entries. A timer that a firing one sets for now or
+// the past waits for the next entry, which prevents an endless loop.
 void fire_timers(
     std::span<const clock_mark> entries,
     timers& clocks,

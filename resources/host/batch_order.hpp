@@ -8,13 +8,13 @@
 
 namespace atomix::resources {
 
-/// The calls of one machine. The context is at their entry.
+/// The hooks through which `run_batch` calls one machine. The context is set to the current entry.
 class batch_target {
  public:
   virtual ~batch_target() = default;
   virtual void fire(run_context& context, timer_key key) = 0;
   virtual void run_task(run_context& context, const task& next) = 0;
-  /// After the last closing of an entry.
+  /// Called after the last session closing of an entry.
   virtual void settle(run_context& context) = 0;
 };
 

@@ -22,11 +22,11 @@ namespace atomix::resources {
 /// A reply, a task for a resource, or both (for a deletion).
 struct command_plan {
   std::optional<task_reply> reply;
-  resource_number resource = 0;  ///< runs `work`; 0: none
+  resource_number resource = 0;  ///< the resource that runs `work`; 0: none
   task work = {};
   std::unique_ptr<machine_host> created = nullptr;  ///< the machine of `resource`, if that is new
-  std::vector<machine_failure> failures = {};       ///< while `reply` was made
-  std::vector<session_id> users = {};               ///< of a resource that is deleted
+  std::vector<machine_failure> failures = {};       ///< exceptions thrown while `reply` was made
+  std::vector<session_id> users = {};  ///< the sessions that used a resource that is being deleted
 };
 
 /// A call's resource, as the client names it.
@@ -39,16 +39,17 @@ class command_planner {
  public:
   explicit command_planner(machine_registry registry) : registry_(std::move(registry)) {}
 
-  /// From now on, other types count as unknown.
+  /// Enables only these types. From now on, all others count as unknown.
   void enable_only(std::set<std::string, std::less<>> types) { enabled_ = std::move(types); }
-  /// New resources of this type begin at `version`. False: they did so before.
+  /// Makes new resources of this type begin at `version`. Returns false if they already did.
   bool use_version(const std::string& type, type_version version);
   [[nodiscard]] const machine_registry& registry() const { return registry_; }
 
   /// Records creation, use and deletion in `names`. An empty operation deletes the resource.
   [[nodiscard]] command_plan plan(
       directory& names, call_target target, task command, log_time now) const;
-  /// The resource to ask, or the answer. A resource that does not exist answers like a new one.
+  /// Returns the resource that must run the query, or else the answer itself. A resource that does
+  /// not exist answers like a new one.
   [[nodiscard]] std::variant<resource_number, query_result> plan_query(
       const directory& names,
       call_target target,
@@ -62,8 +63,9 @@ class command_planner {
 
  private:
   machine_registry registry_;
-  std::optional<std::set<std::string, std::less<>>> enabled_;  // none: all
-  std::map<std::string, type_version, std::less<>> versions_;  // not there: the newest
+  std::optional<std::set<std::string, std::less<>>> enabled_;  // the enabled types; none: all
+  // By type; a missing type uses its newest version.
+  std::map<std::string, type_version, std::less<>> versions_;
 };
 
 }  // namespace atomix::resources

@@ -47,7 +47,7 @@ std::vector<resource_number> directory::end_session(session_id session) {
   for (const resource_number number : numbers) {
     auto& users = entries_[number].users;
     users.erase(std::lower_bound(users.begin(), users.end(), session));
-    if (users.empty()) users = std::vector<session_id>{};  // frees it
+    if (users.empty()) users = std::vector<session_id>{};  // frees its memory
   }
   return numbers;
 }

@@ -31,9 +31,10 @@ class directory {
   struct entry {
     std::string name;
     std::string type;
-    std::vector<session_id> users;  ///< live sessions, ascending; first none, if it is provisional
-    /// It was made for a session that may only read. So it claims neither the name nor a type, and
-    /// ends with its last user.
+    /// Live sessions, ascending; preceded by none if the resource is provisional.
+    std::vector<session_id> users;
+    /// Whether the resource was created for a session that may only read. Such a resource claims
+    /// neither the name nor a type, and is removed with its last user.
     [[nodiscard]] bool is_provisional() const { return !users.empty() && users.front().is_none(); }
     auto state() { return std::tie(name, type, users); }
   };
@@ -47,13 +48,13 @@ class directory {
   directory& operator=(directory&&) = default;
   ~directory() = default;
 
-  /// Requires: there is none of that name.
+  /// Requires: no resource has that name.
   resource_number add(const std::string& name, const std::string& type);
-  /// Requires: it exists.
+  /// Requires: the resource exists.
   void remove(resource_number number);
   /// Records a command of `session`. Requires: the resource exists.
   void note_use(resource_number number, session_id session);
-  /// Requires: it exists.
+  /// Requires: the resource exists.
   void set_provisional(resource_number number, bool is_so);
   /// Forgets the session. Returns the resources that it used, in order.
   std::vector<resource_number> end_session(session_id session);
@@ -62,7 +63,7 @@ class directory {
   [[nodiscard]] bool has(resource_number number) const { return entries_.contains(number); }
   [[nodiscard]] const entry& at(resource_number number) const { return entries_.at(number); }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
-  /// Sessions that have used anything.
+  /// The number of sessions that have used any resource.
   [[nodiscard]] std::size_t users() const { return used_.size() - used_.count(session_id{}); }
   /// The resources that each session has used. Provisional ones are also listed under none.
   [[nodiscard]] const auto& used() const { return used_; }
@@ -75,9 +76,9 @@ class directory {
   void on_loaded();
 
  private:
-  resource_number made_ = 0;  // the last one
+  resource_number made_ = 0;  // the number of the last resource created
   large_map<resource_number, entry> entries_;
-  // The same, by name and by session.
+  // Indexes of `entries_`, by name and by session.
   by_name names_;  // the keys point into `entries_`
   std::map<session_id, absl::btree_set<resource_number>> used_;
 };

@@ -44,7 +44,7 @@ class dormant_host final : public machine_host {
 
  private:
   const dormant_kind* kind_;
-  absl::Cord saved_;  // half the size of a string, with as much room inside
+  absl::Cord saved_;  // a Cord is half the size of a string, with as much inline room
 };
 
 }  // namespace

@@ -36,7 +36,7 @@ class run_context final : public commit_context {
   /// there is one. Throws `machine_out_of_memory` for `std::bad_alloc`.
   /// Requires: called in a `catch` block.
   void record_exception(std::string_view type, std::string_view call);
-  /// The command has returned this.
+  /// Fails the command with the error that `apply` returned, unless it is already answered.
   void end_with(const absl::Status& status) {
     if (!status.ok() && !answered_) fail(status);
   }
@@ -109,7 +109,7 @@ class ask_context final : public query_context {
       std::optional<std::uint64_t> first_touch = {})
       : session_(session), now_(now), version_(version), first_touch_(first_touch) {}
 
-  /// As in `run_context`, but lack of memory only fails the query.
+  /// As `run_context::record_exception`, but running out of memory only fails the query.
   void record_exception(std::string_view type, std::string_view call);
   void end_with(const absl::Status& status) {
     if (!status.ok() && !answered_) fail(status);

@@ -89,7 +89,7 @@ class machine_facts : public machine_host {
       try {
         static_cast<void>(decode_op(list, operation, ask));
       } catch (const std::bad_alloc&) {
-        throw;  // other replicas may have the memory
+        throw;  // rethrow: other replicas may have enough memory
       } catch (...) {
         return std::nullopt;
       }

@@ -37,7 +37,8 @@ enum class task_kind : std::uint8_t {
   upgraded,        ///< `version` of its type is in force from here on
   revoked,         ///< `session` may no longer write
   restored,        ///< the cluster was restored; only if the host `follows_restores`
-  time_of_day,     ///< the leader's clock showed `time_of_day_ms`; only if it `hears_time_of_day`
+  /// The leader's clock showed `time_of_day_ms`; only if the host `hears_time_of_day`.
+  time_of_day,
 };
 
 struct task {
@@ -49,7 +50,8 @@ struct task {
   type_version version = 0;
   std::shared_ptr<const std::string> tenant = {};  ///< see `commit_context`; null: none
   std::uint64_t time_of_day_ms = 0;
-  std::shared_ptr<const std::string> principal = {};  ///< these two: see `commit_context`
+  /// For this and `used_revision`, see `commit_context`.
+  std::shared_ptr<const std::string> principal = {};
   std::uint64_t used_revision = 0;
 };
 
@@ -75,7 +77,8 @@ struct task_event {
   index_t index;
   session_id to;
   std::string event;
-  /// In place of `event`, if the batch asks for it. Equal events in a row share their bytes.
+  /// Used in place of `event` if the batch has `shares_events`. Consecutive equal events share
+  /// their bytes.
   shared_bytes shared = {};
 };
 
@@ -108,7 +111,7 @@ struct query_result {
   std::shared_ptr<const key_range> awaited = {};  ///< see `query_context::wait`
 };
 
-/// Adds the resource's name, which a host does not know, to what it says of exceptions.
+/// Adds the resource's name, which the host does not know, to the texts about exceptions.
 void name_failures(batch_results& results, std::string_view resource);
 void name_failures(query_result& result, std::string_view resource);
 
@@ -129,14 +132,14 @@ class machine_host {
   virtual ~machine_host() = default;
 
   [[nodiscard]] virtual std::string_view type_name() const = 0;
-  /// At each entry, in this order: timers that are due by its time (by deadline, then key), session
-  /// closings, revocations and what follows of them (`settle`), the command or the deletion.
+  /// Applies a batch. At each entry it runs, in this order: timers that are due by its time (by
+  /// deadline, then key), session closings, revocations, `settle`, the command or the deletion.
   /// Malformed operations are answered with invalid_argument. If the machine throws, the call fails
   /// with internal and the batch goes on; only lack of memory is thrown from here.
   [[nodiscard]] virtual batch_results run(const batch& work) = 0;
   [[nodiscard]] virtual query_result query(
       session_id session, log_time now, std::string_view operation) const = 0;
-  /// The same after a wait: see `query_context::first_touch`.
+  /// Repeats a query after a wait: see `query_context::first_touch`.
   [[nodiscard]] virtual query_result query_again(
       session_id session,
       log_time now,
@@ -144,7 +147,8 @@ class machine_host {
       std::optional<std::uint64_t> /*first_touch*/) const {
     return query(session, now, operation);
   }
-  /// None: the operation needs a rule for the whole resource.
+  /// Returns the keys that the operation uses, or nothing if it needs a rule for the whole
+  /// resource.
   [[nodiscard]] virtual std::optional<used_keys> keys_of(
       operation_kind /*kind*/, std::string_view /*operation*/) const {
     return std::nullopt;
@@ -167,18 +171,20 @@ class machine_host {
   [[nodiscard]] virtual bool only_frees(std::string_view operation) const {
     return undoes(operation) || only_reads(operation);
   }
-  /// For such a command with a text that would be stored: the same command without it.
+  /// If a freeing command carries a text that would be stored, returns the command without that
+  /// text.
   [[nodiscard]] virtual std::optional<std::string> without_data(
       std::string_view /*operation*/) const {
     return std::nullopt;
   }
-  /// It is temporary and holds nothing, so it must be removed: see `may_be_temporary`.
+  /// Whether the resource is temporary and holds nothing, and so must be removed: see
+  /// `may_be_temporary`.
   [[nodiscard]] virtual bool is_obsolete() const { return false; }
-  /// Whether it may be obsolete after a task with this operation.
+  /// Whether the resource may be obsolete after a task with this operation.
   [[nodiscard]] virtual bool may_become_obsolete(std::string_view /*operation*/) const {
     return false;
   }
-  /// A smaller host with the same state, which runs no batches. Null: there is none.
+  /// Returns a smaller host with the same state, which cannot run batches; null if there is none.
   [[nodiscard]] virtual std::shared_ptr<machine_host> dormant() const { return nullptr; }
   [[nodiscard]] virtual bool is_dormant() const { return false; }
   /// The reverse of `dormant`. Null: this host is not dormant.
@@ -191,7 +197,8 @@ class machine_host {
   [[nodiscard]] virtual bool is_full() const { return false; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
-  /// Shows the next part of the same. A host that cannot cut its state shows all of it.
+  /// Passes the next part of the hashed state to `slice`. A host that cannot slice its state passes
+  /// its whole hash.
   virtual void walk_slice(state_slice& slice) const;
   /// The newest version of the type that this program has.
   [[nodiscard]] virtual type_version own_version() const { return 0; }
@@ -200,28 +207,30 @@ class machine_host {
       operation_kind /*kind*/, std::string_view /*operation*/) const {
     return 0;
   }
-  /// Behaves like this version instead of `own_version`, until a task upgrades it.
+  /// Makes the host behave like this version instead of `own_version`, until a task upgrades it.
   /// Requires: nothing was run or loaded here.
   virtual void begin_at(type_version /*version*/) {}
-  /// The version that it runs, if that is not the one in force because its migration has thrown.
+  /// If a migration has thrown: the older version that the resource still runs.
   [[nodiscard]] virtual std::optional<type_version> stayed_at() const { return std::nullopt; }
-  /// Instead of `begin_at`, before the state of such a resource is loaded.
+  /// Replaces `begin_at` for a resource whose migration has failed. Call it before loading the
+  /// state.
   virtual void stay_at(type_version /*version*/) {}
   /// The earliest timer that is set.
   [[nodiscard]] std::optional<log_time> next_deadline() {
     return run({std::make_shared<const std::vector<clock_mark>>(), {}}).next_deadline;
   }
-  /// The same state as bytes, for `load`; none if the machine cannot be saved (see `walks_state`).
+  /// Serializes the state for `load`. Returns nothing if the machine cannot be saved (see
+  /// `walks_state`).
   [[nodiscard]] virtual std::optional<std::string> save() const { return std::nullopt; }
-  /// Shows `walk` what `save` would write. False: this host only has `save`.
+  /// Passes to `walk` what `save` would write. Returns false if this host supports only `save`.
   [[nodiscard]] virtual bool walk_saved(state_walk& /*walk*/) const { return false; }
-  /// What `save` writes, as text: only a host with the same one can load it. Empty: it writes
-  /// nothing.
+  /// Describes the format that `save` writes. Only a host with the same shape can load it. Empty:
+  /// `save` writes nothing.
   [[nodiscard]] virtual std::string state_shape() const { return {}; }
   /// Loads what another host of this type saved. False if that is malformed: this host is then
   /// unusable. Requires: nothing was run here.
   [[nodiscard]] virtual bool load(std::string_view /*saved*/) { return false; }
-  /// The same, piece by piece.
+  /// Like `load`, but reads the state piece by piece.
   [[nodiscard]] virtual bool read(state_reader& saved) { return load(saved.remainder()); }
 };
 
@@ -230,7 +239,7 @@ struct dormant_kind {
   std::string_view type_name;
   std::unique_ptr<machine_host> (*make)();
 };
-/// Requires: `kind` lives for ever, and its hosts load `saved`.
+/// Requires: `kind` lives forever, and its hosts can load `saved`.
 [[nodiscard]] std::shared_ptr<machine_host> make_dormant_host(
     const dormant_kind& kind, std::string_view saved);
 

@@ -24,18 +24,18 @@ class machine_registry {
   /// Creates a machine in its initial state, inside its host.
   using factory = std::function<std::unique_ptr<machine_host>()>;
 
-  /// Adds a machine of the user's under its `type_name`; it replaces one of the same name.
+  /// Adds a user's machine under its `type_name`, replacing any machine of that name.
   template <class M>
   machine_registry& add() {
     return add_machine<M>();
   }
-  /// The same for a machine with a hash table in its state. The compiler warns, because the order
-  /// of iteration may differ between replicas.
+  /// `add` for a machine with a hash table in its state. The compiler warns, because the order of
+  /// iteration may differ between replicas.
   template <has_unordered_state M>
   ATOMIX_WARN_OF_UNORDERED_STATE machine_registry& add() {
     return add_machine<M>();
   }
-  /// The same with a host of another kind around the machine, for tests.
+  /// Adds a type with a custom host, for tests.
   machine_registry& add(std::string type_name, factory make_one) {
     factories_.insert_or_assign(std::move(type_name), std::move(make_one));
     return *this;
@@ -45,7 +45,7 @@ class machine_registry {
     const auto found = factories_.find(type_name);
     return found == factories_.end() ? nullptr : found->second();
   }
-  /// The same, as it is at an earlier version of the type.
+  /// A fresh resource at an earlier version of the type, or null if there is no such type.
   [[nodiscard]] std::unique_ptr<machine_host> make(
       std::string_view type_name, type_version version) const {
     std::unique_ptr<machine_host> host = make(type_name);
@@ -77,10 +77,10 @@ class machine_registry {
   std::map<std::string, factory, std::less<>> factories_;
 };
 
-/// All machines of the catalog.
+/// Returns a registry of all built-in types.
 [[nodiscard]] machine_registry builtin_machines();
-/// For a replica whose time moves only on request: built-in machines wait only where they are told
-/// to.
+/// Returns `machines` with built-in types that pause only where the user asks for it. For a replica
+/// whose time moves only on request.
 [[nodiscard]] machine_registry without_default_pauses(machine_registry machines);
 
 }  // namespace atomix::resources

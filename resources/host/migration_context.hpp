@@ -16,7 +16,7 @@ class migration_context final : public commit_context {
   migration_context(commit_context& entry, type_version in_force)
       : entry_(&entry), in_force_(in_force) {}
 
-  /// The migration has succeeded.
+  /// Releases the held timers and events. Call it when the migration has succeeded.
   void commit() const {
     for (const auto& effect : held_)
       effect();
@@ -26,7 +26,7 @@ class migration_context final : public commit_context {
   [[nodiscard]] index_t index() const override { return entry_->index(); }
   [[nodiscard]] log_time now() const override { return entry_->now(); }
   [[nodiscard]] session_id session() const override { return {}; }
-  // Both throw: there is no command to answer.
+  // `reply` and `fail` throw, because there is no command to answer.
   void reply(const google::protobuf::MessageLite& result) override { entry_->reply(result); }
   void fail(const absl::Status& status) override { entry_->fail(status); }
   void publish(session_id to, std::string event) override {

@@ -47,7 +47,8 @@ void session_table::touch(session_id id, session& s, log_time now) {
   s.due = s.deadline;
   s.graced = false;
   if (!overdue_.empty()) overdue_.erase(id);
-  // An outdated deadline makes an idle leader write an entry. Moving it each time costs too much.
+  // Move the deadline in the index only now and then: each time would cost too much, but an
+  // outdated one makes an idle leader write an entry.
   if (s.due < later(s.filed, s.timeout_ms / 4)) return;
   by_deadline_.erase({std::exchange(s.filed, s.due), id});
   by_deadline_.emplace(s.filed, id);
@@ -310,7 +311,7 @@ std::uint64_t session_table::events_published(session_id id) const {
 std::vector<session_event> session_table::events_after(session_id id, std::uint64_t number) const {
   const session* s = find(id);
   if (s == nullptr || s->events.empty()) return {};
-  // Numbers have no gap, so the place of one is known.
+  // Event numbers have no gaps, so an event's position follows from its number.
   const std::uint64_t first = s->events.front().number;
   std::uint64_t skipped = number < first ? 0 : number - first + 1;
   if (planted(bug::events_resent_wrong)) ++skipped;
@@ -369,7 +370,8 @@ void session_table::on_loaded() {
   by_deadline_.clear();
   overflowed_.clear();
   half_full_.clear();
-  std::map<std::string_view, shared_bytes> distinct;  // a snapshot has an event for each session
+  // Shares equal events, which a snapshot stores once for each session.
+  std::map<std::string_view, shared_bytes> distinct;
   for (auto& [id, s] : sessions_) {
     if (!s.token.empty()) by_token_.emplace(s.token, id);
     by_deadline_.emplace(s.filed, id);

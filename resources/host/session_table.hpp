@@ -2,9 +2,9 @@
 /// \file The sessions of a replica, as the log says (thesis 6.3): live sessions, applied
 /// commands, cached replies, unacknowledged events. Pure; owned by the applier.
 ///
-/// Replicas cut the log into batches as they like, and results arrive after the batch that caused
-/// them. So nothing here that decides may depend on when `complete` and `publish` are called: the
-/// verdicts follow from the entries alone, and replicas are equal whenever all results are in.
+/// Each replica cuts the log into its own batches, and results arrive after the batch that caused
+/// them. So no decision here may depend on when `complete` and `publish` are called: the verdicts
+/// follow from the entries alone, and replicas are equal whenever all results are in.
 #pragma once
 
 #include "resources/machine/answer_limit.hpp"
@@ -38,7 +38,7 @@ struct cached_reply {
   auto state() { return std::tie(sequence, index, code, error, result); }
 };
 
-/// Events of a session count from 1 without a gap on every replica alike.
+/// An event for a session. Its number counts from 1 without gaps, and is the same on every replica.
 struct session_event {
   std::uint64_t number = 0;
   index_t index;
@@ -48,7 +48,8 @@ struct session_event {
   /// The session whose command for this resource is at `index`, or 0 if there is no such command.
   /// Absent after a snapshot was loaded: then it may be any session.
   std::optional<session_id> author = {};
-  // What is acknowledged meanwhile changes `after_sequence`, and no client sees that.
+  // `after_sequence` is not compared: it depends on acknowledgements, and clients cannot observe
+  // it.
   auto state() {
     return std::tuple_cat(
         std::tie(number, index, resource, event), std::tuple{not_compared{after_sequence}});
@@ -59,7 +60,7 @@ enum class admission : std::uint8_t {
   fresh,      ///< apply it, then `complete`
   duplicate,  ///< applied before: answer with the cached reply
   pending,    ///< applied, its reply not completed yet in this batch: it will come
-  forgotten,  ///< applied before, its reply acknowledged: nobody waits for it
+  forgotten,  ///< applied before, and its reply is acknowledged and dropped
   gap,        ///< does not follow the last command: refused, the client sends again
   unknown_session,
 };
@@ -71,14 +72,16 @@ struct admitted {
 
 /// Bounds per session, equal on every replica: they are part of the machine.
 struct session_limits {
-  /// Beyond it the oldest reply is forgotten: clients must not have more calls under way.
+  /// Beyond this many cached replies the oldest is dropped, so clients must not have more
+  /// outstanding calls.
   std::uint64_t replies_max = 65'536;
-  /// Beyond either, or with a larger event, `overflowed` lists the session.
+  /// A session that exceeds one of these three limits is listed by `overflowed`.
   std::size_t events_max = 100'000;
   std::size_t events_bytes_max = 256U << 20U;
   std::size_t event_bytes_max = answer_bytes_max;
 
-  /// By name, as the log has them. What is not there is as above.
+  /// Converts to and from the limits by name, as the log stores them. Missing names keep the
+  /// defaults.
   [[nodiscard]] std::map<std::string, std::uint64_t> by_name() const;
   [[nodiscard]] static session_limits from(const std::map<std::string, std::uint64_t>& named);
 };
@@ -88,7 +91,7 @@ struct session_facts {
   session_id id;
   std::string_view token;  ///< valid until the table changes
   std::uint64_t timeout_ms = 0;
-  log_time end;  ///< without a further contact
+  log_time end;  ///< when the session expires without a further contact
   bool is_expiring = false;
 };
 
@@ -99,7 +102,7 @@ class session_table {
 
   session_table() = default;
   explicit session_table(const session_limits& limits) : limits_(limits) {}
-  /// From now on.
+  /// Applies `limits` from now on.
   void use(const session_limits& limits) { limits_ = limits; }
 
   /// Moves log time. Returns the sessions that expired at this entry, in order of id; they are
@@ -113,10 +116,11 @@ class session_table {
   /// Opens a session with id `index`, or finds the one that `token` opened and keeps that alive.
   /// Timeouts are clamped. An empty token opens a new session each time.
   session_id open(index_t index, std::string_view token, std::uint64_t timeout_ms, log_time now);
-  /// False if there is no such session.
+  /// Extends the session, and drops the replies and events that it has seen. Returns false if there
+  /// is no such session.
   [[nodiscard]] bool keep_alive(
       session_id id, std::uint64_t replies_seen, std::uint64_t events_seen, log_time now);
-  /// False if there is no such session.
+  /// Removes the session. Returns false if there is no such session.
   [[nodiscard]] bool close(session_id id);
   /// From now on the session accepts no keep-alives and gets no events; its client should be told
   /// that it has ended. It keeps what it holds until it expires: the client may learn of the end
@@ -124,17 +128,19 @@ class session_table {
   /// already expiring.
   [[nodiscard]] bool let_expire(session_id id);
 
-  /// Exactly once: decides about command `sequence` in the entry at `index`. `fresh` counts it as
-  /// applied. Any command also keeps the session alive.
+  /// Decides, for exactly-once semantics, whether to apply command `sequence` in the entry at
+  /// `index`. `fresh` counts it as applied. Any command also keeps the session alive.
   [[nodiscard]] admitted admit(session_id id, std::uint64_t sequence, index_t index, log_time now);
-  /// The reply of an admitted command, in any order. Ignored if nobody waits for it any more.
+  /// Caches the reply of an admitted command; replies may come in any order. Ignored if the reply
+  /// is no longer needed.
   void complete(session_id id, cached_reply reply);
-  /// Adds an event for `to`; false if nobody waits for it: the session is gone, or has acknowledged
-  /// it (another replica was faster, and the acknowledgement stands in the same batch). Also false
-  /// for an event that is too large to be sent, and for all behind it: a client gets no events
-  /// after a gap.
+  /// Adds an event for `to`; returns false if it is not needed: the session is gone, or has
+  /// acknowledged it (another replica was faster, and the acknowledgement is in the same batch).
+  /// Also false for an event that is too large to be sent, and for all later ones: a client gets no
+  /// events after a gap.
   /// Requires: called in order of index, and at one index in order of resource (timers of several
-  /// resources may fire at one entry): the numbers of events must be the same on every replica.
+  ///           resources may fire at one entry): the numbers of events must be the same on every
+  ///           replica.
   bool publish(
       session_id to,
       index_t index,
@@ -160,40 +166,40 @@ class session_table {
   [[nodiscard]] std::vector<session_id> take_half_full();
 
   [[nodiscard]] bool contains(session_id id) const;
-  /// All sessions with lower ids, in order.
+  /// Returns all sessions with ids below `limit`, in order.
   [[nodiscard]] std::vector<session_id> below(session_id limit) const;
-  /// At most `count` of those with higher ids, in order.
+  /// Returns at most `count` sessions with ids above `first`, in order.
   [[nodiscard]] std::vector<session_facts> after(session_id first, std::size_t count) const;
-  /// It exists and is not expiring: more of its commands may come.
+  /// Whether the session exists and is not expiring, so that more of its commands may come.
   [[nodiscard]] bool is_in_use(session_id id) const;
   [[nodiscard]] std::size_t size() const;
   [[nodiscard]] std::uint64_t timeout_ms(session_id id) const;  ///< 0: no such session
-  /// Sessions whose time is over if only the first new leader since their last contact counts,
-  /// in order of id. Their clients have given them up, each by its own clock, so the leader
-  /// closes them through the log. Follows from the log, but replicas need not agree on it.
+  /// Returns, in order of id, the sessions that would have expired if only the first leader change
+  /// since their last contact had extended them. Their clients already consider them expired, so
+  /// the leader closes them through the log. Replicas need not agree on this list.
   [[nodiscard]] std::vector<session_id> overdue() const;
   [[nodiscard]] bool is_overdue(session_id id) const;
-  /// Last command applied; 0 for none or no such session.
+  /// The sequence number of the last applied command; 0 for none or no such session.
   [[nodiscard]] std::uint64_t last_sequence(session_id id) const;
   /// The number of the last event, acknowledged or not; 0 for none or no such session.
   [[nodiscard]] std::uint64_t events_published(session_id id) const;
   /// Events after `number` that are not acknowledged, in order.
   [[nodiscard]] std::vector<session_event> events_after(session_id id, std::uint64_t number) const;
-  /// Sessions with events that are not acknowledged, and the number of the last one of each. After
-  /// index `own_after`, unless that is none, only events count that `author` may have caused.
+  /// Maps each session with unacknowledged events to the number of its last one. Unless `own_after`
+  /// is none, events after that index count only if `author` may have caused them.
   [[nodiscard]] std::map<session_id, std::uint64_t> unacknowledged(
       session_id author = {}, index_t own_after = {}) const;
-  /// Or the session has ended.
+  /// Whether the session has acknowledged the event, or has ended.
   [[nodiscard]] bool is_acknowledged(session_id id, std::uint64_t event) const;
-  /// No session expires or gets overdue before this; `advance` makes it more exact, and
-  /// it is always later than the time of the last `advance`.
+  /// Returns a lower bound on the time at which a session next expires or becomes overdue.
+  /// `advance` tightens it, and it is always later than the time of the last `advance`.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// Sessions in use, by the token that opened them.
   [[nodiscard]] const auto& by_token() const { return by_token_; }
   [[nodiscard]] std::string_view token_of(session_id id) const;  ///< empty: none
   [[nodiscard]] std::vector<queue_level> queues() const;
   [[nodiscard]] std::uint64_t state_hash() const;
-  /// All but the limits.
+  /// The replicated state: everything but the limits.
   auto state() { return std::tuple_cat(std::tie(sessions_), std::tuple{not_compared{overdue_}}); }
   void on_loaded();
 
@@ -208,15 +214,15 @@ class session_table {
     std::uint64_t timeout_ms = 0;
     log_time deadline;
     log_time due;         // the deadline if only the first grace since the last contact counts
-    bool graced = false;  // there was one since then
-    log_time filed;  // where `by_deadline_` has it: never later than what comes next of the two
+    bool graced = false;  // a grace period was granted since the last contact
+    log_time filed;  // its key in `by_deadline_`; never later than the next of `deadline` and `due`
     std::uint64_t last_sequence = 0;
     std::uint64_t events_published = 0;
     std::uint64_t events_seen = 0;     // may run ahead of `events_published` of a slow replica
     std::deque<reply_slot> replies;    // of sequences up to `last_sequence`, without a gap
     std::deque<session_event> events;  // not acknowledged, in order
-    std::size_t events_bytes = 0;      // of these
-    bool gapped = false;               // an event was too large: none is kept from there on
+    std::size_t events_bytes = 0;      // the total size of `events`
+    bool gapped = false;               // an event was too large, so no later one is kept
     bool expiring = false;             // nothing keeps it alive any more
     auto state() {
       return std::tuple_cat(
@@ -237,14 +243,14 @@ class session_table {
 
   [[nodiscard]] const session* find(session_id id) const;
   [[nodiscard]] session* find(session_id id);
-  /// One whose client may still use it.
+  /// Returns the session if it exists and is not expiring, or else null.
   [[nodiscard]] session* find_in_use(session_id id);
   void erase(session_map::iterator found);
   static std::uint64_t replies_forgotten(const session& s) {
     return s.last_sequence - s.replies.size();
   }
   static void extend(session& s, log_time now);
-  /// Records a contact with its client.
+  /// Records a contact with the session's client.
   void touch(session_id id, session& s, log_time now);
   void note_overflow(session_id id, const session& s);
 

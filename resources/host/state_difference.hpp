@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where two machines of one type differ, for people.
+/// \file Describes, for people, where two machines of one type differ.
 #pragma once
 
 #include "resources/host/machine_host.hpp"

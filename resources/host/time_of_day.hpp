@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How a machine of the catalog learns the time of day. It names the time that it waits for.
-/// When the leader's clock shows that time, the leader writes what it shows into the log. Times are
+/// \file How a built-in machine learns the time of day. It names the time that it waits for. When
+/// the leader's clock shows that time, the leader writes its clock reading into the log. Times are
 /// milliseconds since 1970 (UTC).
 #pragma once
 
@@ -13,7 +13,7 @@
 namespace atomix::resources {
 
 /// `on_time_of_day` is called only with a time that is not before the awaited one, and must move
-/// that one beyond it. A time may be before an earlier one: the clocks of leaders differ.
+/// the awaited time beyond it. Times may go backwards: the clocks of leaders differ.
 /// Older programs skip these entries, so a machine awaits nothing before the version that adds
 /// this.
 template <class M>

@@ -38,7 +38,7 @@ class timers {
     order_.erase({found->second, key});
     deadlines_.erase(found);
   }
-  /// Those due by `now`, in order. They stay set until taken.
+  /// Returns the timers that are due by `now`, in order. They stay set until `take`.
   [[nodiscard]] std::vector<due_timer> due(log_time now) const {
     std::vector<due_timer> result;
     for (auto i = order_.begin(); i != order_.end() && i->first <= now; ++i)
@@ -65,7 +65,7 @@ class timers {
 
  private:
   large_map<timer_key, log_time> deadlines_;
-  std::set<due_timer> order_;  // the same, by deadline
+  std::set<due_timer> order_;  // the same timers, by deadline
 };
 
 }  // namespace atomix::resources

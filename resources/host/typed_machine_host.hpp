@@ -60,7 +60,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
 
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     using commands = typename M::commands;
-    // A program that lacks the command creates the resource, and so must this one.
+    // Older programs without this command create the resource; do the same.
     if constexpr (has_undo<M>) {
       return exists<commands>(operation)
              && resources::undoes<commands>(typename M::undo{}, operation);
@@ -184,7 +184,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     return unknown_operation(M::type_name, stayed_at());
   }
 
-  // False: a later version has added it. It is then refused as older programs refuse it.
+  // Whether the current version has the operation. If not, it is refused as by older programs.
   template <class List>
   [[nodiscard]] bool exists(std::string_view operation) const {
     return version_ == version_of<M> || resources::version_with<M, List>(operation) <= version_;
@@ -272,7 +272,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     call(context, "on_deleted", [&]<class Running>(Running& machine) {
       if constexpr (hears_deletion<Running>) machine.on_deleted(context);
     });
-    timers_ = {};  // nothing that was set fires any more
+    timers_ = {};  // no timer fires after the deletion
   }
   void upgrade(run_context& context, type_version to) {
     has_stayed_ = false;
@@ -292,7 +292,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
 
   versioned_machine<M> machine_;
   timers timers_;
-  type_version version_ = version_of<M>;  // that is in force, unless it `has_stayed_`
+  type_version version_ = version_of<M>;  // the version in force, unless `has_stayed_`
   bool has_stayed_ = false;
 };
 

@@ -34,7 +34,7 @@ class versioned_machine {
     return use(*machine_);
   }
 
-  /// Goes on from the version before `context.version()`, on the way to `in_force`.
+  /// Upgrades one step to `context.version()`, on the way to `in_force`.
   /// Ensures: if a migration throws, nothing has changed.
   void upgrade(commit_context& context, [[maybe_unused]] type_version in_force) {
     if constexpr (has_earlier<M>) {
@@ -60,7 +60,8 @@ class versioned_machine {
         [version]<class Running>(const Running&) { return version_of<Running> < version; });
   }
 
-  /// It is as new while an earlier class holds the state.
+  /// The machine of the newest class. It is in its initial state while an earlier class holds the
+  /// state.
   [[nodiscard]] const M& newest() const { return *machine_; }
 
  private:
@@ -85,7 +86,7 @@ class versioned_machine {
 
   std::unique_ptr<M> machine_ = std::make_unique<M>();
   std::unique_ptr<typename earlier_of<M>::type> earlier_;  // null: `machine_` holds the state
-  type_version filled_for_ = 0;  // by `migrate`, which may have set the fields of that version
+  type_version filled_for_ = 0;  // the version for which `migrate` filled the machine
 };
 
 }  // namespace atomix::resources

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the queries of one replica wait for. It is no replicated state. Pure.
+/// \file What the queries of one replica wait for. It is not replicated state. Pure.
 #pragma once
 
 #include "resources/host/machine_host.hpp"
@@ -20,19 +20,19 @@ namespace atomix::resources {
 class wait_table {
  public:
   using ticket = std::uint64_t;  ///< counts from 1
-  /// A session takes a query for lost after two seconds.
+  /// The longest wait. It is below the two seconds after which a session takes a query for lost.
   static constexpr std::uint64_t wait_ms_max = 1'000;
 
-  /// Requires: `now_ms` never falls.
+  /// Requires: `now_ms` never decreases.
   [[nodiscard]] ticket add(const std::string& resource, key_range range, std::uint64_t now_ms);
-  /// Returns the value for `query_context::first_touch`.
+  /// Removes a wait, and returns the value for `query_context::first_touch`.
   std::optional<std::uint64_t> remove(ticket wait);
 
   void touch(const std::string& resource, const std::vector<touched_key>& keys);
-  /// The state of this resource was replaced; none: that of all.
+  /// Reports that the state of this resource was replaced; without a name, that of all resources.
   void reset(const std::optional<std::string>& resource);
 
-  /// Those that were woken since the last call, or are due.
+  /// Returns the waits that were woken since the last call, or have timed out.
   [[nodiscard]] std::set<ticket> take_woken(std::uint64_t now_ms);
   [[nodiscard]] std::optional<std::uint64_t> deadline_ms() const;
   [[nodiscard]] bool empty() const { return waits_.empty(); }
@@ -48,7 +48,7 @@ class wait_table {
 
   ticket last_ = 0;
   std::map<ticket, wait_state> waits_;
-  std::map<ticket, std::uint64_t> deadlines_ms_;  // of those that are not woken; ascending
+  std::map<ticket, std::uint64_t> deadlines_ms_;  // for the waits that are not woken; ascending
   std::set<ticket> woken_;
   struct of_resource {
     std::set<ticket> all;  // not empty

@@ -14,7 +14,7 @@
 namespace atomix {
 namespace {
 
-// Sessions keep alive, and time is seen by machines, at least this often.
+// The longest step of time between keep-alives, and between entries that machines see.
 constexpr std::uint64_t step_ms = 100;
 
 absl::Status ended_status() {
@@ -162,7 +162,7 @@ void local_replica::tell_time_of_day() {
 
 void local_replica::expire(const std::shared_ptr<local_invoker>& session) {
   enqueue([session] { session->enter(session_state::suspended); });
-  // It may have sent something just now: its whole timeout has to pass.
+  // The session may have sent something just now, so its whole timeout has to pass.
   advance(std::max(session->timeout_ms_, resources::session_table::timeout_ms_min));
 }
 

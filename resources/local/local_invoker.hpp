@@ -73,18 +73,18 @@ class local_invoker final : public invoker {
   std::map<listener_id, state_listener> watchers_;
 };
 
-/// What a replica does with committed entries, without the consensus before it: each call is an
-/// entry of its own. Must outlive its invokers. Owned by one thread.
+/// Applies calls as a replica applies committed entries, but without consensus: each call is its
+/// own entry. Must outlive its invokers. Owned by one thread.
 class local_replica {
  public:
   /// Starts without resources or sessions. It runs only the types in `registry`.
   explicit local_replica(resources::machine_registry registry = resources::builtin_machines());
 
-  /// A new session.
+  /// Opens a new session.
   [[nodiscard]] std::shared_ptr<local_invoker> connect(std::uint64_t timeout_ms = 10'000);
-  /// Log time moves on; sessions keep themselves alive meanwhile. Timers fire on time.
+  /// Advances log time by `ms`. Sessions stay alive meanwhile, and timers fire on time.
   void advance(std::uint64_t ms);
-  /// The session sends nothing until it expires: log time moves on by its timeout.
+  /// Lets the session expire: advances log time by its timeout, without keep-alives from it.
   void expire(const std::shared_ptr<local_invoker>& session);
   /// Ends the session at once, as `client::close` does. What it held is released.
   void close(const std::shared_ptr<local_invoker>& session);
@@ -93,8 +93,8 @@ class local_replica {
 
   /// The current log time. Only `advance` and `expire` move it.
   [[nodiscard]] log_time now() const { return now_; }
-  /// What tasks with `at` or `every` go by. It begins at 2020-01-01T00:00:00Z, and moves with log
-  /// time.
+  /// The wall-clock time for tasks with `at` or `every`. It begins at 2020-01-01T00:00:00Z, and
+  /// moves with log time.
   [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
   /// Sets the time of day. Log time stays, as in a cluster without a leader.
   void set_time_of_day(std::chrono::system_clock::time_point time);
@@ -117,7 +117,7 @@ class local_replica {
   void enqueue(std::function<void()> work);
   void open(local_invoker& session);
   void command(const call& c);
-  /// `wait` is its ticket, if it has waited.
+  /// `wait` is the query's ticket if it has waited before.
   void query(const call& c, std::uint64_t wait = 0);
   void release_queries();
   void pass_time(std::uint64_t ms);
@@ -148,7 +148,7 @@ class local_replica {
   std::deque<std::function<void()>> waiting_;
   std::shared_ptr<resources::wait_table> waits_;
   std::map<std::uint64_t, call> parked_;                   // queries, by their tickets
-  std::multimap<log_time, std::function<void()>> timers_;  // of the clients
+  std::multimap<log_time, std::function<void()>> timers_;  // the clients' timers
   std::vector<std::string> failures_;
   bool working_ = false;
 };

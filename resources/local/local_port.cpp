@@ -46,7 +46,8 @@ void local_port::request(
   const auto found = all_->by_address.find(key_of_service(address, name));
   if (found == all_->by_address.end())
     return done(absl::UnavailableError("No client takes this message at " + address + "."));
-  const service handle = found->second;  // it may stop meanwhile
+  // A copy, because the service may be removed during the call.
+  const service handle = found->second;
   handle(content, std::move(done));
 }
 

@@ -15,12 +15,12 @@ namespace atomix::resources {
 
 /// What all ports of a replica know.
 struct local_services {
-  std::map<std::string, direct_port::service> by_address;  // and name
+  std::map<std::string, direct_port::service> by_address;  // by address and service name
   std::uint64_t last_port = 0;
   std::uint64_t clients = 0;
 };
 
-/// Everything happens before the call returns. Owned by one thread, as its replica.
+/// A port whose requests complete before the call returns. Owned by one thread, like its replica.
 class local_port final : public direct_port {
  public:
   explicit local_port(std::shared_ptr<local_services> all)

@@ -28,7 +28,8 @@ absl::Status wait_was_cancelled() {
   return absl::CancelledError("The wait for the lock was cancelled.");
 }
 
-/// Ends the wait of `request`, unless it has its `result`. Any thread may call it.
+/// Returns a function that ends the wait of `request` unless `result` is ready. Any thread may call
+/// it.
 std::function<void()> withdrawal_of(
     std::uint64_t request,
     const future<optional_grant>& result,
@@ -85,7 +86,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
   struct call {
     promise<optional_grant> result;
     resources::call_steps withdrawal{[] {}};
-    std::atomic<bool> is_decided = false;  // it is sent, or it never will be
+    std::atomic<bool> is_decided = false;  // the command was sent, or never will be
   };
   void send(const std::shared_ptr<call>& one, const std::string& operation) {
     if (one->is_decided.exchange(true)) return;
@@ -143,7 +144,7 @@ struct lock::requests final : resources::pending_requests<optional_grant> {
       on_released(index_t{e->token()});
     if (const auto e = decode_as<events, lock_proto::Deleted>(event)) on_deleted(*e);
   }
-  /// Without a token: whatever is held.
+  /// If `token` is none, any held grant is released.
   void on_released(index_t token) {
     if (planted(bug::old_release_forgets_grant)) token = {};
     if (!held_ || (!token.is_none() && held_->token != token)) return;

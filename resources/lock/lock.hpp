@@ -18,9 +18,9 @@ namespace atomix {
 
 /// The lock was granted.
 struct lock_grant {
-  /// Larger than that of every earlier grant of this name, even if the lock was deleted meanwhile.
-  /// Pass it on to what the lock protects, which refuses smaller ones: then a holder that lost the
-  /// lock without noticing does no harm.
+  /// The fencing token: larger than that of every earlier grant of this name, even if the lock was
+  /// deleted meanwhile. Pass it to the system that the lock protects, which should refuse smaller
+  /// tokens: then a holder that lost the lock without noticing does no harm.
   index_t token;
 
   friend bool operator==(const lock_grant&, const lock_grant&) = default;
@@ -36,12 +36,12 @@ struct lock_state {
 class lock_hold;
 
 /// A fair lock with fencing tokens.
-/// Granted in the order of asking; held by a session, and free again when that ends. Not reentrant:
-/// a session that holds the lock or waits for it, with this handle or another of the same client,
-/// is refused with failed_precondition when it asks again. Two that contend in one process need a
-/// client each.
+/// It is granted in request order, held by a session, and released when that session ends. Not
+/// reentrant: a session that holds the lock or waits for it, with this handle or another of the
+/// same client, is refused with failed_precondition when it asks again. Two contenders in one
+/// process need a client each.
 ///
-/// Copies are the same handle. Thread-safe. Waits go on when the handle is gone.
+/// Copies share their state. Thread-safe. Destroying the handle does not end a wait.
 class lock : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
@@ -51,35 +51,36 @@ class lock : public handle {
   lock(const std::shared_ptr<invoker>& session, const std::string& name);
 
   /// Asks for the lock. The future is ready when it is granted. The wait goes on if the future is
-  /// dropped, unless its `get_for` has run out: then it is withdrawn.
-  /// Errors: failed_precondition – the session holds the lock or waits already;
-  ///         cancelled – `cancel`, of the lock or of the future, ended the wait;
-  ///         aborted – the lock was deleted meanwhile.
+  /// dropped, unless its `get_for` has timed out: then it is withdrawn.
+  /// Errors: failed_precondition – the session holds the lock or waits already; cancelled –
+  ///         `cancel`, of the lock or of the future, ended the wait; aborted – the lock was deleted
+  ///         meanwhile.
   /// Certainty: unknown if the session ended meanwhile; but then it does not hold the lock.
   [[nodiscard]] future<lock_grant> acquire() const;
   /// Takes the lock if it is free. Absent if another session holds it.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire() const;
-  /// Waits for at most `patience` of log time, never less; then absent.
+  /// Waits for the lock for `patience` of log time, and returns nothing on timeout.
   /// Errors: as `acquire`; invalid_argument – `patience` is negative.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire(
       std::chrono::milliseconds patience) const;
-  /// Waits for the lock, here, and holds it for as long as the result lives.
+  /// Blocks until the lock is granted, and holds it until the result is destroyed.
   /// Errors: as `acquire`.
   [[nodiscard]] absl::StatusOr<lock_hold> hold() const;
-  /// The same, but waits for at most `patience` of log time, never less.
-  /// Errors: as `try_acquire`; deadline_exceeded - another session holds the lock.
+  /// Like `hold()`, but gives up after `patience` of log time.
+  /// Errors: as `try_acquire`; deadline_exceeded – another session holds the lock.
   [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds patience) const;
 
-  /// What `acquire` has granted to this client, in the shape that all types share:
-  /// `grant_guard guard{lock.grant_of(granted)}`. It is lost if that is not held any more.
+  /// Converts a result of `acquire` to the `fenced_grant` that all types share:
+  /// `grant_guard guard{lock.grant_of(granted)}`. The result counts as lost if the lock is no
+  /// longer held.
   [[nodiscard]] fenced_grant grant_of(lock_grant granted) const;
 
-  /// Ends the wait of this session. False if it does not wait (any more: then it may hold).
+  /// Ends this session's wait. Returns false if it is not waiting; it may already hold the lock.
   [[nodiscard]] future<bool> cancel() const;
 
-  /// Releases what this session holds; false, and nothing happened, if it holds nothing.
+  /// Releases the lock. Returns false, and changes nothing, if this session does not hold it.
   [[nodiscard]] future<bool> release() const;
-  /// The same, but only if it was granted with this token.
+  /// Releases the lock only if it was granted with this token. Returns false otherwise.
   [[nodiscard]] future<bool> release(lock_grant grant) const;
 
   /// A copy whose queries ask for `level` unless the call says otherwise. It shares its grants
@@ -94,17 +95,17 @@ class lock : public handle {
 
   /// The holder, and the length of the queue. To validate a token, use `check`.
   [[nodiscard]] future<lock_state> state(freshness level = {}) const;
-  /// Whether `token` is that of the present holder: true at some moment of the call.
+  /// Whether `token` was the current holder's at some moment during the call.
   [[nodiscard]] future<bool> check(index_t token) const;
 
   /// Calls `listener` if the session expires while it holds the lock by this handle or a copy: the
-  /// client notices this before the cluster, so there is no other holder yet. Or if the lock is
-  /// deleted: then another may hold one of the same name already. If the last grant was lost while
-  /// there was no listener, `listener` is called at once, on this thread. The handle may be
-  /// dropped.
+  /// client notices this before the cluster, so there is no other holder yet. It is also called if
+  /// the lock is deleted: then another session may already hold a new lock of the same name. If the
+  /// last grant was lost while there was no listener, `listener` is called at once, on this thread.
+  /// The handle may be dropped.
   ///
-  /// It never waits for a running callback, such as a continuation of `acquire`: so it may report a
-  /// lost grant before that continuation has begun. `lock_hold` takes care of this.
+  /// The listener never waits for a running callback, such as a continuation of `acquire`: so it
+  /// may report a lost grant before that continuation has begun. `lock_hold` takes care of this.
   [[nodiscard]] listening on_lost(const std::function<void(lock_grant)>& listener) const;
 
  private:
@@ -112,9 +113,9 @@ class lock : public handle {
   struct requests;
   /// The handle of this session that holds `granted`, or else this one.
   [[nodiscard]] lock holder_of(lock_grant granted) const;
-  /// False once what was granted is lost or released, before `on_lost` reports it.
+  /// Returns false once the grant is lost or released, even before `on_lost` reports it.
   [[nodiscard]] bool is_held(lock_grant grant) const;
-  /// Without `patience` it waits for ever.
+  /// Requests the lock. Without `patience` it waits forever.
   [[nodiscard]] future<std::optional<lock_grant>> ask(
       std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bool> release_token(std::optional<index_t> token) const;
@@ -124,7 +125,7 @@ class lock : public handle {
   std::shared_ptr<requests> requests_;
 };
 
-/// Holds a lock and releases it when it goes. Moves, does not copy. Thread-safe.
+/// Holds a lock, and releases it on destruction. Move-only. Thread-safe.
 class lock_hold {
  public:
   /// Takes over what `acquire` has granted.
@@ -140,14 +141,15 @@ class lock_hold {
 
   /// The fencing token, see `lock_grant`.
   [[nodiscard]] index_t token() const;
-  /// False once the lock is lost or released: stop what it protects. See `fenced_grant::is_held`.
+  /// Returns false once the lock is lost or released: stop the work that it protects. See
+  /// `fenced_grant::is_held`.
   [[nodiscard]] bool is_held() const;
-  /// Calls `listener` if the lock is lost (see `lock::on_lost`), at once if it is lost already. The
-  /// last one given counts.
+  /// Calls `listener` if the lock is lost (see `lock::on_lost`), at once if it is lost already. A
+  /// later listener replaces an earlier one.
   void on_lost(std::function<void()> listener);
   /// Releases now; false if the lock was lost or released before.
   future<bool> release();
-  /// Hands the lock over to the guard that all types share. The `on_lost` listener ends.
+  /// Converts to the `grant_guard` that all types share. The `on_lost` listener is removed.
   operator grant_guard() &&;  // NOLINT(*-explicit-constructor): a hold is a kind of guard
 
  private:

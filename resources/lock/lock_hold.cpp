@@ -33,7 +33,7 @@ lock_hold::lock_hold(const lock& held, lock_grant grant)
 
 lock_hold::lock_hold(lock_hold&& other) noexcept = default;
 
-// An exception would end the process.
+// An exception here would end the process, which is accepted: hence the linter is silenced.
 // NOLINTBEGIN(bugprone-exception-escape)
 lock_hold& lock_hold::operator=(lock_hold&& other) noexcept {
   if (this == &other) return *this;
@@ -58,7 +58,7 @@ bool lock_hold::is_held() const {
 void lock_hold::on_lost(std::function<void()> listener) {
   if (!body_) return;
   if (body_->made.is_inherited()) return resources::run_callback({"An on_lost listener"}, listener);
-  // `losses` calls it at once, without a queue, and so has no log.
+  // `losses` calls the listener at once, without a queue, so the log must be passed here.
   body_->listener = body_->losses->listen([listener = std::move(listener),
                                            name = body_->held.name(),
                                            log = body_->held.callbacks()](lock_grant) {

@@ -147,8 +147,8 @@ void machine::on_loaded() {
     requests_.emplace(each.session, request);
 }
 
-// Usually the index. But a session that gets the lock because its holder's session ended may give
-// it up with the command that expires that session: then one index has two grants.
+// The token is usually the index. But a session that gets the lock because its holder's session
+// ended may give it up with the command that expires that session: then one index has two grants.
 void machine::grant(commit_context& c, const waiter& to) {
   last_token_ = std::max(c.index(), last_token_.next());
   holder_ = hold{to, last_token_};

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The machine behind `atomix::lock`: a holder, and a queue of waiting sessions.
 ///
-/// Invariants: while sessions wait there is a holder (but for closings that are yet to be
-/// settled); a session holds or waits once.
+/// Invariants: while sessions wait there is a holder (except between a session's closing and
+/// `settle`); a session holds or waits at most once.
 #pragma once
 
 #include "resources/lock/lock.pb.h"
@@ -59,16 +59,16 @@ class machine {
     index_t token;
     auto state() { return std::tie(by, token); }
   };
-  using queue = std::map<index_t, waiter>;  // by request, and that is the order of asking
+  using queue = std::map<index_t, waiter>;  // by request index, which is the order of arrival
 
   void grant(commit_context& c, const waiter& to);
   void grant_next(commit_context& c);
   void leave(commit_context& c, queue::iterator request);
 
   std::optional<hold> holder_;
-  index_t last_token_;  // ever given
+  index_t last_token_;  // the highest token ever granted
   queue waiting_;
-  std::map<session_id, index_t> requests_;  // the same, by session
+  std::map<session_id, index_t> requests_;  // the waiting request of each session
   bool is_temporary_ = false;
 };
 

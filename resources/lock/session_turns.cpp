@@ -28,7 +28,7 @@ void session_turns::begin_giving_up() {
 
 void session_turns::end_giving_up() {
   std::unique_lock held{mutex_};
-  // It still counts meanwhile, so that new calls do not overtake the deferred ones.
+  // The abandoned wait still counts meanwhile, so that new calls do not overtake the deferred ones.
   while (giving_up_ == 1 && !deferred_.empty()) {
     auto next = std::move(deferred_.front());
     deferred_.pop_front();

@@ -21,14 +21,14 @@ class session_turns {
  public:
   [[nodiscard]] static std::shared_ptr<session_turns> of(invoker& session, const std::string& lock);
 
-  /// Calls `ask` now, or in its turn once no wait that was given up is left: the lock would refuse
-  /// it because of that wait.
+  /// Calls `ask` now, or in turn once all abandoned waits have ended. Until then the lock would
+  /// refuse the request.
   void when_free(std::function<void()> ask);
   void begin_giving_up();
-  /// The wait has ended, and what it got is being released.
+  /// Reports that an abandoned wait has ended, and that any grant it got is being released.
   void end_giving_up();
 
-  /// The state of the handle that got the last grant.
+  /// Remembers the state of the handle that got the last grant.
   void set_holder(const std::weak_ptr<void>& state);
   [[nodiscard]] std::shared_ptr<void> holder();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How large what a machine sends may be.
+/// \file The size limit of a machine's answers and events.
 #pragma once
 
 #include <absl/status/status.h>
@@ -13,7 +13,7 @@ namespace atomix::resources {
 /// lists are read in parts.
 inline constexpr std::size_t answer_bytes_max = 32U << 20U;
 
-/// The error of a query whose answer is larger.
+/// The error of a query whose answer exceeds `answer_bytes_max`.
 [[nodiscard]] inline absl::Status answer_too_large() {
   return absl::ResourceExhaustedError(
       absl::StrCat(

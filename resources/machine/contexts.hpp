@@ -29,27 +29,28 @@ class commit_context {
   commit_context& operator=(const commit_context&) = delete;
   virtual ~commit_context() = default;
 
-  /// Log index of what is applied: strictly increasing from one command to the next, so a fencing
-  /// token. For a timer: the entry whose time fired it.
+  /// Log index of what is applied: strictly increasing from one command to the next, so it can
+  /// serve as a fencing token. For a timer: the entry whose time fired it.
   [[nodiscard]] virtual index_t index() const = 0;
   /// The log time of what is applied. It is equal on all replicas: use it in place of a clock.
   [[nodiscard]] virtual log_time now() const = 0;
-  /// Whose command it is; none for timers, closings and deletion.
+  /// The session that sent the command; none for timers, closings and deletion.
   [[nodiscard]] virtual session_id session() const = 0;
   /// The version of the type that is in force. It may be older than the machine's own.
   [[nodiscard]] virtual type_version version() const { return newest_version; }
 
-  /// Answers the command. Requires: at most one of `reply` and `fail`, once, and a command to
-  /// answer (not a timer, closing or deletion). Without either the answer is empty. One of
-  /// more than `answer_bytes_max` is not sent: the caller learns that the command took effect.
+  /// Answers the command.
+  /// Requires: at most one of `reply` and `fail`, once, and a command to answer (not a timer,
+  ///           closing or deletion). Without either the answer is empty. An answer of more than
+  ///           `answer_bytes_max` is not sent: the caller learns that the command took effect.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
-  /// Answers with an error; the machine has not changed.
+  /// Answers with an error. The machine must not have changed its state.
   virtual void fail(const absl::Status& status) = 0;
 
   /// Sends `event` (encoded, see `encode_op`) to a session, after the answer to what caused it.
-  /// A session that is gone is ignored: a dead listener never breaks a write. One that is sent more
-  /// than `answer_bytes_max` in one event expires, because it could not receive later events
-  /// either.
+  /// A session that is gone is ignored: a dead listener never breaks a write. A session that is
+  /// sent more than `answer_bytes_max` in one event expires, because it could not receive later
+  /// events either.
   virtual void publish(session_id to, std::string event) = 0;
 
   /// Calls `on_timer(key)` once log time has reached `at`, never before, and never at the present
@@ -58,10 +59,10 @@ class commit_context {
   /// Removes the timer `key`. Does nothing if there is none.
   virtual void cancel(timer_key key) = 0;
 
-  /// Wakes the queries that wait for a range with this key. The number is the machine's own, such
-  /// as a revision: they get it as `first_touch`.
+  /// Wakes the queries that wait for a range with this key. The machine chooses the position, such
+  /// as a revision, and the queries get it as `first_touch`.
   virtual void touched(std::string_view /*key*/, std::uint64_t /*position*/) {}
-  /// The caller's principal, if only rules by key admit the command. Otherwise empty.
+  /// The caller's principal if only per-key rules admit the command; otherwise empty.
   [[nodiscard]] virtual std::string_view tenant() const { return {}; }
 
   /// Only for `atomix::store`: the caller's principal. Empty without TLS.
@@ -86,8 +87,8 @@ class query_context {
   [[nodiscard]] virtual session_id session() const = 0;
   /// As in `commit_context`.
   [[nodiscard]] virtual type_version version() const { return newest_version; }
-  /// Answers. More than `answer_bytes_max` is `answer_too_large` instead; fail early if the size is
-  /// known, because other calls wait meanwhile.
+  /// Answers the query. An answer above `answer_bytes_max` becomes `answer_too_large`; fail early
+  /// if the size is known, because other calls wait meanwhile.
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
   /// Answers with an error, in place of `reply`.
   virtual void fail(const absl::Status& status) = 0;

@@ -19,7 +19,7 @@ namespace atomix::resources {
 template <class Key>
 class expiring {
  public:
-  /// `ttl_ms` after now. Requires: it has no timer.
+  /// Starts a timer that expires `key` in `ttl_ms`, and returns it. Requires: the key has no timer.
   timer_key start(commit_context& c, const Key& key, std::uint64_t ttl_ms) {
     keys_.insert(keys_.end(), {++last_, key});
     c.schedule(last_, later(c.now(), ttl_ms));
@@ -34,7 +34,7 @@ class expiring {
       c.cancel(timer);
     keys_.clear();
   }
-  /// The key whose time is over.
+  /// Removes an expired timer, and returns its key.
   [[nodiscard]] Key take(timer_key timer) {
     const auto found = keys_.find(timer);
     ATOMIX_CHECK(found != keys_.end(), "a timer of a container belongs to a key");

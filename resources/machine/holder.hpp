@@ -19,7 +19,7 @@ struct holder_view {
   /// One member of a group.
   struct member {
     std::string_view name;    ///< its id in the group
-    bool is_away = false;     ///< its session has ended, and it stays
+    bool is_away = false;     ///< its session has ended, but it stays a member
     session_id session = {};  ///< none while it is away
   };
   session_id session;                ///< shown if there is no name
@@ -45,8 +45,9 @@ struct summary_view {
   };
   static constexpr std::size_t sessions_max = 5;  ///< more are shown as "..."
 
-  std::vector<figure> figures = {};       ///< the same names for each resource of a type
-  std::vector<session_id> sessions = {};  ///< the first that hold it, or wait at it
+  std::vector<figure> figures = {};  ///< the same names for each resource of a type
+  /// The first sessions that hold the resource, or wait at it.
+  std::vector<session_id> sessions = {};
 };
 
 /// Optional: `std::optional<summary_view> summary() const`. None: the resource is not listed.

@@ -14,15 +14,15 @@ namespace atomix::resources {
 class key_range {
  public:
   // NOLINTBEGIN(google-explicit-constructor): a key stands wherever a range can.
-  /// This key alone.
+  /// The range that contains only this key.
   key_range(std::string key) : begin_(std::move(key)), end_(begin_ + '\0') {}
-  /// This key alone.
+  /// The range that contains only this key.
   key_range(const char* key) : key_range(std::string{key}) {}
   // NOLINTEND(google-explicit-constructor)
 
   /// Every key.
   [[nodiscard]] static key_range all() { return between({}, std::nullopt); }
-  /// Without an `end`, all keys from `begin` on.
+  /// The keys in [`begin`, `end`). Without an `end`, all keys from `begin` on.
   [[nodiscard]] static key_range between(std::string begin, std::optional<std::string> end) {
     return {std::move(begin), std::move(end)};
   }
@@ -38,7 +38,7 @@ class key_range {
   [[nodiscard]] const std::string& begin() const { return begin_; }
   /// The lowest key above the range, if there is one.
   [[nodiscard]] const std::optional<std::string>& end() const { return end_; }
-  /// True if it ends where it begins, or before.
+  /// True if the range contains no key.
   [[nodiscard]] bool is_empty() const { return end_ && *end_ <= begin_; }
   /// True if `begin` is its only key.
   [[nodiscard]] bool is_one_key() const {
@@ -49,7 +49,7 @@ class key_range {
   [[nodiscard]] bool contains(std::string_view key) const {
     return key >= begin_ && (!end_ || key < *end_);
   }
-  /// True if both bounds of `other` lie within its own.
+  /// True if this range includes all of `other`.
   [[nodiscard]] bool covers(const key_range& other) const {
     return other.begin_ >= begin_ && (!end_ || (other.end_ && *other.end_ <= *end_));
   }
@@ -66,8 +66,8 @@ class key_range {
 /// `static used_keys keys_of(const Operation&)`. Then rules for the names `RESOURCE:KEY` admit the
 /// operation too.
 struct used_keys {
-  std::vector<key_range> read = {};     ///< need the right to read
-  std::vector<key_range> written = {};  ///< need the right to write
+  std::vector<key_range> read = {};     ///< ranges that need read access
+  std::vector<key_range> written = {};  ///< ranges that need write access
 };
 
 }  // namespace atomix::resources

@@ -28,7 +28,7 @@ class listeners {
     found->second.erase(listener);
     if (found->second.empty()) by_session_.erase(found);
   }
-  /// The session ended, with all that it wanted.
+  /// Removes all listeners of a session that has ended.
   void drop(session_id session) { by_session_.erase(session); }
   /// True if no session listens, so that an event need not be built.
   [[nodiscard]] bool empty() const { return by_session_.empty(); }

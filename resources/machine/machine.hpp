@@ -2,8 +2,8 @@
 /// \file What a replicated state machine is: a pure class that obeys `replicated_machine`.
 ///
 /// A machine gets operations in log order and answers through its context. It is deterministic: no
-/// clock, no chance, no threads, no unordered iteration; two machines that applied the same log are
-/// equal. It is its own sequential specification.
+/// clock, no randomness, no threads, no unordered iteration; two machines that applied the same log
+/// are equal. It is its own sequential specification.
 ///
 /// An operation or event is encoded as one byte, its position in the machine's list, followed by
 /// the Protobuf message. A reply is the message alone: the client knows its type.
@@ -62,7 +62,7 @@ template <class List, class Message>
 }
 
 /// Decodes one of `List` and passes the message to `visit`, a generic function.
-/// Errors: false if the bytes are malformed; then `visit` was not called.
+/// Returns false, without calling `visit`, if the bytes are malformed.
 template <class... Messages, class Visitor>
 [[nodiscard]] bool decode_op(op_list<Messages...>, std::string_view bytes, Visitor&& visit) {
   if (bytes.empty()) return false;
@@ -78,7 +78,7 @@ template <class... Messages, class Visitor>
   return (try_one(Messages{}) || ...);
 }
 
-/// Decodes what must be a `Message`, one of `List`; nothing if it is another one or malformed.
+/// Decodes a `Message` of `List`. Returns nothing if the bytes are another message or malformed.
 template <class List, class Message>
 [[nodiscard]] std::optional<Message> decode_as(std::string_view bytes) {
   using position = op_position<List, Message>;
@@ -154,8 +154,8 @@ concept hears_timers =
     requires(M m, commit_context& context, timer_key key) { m.on_timer(context, key); };
 
 /// Optional: `void settle(commit_context&)`, called once after all closings of one entry. Several
-/// sessions may end at one entry: what they leave is passed on here and not in `on_session_closed`,
-/// or one that is about to end itself would get it.
+/// sessions may end at one entry: hand over what they held here and not in `on_session_closed`, or
+/// it may go to a session that is about to end too.
 template <class M>
 concept settles = requires(M m, commit_context& context) { m.settle(context); };
 
@@ -169,10 +169,10 @@ concept hears_deletion = requires(M m, commit_context& context) { m.on_deleted(c
 template <class M>
 concept hears_restores = requires(M m, commit_context& context) { m.on_cluster_restored(context); };
 
-/// Optional: `using undo = op_list<...>`, those of its commands that only take back what an earlier
-/// one did, and so neither change a fresh machine nor publish or schedule anything on it. A
-/// resource that is not there is not made for them: they are answered as by a fresh one. (A client
-/// may cancel a subscription after its resource was deleted.)
+/// Optional: `using undo = op_list<...>`, the commands that only revert an earlier one, and so
+/// neither change a fresh machine nor publish or schedule anything on it. They do not create a
+/// missing resource, and are answered as a fresh one would answer. (A client may cancel a
+/// subscription after its resource was deleted.)
 template <class M>
 concept has_undo = requires { typename M::undo; };
 
@@ -226,7 +226,7 @@ concept replicated_machine = std::default_initializable<M> && requires {
   requires describes_state<M> || walks_state<M>;
 };
 
-/// Shows the state of a machine of either kind.
+/// Passes a machine's state to `walk`, whether the machine has `state()` or `walk()`.
 template <class M>
 void walk_machine(const M& machine, state_walk& walk) {
   if constexpr (walks_state<M>) {

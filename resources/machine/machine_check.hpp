@@ -77,7 +77,8 @@ inline constexpr bool has_usable_hooks =
     && (hears_timers<M> || requires { &Both::on_timer; })
     && (hears_upgrades<M> || requires { &Both::on_upgrade; });
 
-// Only for a machine with versions: in others, `migrate` may mean something else.
+// True if M has `migrate` but no `earlier`. Only for a machine with versions: in others, `migrate`
+// may mean something else.
 template <class M, class Both = with_hook_names<M>>
 inline constexpr bool lacks_earlier =
     version_of<M> != 0 && !has_earlier<M> && !requires { &Both::migrate; };
@@ -90,7 +91,8 @@ constexpr bool check_earlier();
 /// True if M is a sound machine. Otherwise this does not compile, and says why.
 template <class M>
 constexpr bool check_machine() {
-  constexpr bool is_machine = replicated_machine<M>;  // the concept would add its own lines
+  // A plain bool keeps the compiler's message short.
+  constexpr bool is_machine = replicated_machine<M>;
   static_assert(
       is_machine,
       "A machine needs a default constructor, 'static constexpr std::string_view type_name', "

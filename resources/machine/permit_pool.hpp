@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The base of machines that grant permits strictly in the order of asking.
+/// \file The base of machines that grant permits strictly in request order.
 #pragma once
 
 #include "resources/machine/request_line.hpp"
 
 namespace atomix::resources {
 
-/// Invariant: the first request that waits does not fit (but for closings that are not settled).
+/// Invariant: the first request that waits does not fit (except between a session's closing and
+/// `settle`).
 class permit_pool {
  public:
   static constexpr std::uint64_t permits_max = 1'000'000'000;
@@ -20,7 +21,7 @@ class permit_pool {
   void on_session_closed(commit_context& c, session_id session);
   /// A holder keeps its permits: it may be in the middle of its work.
   void on_revoked(commit_context& c, session_id session) { waiting_.drop_session(c, session); }
-  /// Grants all that fit.
+  /// Grants the waiting requests, in order, as long as they fit.
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
@@ -32,9 +33,11 @@ class permit_pool {
 
   /// Requires: `amount` is at most `permits_max`.
   void acquire(commit_context& c, std::uint64_t amount, wait_limit_ms limit);
-  /// Takes nothing from holders. Ends the waits that are too large now.
+  /// Changes the total. Holders keep their permits, and waiting requests that are now too large
+  /// end.
   void resize(commit_context& c, std::uint64_t permits);
-  /// Such a request would block all later ones. Without any permits, all requests wait.
+  /// Whether a request exceeds the total, so that it would block all later ones. With a total of 0,
+  /// all requests wait.
   [[nodiscard]] bool is_too_large(std::uint64_t amount) const {
     return permits_ != 0 && amount > permits_;
   }

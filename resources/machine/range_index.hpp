@@ -18,9 +18,9 @@ namespace atomix::resources {
 class range_index {
  public:
   void add(std::uint64_t id, const key_range& range);
-  /// Does nothing unless they were added.
+  /// Does nothing unless this id and range were added.
   void remove(std::uint64_t id, const key_range& range);
-  /// Requires: `found` does not change the index.
+  /// Calls `found` for each range that contains `key`. Requires: `found` does not change the index.
   void find(std::string_view key, absl::FunctionRef<void(std::uint64_t id)> found) const;
   [[nodiscard]] bool empty() const { return by_length_.empty(); }
 

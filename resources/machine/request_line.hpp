@@ -10,11 +10,11 @@
 
 namespace atomix::resources {
 
-/// The commands of a machine with such a line begin with these, as far as it has them.
+/// A machine with such a line lists these commands first, as far as it has them.
 using waiting_commands = op_list<waiting::proto::Withdraw, waiting::proto::Release>;
 using waiting_events = op_list<waiting::proto::Ended>;
 
-/// Absent: for ever.
+/// How long a request waits; absent: forever.
 using wait_limit_ms = std::optional<std::uint64_t>;
 
 template <class Command>
@@ -28,7 +28,7 @@ void reply_with_token(commit_context& c);
 /// A request is named by the index of its command, which is also the key of its timer.
 class request_line {
  public:
-  /// Two full lines make fewer events than one session can take.
+  /// Small enough that the events of two full lines fit into one session's queue.
   static constexpr std::size_t requests_max = 40'000;
 
   struct request {
@@ -39,16 +39,17 @@ class request_line {
   };
   using ending = waiting::proto::Ended::How;
 
-  /// Answers the present command: it waits here, gives up, or is refused because the line is full.
+  /// Answers the current command, which waits in this line, gives up, or is refused because the
+  /// line is full.
   void wait(commit_context& c, std::uint64_t amount, wait_limit_ms limit);
   void add(index_t name, const request& added);
 
-  /// Tells its session. Nothing happens if there is no such request.
+  /// Ends a request and notifies its session. Does nothing if there is no such request.
   void end(commit_context& c, index_t name, ending how, index_t token = {});
   void end_all(commit_context& c, ending how, index_t token = {});
-  /// Ends a request of the present session. False if it has none of that name.
+  /// Ends a request of the calling session. Returns false if it has none of that name.
   bool withdraw(commit_context& c, index_t name);
-  // These two tell no session.
+  // These two remove requests without notifying their sessions.
   void drop(commit_context& c, index_t name);
   void drop_session(commit_context& c, session_id session);
 
@@ -60,7 +61,7 @@ class request_line {
   [[nodiscard]] bool empty() const { return requests_.empty(); }
   /// The sum of the amounts.
   [[nodiscard]] std::uint64_t total() const { return total_; }
-  /// Adds the sessions of the first requests: one more than are shown, if there are so many.
+  /// Adds the sessions of the first requests: up to one more than the status shows.
   void list_sessions(summary_view& into) const;
 
   auto state() { return std::tie(requests_); }

@@ -12,7 +12,8 @@ namespace atomix::resources {
 
 inline constexpr std::string_view type_with_revisions = "atomix.store";
 
-/// Where a store continues that has `revision` when its cluster is restored at `index`.
+/// Returns the revision at which a store continues if it has `revision` when its cluster is
+/// restored at `index`.
 ///
 /// That index is the time of day in microseconds. It has 16 digits, and JSON encoders round
 /// beyond 14. So the result counts from 2026, at 100,000 revisions a second.

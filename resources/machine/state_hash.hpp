@@ -35,14 +35,14 @@ class hashing_walk final : public state_walk {
   }
 
  private:
-  /// As `word` has eight bytes, in one load where memory is ordered like that.
+  /// `word` for exactly eight bytes; a single load on little-endian CPUs.
   static std::uint64_t whole_word(const char* bytes) {
     if constexpr (std::endian::native != std::endian::little) return word({bytes, 8});
     std::uint64_t value = 0;
     std::memcpy(&value, bytes, sizeof value);
     return value;
   }
-  /// At most eight bytes, the first the least: not as this machine would order them.
+  /// Reads up to eight bytes as a little-endian number, on any CPU.
   static std::uint64_t word(std::string_view bytes) {
     std::uint64_t value = 0;
     for (std::size_t i = 0; i < bytes.size(); ++i)
@@ -53,8 +53,8 @@ class hashing_walk final : public state_walk {
   std::uint64_t hash_ = 0xcbf29ce484222325ULL;
 };
 
-/// What one of many machines adds to the hash of them all. That is the sum: when one changes, only
-/// its share is made anew.
+/// Returns one machine's share of the hash of all machines. That hash is the sum of the shares, so
+/// a change recomputes only one share.
 [[nodiscard]] inline std::uint64_t share_of_hash(std::uint64_t number, std::uint64_t state_hash) {
   hashing_walk both;
   both.number(number);

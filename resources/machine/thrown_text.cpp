@@ -35,7 +35,7 @@ std::string text_of_exception() {
   try {
     throw;
   } catch (const std::bad_array_new_length&) {
-    return type_of_exception();  // it does not depend on how much memory there is
+    return type_of_exception();  // only the type, so that the text does not depend on free memory
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const abi::__forced_unwind&) {

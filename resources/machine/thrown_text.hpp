@@ -21,8 +21,9 @@ class machine_out_of_memory final : public std::bad_alloc {
 };
 
 /// Type and text of the exception that is being handled, such as "std::out_of_range: map::at" or
-/// "int"; at most 1,000 bytes. Rethrows what nothing may survive: lack of memory, the cancellation
-/// of a thread, and a broken invariant in the simulator. Requires: called in a `catch` block.
+/// "int"; at most 1,000 bytes. Rethrows what must not be caught: lack of memory, the cancellation
+/// of a thread, and a broken invariant in the simulator.
+/// Requires: called in a `catch` block.
 [[nodiscard]] std::string text_of_exception();
 
 }  // namespace atomix::resources

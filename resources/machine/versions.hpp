@@ -12,7 +12,7 @@
 ///   using earlier = old_machine;                               // runs up to its own `version`
 ///   void migrate(commit_context&, const old_machine&);         // then this fills a new machine
 ///
-/// If `migrate` throws, the resource stays as it was, and the next version tries again.
+/// If `migrate` throws, the resource stays unchanged, and the next version tries again.
 #pragma once
 
 #include "resources/machine/machine.hpp"
@@ -23,7 +23,7 @@
 
 namespace atomix::resources {
 
-/// Commands and queries that exist from this version on. Earlier ones refuse them.
+/// Commands and queries that exist from this version on. Earlier versions refuse them.
 template <type_version Version, class... Operations>
 struct added_in {
   static constexpr type_version version = Version;  ///< the first one with these operations
@@ -53,7 +53,8 @@ template <class M>
 concept has_earlier = requires { typename M::earlier; };
 
 /// Optional: `void on_upgrade(commit_context&)`, called once for each version that comes into force
-/// for a resource that exists, unless `migrate` is. It may compute added fields from the others.
+/// for a resource that exists, unless `migrate` is called instead. It may compute added fields from
+/// the others.
 template <class M>
 concept hears_upgrades = requires(M m, commit_context& context) { m.on_upgrade(context); };
 

@@ -30,7 +30,7 @@ class interest {
     found->second.remove(session, listener);
     if (found->second.empty()) keys_.erase(found);
   }
-  /// The session ended, with all that it wanted.
+  /// Removes all listeners of a session that has ended.
   void drop(session_id session) {
     all_.drop(session);
     for (auto i = keys_.begin(); i != keys_.end();) {
@@ -42,7 +42,7 @@ class interest {
   [[nodiscard]] bool wants(std::string_view key) const {
     return !all_.empty() || (!keys_.empty() && keys_.find(key) != keys_.end());
   }
-  /// Once to each session that listens to `key` or to all.
+  /// Sends the event once to each session that listens to `key` or to the whole map.
   void publish(commit_context& context, std::string_view key, const std::string& event) const {
     all_.publish(context, event);
     const auto found = keys_.find(key);
@@ -51,7 +51,7 @@ class interest {
       if (!all_.contains(to)) context.publish(to, event);
     });
   }
-  /// Once to each session that listens to anything.
+  /// Sends the event once to each session that has any listener.
   void publish_to_all(commit_context& context, const std::string& event) const {
     std::set<session_id> everybody;
     const auto join = [&](session_id session) {

@@ -15,18 +15,18 @@ namespace atomix::resources {
 /// While there are readers, changes go into a layer above the entries. Not thread-safe.
 class layered_map {
  public:
-  /// No value: removes the key.
+  /// Sets the key, or removes it if `value` is empty.
   void set(const std::string& key, const std::optional<std::string>& value);
   /// Empties the map. The result owns the memory of its entries.
   [[nodiscard]] std::shared_ptr<const void> take_all();
 
-  /// The present state, without copying the entries. Another thread may read it until
-  /// `end_reading`.
+  /// Returns a view of the current state, without copying the entries. Another thread may read it
+  /// until `end_reading`.
   [[nodiscard]] layered_map begin_reading();
   void end_reading();
 
   [[nodiscard]] std::optional<std::string> get(const std::string& key) const;
-  /// In the order of the keys.
+  /// Returns all entries in key order.
   [[nodiscard]] std::vector<std::pair<std::string, std::string>> all() const;
 
  private:

@@ -161,7 +161,7 @@ void machine::insert(
 
 void machine::overwrite(commit_context& c, entries::iterator at, written to) {
   entry& content = entries_.change(at);
-  // Nothing lives on a deadline of the value before.
+  // A write cancels the time to live of the previous value.
   if (content.timer != 0) expiring_.stop(c, content.timer);
   content.timer = to.ttl_ms == 0 ? 0 : expiring_.start(c, at->first, to.ttl_ms);
   if (interest_.wants(at->first)) {

@@ -85,7 +85,8 @@ class machine {
   entries entries_;
   expiring_keys expiring_;
   interest interest_;
-  std::set<std::pair<session_id, std::uint64_t>> followers_;  // with the number of each
+  // Each session with its listener number.
+  std::set<std::pair<session_id, std::uint64_t>> followers_;
 };
 
 }  // namespace atomix::resources::map

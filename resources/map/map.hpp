@@ -22,13 +22,13 @@ namespace atomix {
 /// timeout and a tick late, never early. Every write of a key replaces it. A negative one is
 /// refused with invalid_argument.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class K = std::string, class V = std::string>
 class map : public map_base {
  public:
   using event = map_event<K, V>;                       ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // of the whole resource
+  using handle::remove;                                // removes the whole resource
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   map(std::shared_ptr<invoker> session, std::string name)
@@ -45,7 +45,8 @@ class map : public map_base {
   [[nodiscard]] future<bool> contains_value(const V& value, freshness level = {}) const {
     return contains_value_bytes(codec<V>::encode(value), level);
   }
-  /// The key's value; absent if it has none. Errors: those of the codec, if the bytes are no `V`.
+  /// The key's value; absent if it has none.
+  /// Errors: those of the codec, if the bytes are not a valid `V`.
   [[nodiscard]] future<std::optional<V>> get(const K& key, freshness level = {}) const {
     auto stored = get_bytes(codec<K>::encode(key), level);
     if constexpr (std::is_same_v<V, std::string>) {
@@ -62,16 +63,17 @@ class map : public map_base {
         });
   }
 
-  /// Writes the entry, and returns the value before; absent if the key is new.
+  /// Writes the entry, and returns the previous value; absent if the key is new.
   [[nodiscard]] future<std::optional<V>> put(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(put_bytes(encoded(key, value), ttl));
   }
-  /// As `put`, but does not send the value before: less to do for clients and servers.
+  /// As `put`, but does not return the previous value, which is cheaper for clients and servers.
   [[nodiscard]] future<void> set(const K& key, const V& value, time_to_live ttl = {}) const {
     return set_bytes(encoded(key, value), ttl);
   }
-  /// Writes only a new key. Absent if it was written, else the value that is there.
+  /// Writes the entry only if the key is new. Returns nothing if it was written, else the existing
+  /// value.
   [[nodiscard]] future<std::optional<V>> put_if_absent(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(put_if_absent_bytes(encoded(key, value), ttl));
@@ -84,7 +86,8 @@ class map : public map_base {
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
     return remove_if_bytes(encoded(key, value));
   }
-  /// Overwrites an entry, and returns the value before; without one, nothing is written.
+  /// Overwrites an existing entry, and returns its previous value. Writes nothing if the key is
+  /// absent.
   [[nodiscard]] future<std::optional<V>> replace(
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(replace_bytes(encoded(key, value), ttl));
@@ -108,8 +111,8 @@ class map : public map_base {
   [[nodiscard]] future<entry_list> entries(freshness level = {}) const {
     return entries_after(std::nullopt, 0, level);
   }
-  /// At most `count` entries behind the key `after` (from the start if absent): for maps too large
-  /// for one answer. Each call is a moment of its own. An empty list: there are no more.
+  /// Returns up to `count` entries after the key `after` (from the start if absent), or an empty
+  /// list at the end. Use it to page through large maps. The pages are not one consistent snapshot.
   [[nodiscard]] future<entry_list> entries_after(
       const std::optional<K>& after, std::size_t count, freshness level = {}) const {
     return resources::decoded<entry_list>(
@@ -147,7 +150,7 @@ class map : public map_base {
   [[nodiscard]] subscription on_update(const K& key, listener callback) const {
     return on(key, map_change::updated, std::move(callback));
   }
-  /// Removals, also those by the end of a time to live.
+  /// Reports each removal, including expiry.
   [[nodiscard]] subscription on_remove(listener callback) const {
     return on({}, map_change::removed, std::move(callback));
   }

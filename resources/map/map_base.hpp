@@ -25,9 +25,9 @@ class map_copy;
 /// What a `map_event` reports.
 enum class map_change : std::uint8_t {
   added,    ///< a key that was absent was written
-  updated,  ///< written again, if to the same value, too
-  removed,  ///< on demand or by the end of its time to live
-  cleared,  ///< all entries at once: there is no key
+  updated,  ///< an existing key was written, even with the same value
+  removed,  ///< an entry was removed, or expired
+  cleared,  ///< all entries were removed; the event has no key
 };
 
 /// A change of a map.
@@ -39,7 +39,7 @@ struct map_event {
   std::optional<V> old_value;  ///< for `updated` and `removed`
   std::optional<V> new_value;  ///< for `added` and `updated`
   bool expired = false;        ///< removed because its time to live ended
-  absl::Status status;         ///< not ok: some bytes are no `K` or `V`; that field is absent
+  absl::Status status;  ///< not ok: a key or value could not be decoded, and that field is absent
 };
 
 /// The calls of `map` that do not depend on its types. Programs use `map<K, V>`.
@@ -92,10 +92,10 @@ class map_base : public handle {
   [[nodiscard]] future<bool> replace_if_bytes(
       entry_bytes entry, std::string expect, time_to_live ttl) const;
 
-  /// Of one key, or of all.
+  /// Subscribes to the changes of one key, or of all if `key` is absent.
   [[nodiscard]] subscription listen(
       bytes key, std::function<void(const raw_event&)> listener) const;
-  /// A copy of the map, and what keeps it up to date.
+  /// Returns a local copy of the map, and the subscription that keeps it up to date.
   [[nodiscard]] std::pair<std::shared_ptr<resources::map_copy>, subscription> copy() const;
 };
 

@@ -86,7 +86,7 @@ void map_copy::take(std::uint64_t reading, std::size_t count, const absl::Status
     }
     after = last_;
   }
-  // Entries so large that fewer fit into one answer.
+  // The entries are so large that the page does not fit into one answer: ask for fewer.
   const bool is_too_large = absl::IsResourceExhausted(how) && count > 1;
   if (is_too_large) return read_on(reading, after, count / 2);
   if (how.ok() && next->size() == count) return read_on(reading, after, count);

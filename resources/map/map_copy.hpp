@@ -20,16 +20,16 @@
 
 namespace atomix::resources {
 
-/// Reads the map page by page, while changes arrive already. A change is newer than any page that
-/// comes after it, because clients get an event before a query shows its change. So pages never
-/// overwrite it.
+/// Reads the map page by page, while change events are already arriving. A change is newer than any
+/// page that comes after it, because clients get an event before a query shows its change. So pages
+/// never overwrite it.
 /// It is filled and changed on the session's thread, so that callbacks can wait for it. That thread
 /// neither waits while all entries are read, nor frees them.
 /// Thread-safe.
 class map_copy : public std::enable_shared_from_this<map_copy> {
  public:
   using page = std::vector<std::pair<std::string, std::string>>;
-  /// The first entries behind a key (from the start if absent), at most so many.
+  /// Reads up to `count` entries after the key `after` (from the start if absent).
   using page_reader =
       std::function<future<page>(const std::optional<std::string>& after, std::size_t count)>;
 
@@ -37,20 +37,21 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   map_copy(page_reader read, std::shared_ptr<callback_queue> callbacks)
       : read_(std::move(read)), callbacks_(std::move(callbacks)) {}
 
-  /// Each end of a session makes the copy invalid until the next `begin`.
+  /// Watches `session`: each end of a session makes the copy invalid until the next `begin`.
   /// Requires: owned by a shared pointer; called once.
   void watch(const std::shared_ptr<invoker>& session);
 
   /// Reads the map from the start. What was known is forgotten.
   void begin();
-  /// Reads fail with `why` until the next `begin`.
+  /// Makes reads fail with `why` until the next `begin`.
   void invalidate(const absl::Status& why);
   void change(const std::string& key, const std::optional<std::string>& value);
   void clear();
-  /// All pages are there, or they will not be before the next `begin`.
+  /// Completes `filled`: with ok if all pages have arrived, else with the error that stopped the
+  /// read.
   void report(const absl::Status& how);
 
-  /// Since the last `begin`: once all pages are there.
+  /// Ready once all pages since the last `begin` have arrived.
   [[nodiscard]] future<void> filled() const;
   /// Errors: unavailable – not all pages are there, or the session has expired;
   ///         failed_precondition – it is closed.
@@ -69,13 +70,13 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   listening states_;
   mutable std::mutex mutex_;       // guards all below
   mutable layered_map entries_;    // counts its readers
-  std::set<std::string> changed_;  // since `begin`, until all pages are there
+  std::set<std::string> changed_;  // keys changed since `begin`; kept until all pages have arrived
   std::uint64_t reading_ = 0;      // counts calls of `begin` and `invalidate`
   absl::Status ended_;             // not ok: the session has ended since the last `begin`
   bool is_filled_ = false;
-  std::optional<std::string> last_;  // key that was read
+  std::optional<std::string> last_;  // the last key that was read
   promise<void> filled_{callbacks_};
-  bool is_reported_ = false;  // by `filled_`
+  bool is_reported_ = false;  // `filled_` has been set
 };
 
 }  // namespace atomix::resources

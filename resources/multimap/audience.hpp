@@ -20,7 +20,7 @@ namespace atomix::resources::multimap {
 class audience {
  public:
   using events = op_list<proto::Added, proto::Removed, proto::Cleared, proto::RemovedMany>;
-  /// No entry has this timer.
+  /// The timer for sending the next part. No entry uses this key.
   static constexpr timer_key part_timer = 0;
 
   void add(const commit_context& c, const proto::Listen& op);
@@ -32,12 +32,13 @@ class audience {
     if (!listeners_.empty()) publish_one(c, encode_op<events>(event));
   }
   void publish(commit_context& c, const proto::RemovedMany& all);
-  /// At the `part_timer`.
+  /// Sends the next part of the held events. Called when `part_timer` fires.
   void publish_part(commit_context& c);
-  /// The multimap is deleted: what is held back will never be sent.
+  /// Called when the multimap is deleted. Replaces the held events, which will never be sent, with
+  /// one `Cleared`.
   void give_up_parts(commit_context& c);
 
-  /// The fields stand in two places of the machine's state.
+  /// These fields appear in two different places of the machine's `state()`.
   [[nodiscard]] listeners& listed() { return listeners_; }
   [[nodiscard]] auto added_fields() { return since<1>(bulk_readers_, held_, last_held_); }
 
@@ -51,8 +52,9 @@ class audience {
   }
 
   listeners listeners_;
-  std::set<session_id> bulk_readers_;           // among the listeners
-  large_map<std::uint64_t, std::string> held_;  // for the others, in order
+  std::set<session_id> bulk_readers_;  // the listeners that accept one event for many removals
+  // The events held back for the other listeners, in order.
+  large_map<std::uint64_t, std::string> held_;
   std::uint64_t last_held_ = 0;
 };
 

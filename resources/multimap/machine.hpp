@@ -86,7 +86,7 @@ class machine {
 
   [[nodiscard]] const values* values_of(const std::string& key) const;
   [[nodiscard]] proto::Values in_order(const values& all) const;
-  /// False if it is not there.
+  /// Removes one value of a key. Returns false if it is not there.
   bool erase(commit_context& c, const std::string& key, const std::string& value);
 
   large_map<std::string, values> keys_;
@@ -94,7 +94,7 @@ class machine {
   expiring<std::pair<std::string, std::string>> expiring_;
   std::optional<proto::Order> order_;  // as configured
   audience listeners_;
-  std::size_t size_ = 0;  // of all values, from which it follows
+  std::size_t size_ = 0;  // the number of values; derived from `keys_`
 };
 
 }  // namespace atomix::resources::multimap

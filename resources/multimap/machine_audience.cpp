@@ -35,7 +35,7 @@ void audience::publish_one(commit_context& c, const std::string& event) {
   if (held_.empty()) return listeners_.publish(c, event);
   for (const session_id to : bulk_readers_)
     c.publish(to, event);
-  // One leaves for each that comes, so that steady writes do not make the backlog longer.
+  // Release one event for each that is added, so that steady writes do not make the backlog longer.
   hold(event);
   release(c, 1);
 }
@@ -65,7 +65,7 @@ void audience::publish_bulk(commit_context& c, const proto::RemovedMany& all) co
       c.publish(to, event);
     bytes = 0;
   };
-  // One of the two lists has one element. The other one is cut.
+  // One of the two lists has one element. The other one is split into parts.
   const bool by_values = all.keys_size() == 1;
   *(by_values ? part.mutable_keys() : part.mutable_values()) =
       by_values ? all.keys() : all.values();

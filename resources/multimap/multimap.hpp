@@ -20,14 +20,14 @@ namespace atomix {
 /// A time to live counts in log time. It ends with a removal, at most an election timeout and a
 /// tick late, never early. A negative one is refused with invalid_argument.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class K = std::string, class V = std::string>
 class multimap : public multimap_base {
  public:
   using entry = std::pair<K, V>;                       ///< a key with one of its values
   using event = multimap_event<K, V>;                  ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // of the whole resource
+  using handle::remove;                                // removes the whole resource
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   multimap(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -41,7 +41,7 @@ class multimap : public multimap_base {
   [[nodiscard]] future<bool> put(const K& key, const V& value, time_to_live ttl = {}) const {
     return put_bytes(encoded(key, value), ttl);
   }
-  /// The values of a key, in the order of the configuration.
+  /// Returns the values of a key, in the configured `value_order`.
   [[nodiscard]] future<std::vector<V>> get(const K& key, freshness level = {}) const {
     return resources::all_decoded<V>(
         get_bytes(codec<K>::encode(key), level), resources::decode_one<V>);
@@ -57,7 +57,7 @@ class multimap : public multimap_base {
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
     return remove_entry_bytes(encoded(key, value));
   }
-  /// Removes a value from all keys: how many had it. Cost: looks at every key.
+  /// Removes a value from all keys, and returns how many keys had it. Cost: looks at every key.
   [[nodiscard]] future<std::uint64_t> remove_value(const V& value) const {
     return remove_value_bytes(codec<V>::encode(value));
   }
@@ -79,8 +79,8 @@ class multimap : public multimap_base {
   [[nodiscard]] future<std::uint64_t> count(const K& key, freshness level = {}) const {
     return size_of(codec<K>::encode(key), level);
   }
-  /// At most `count` entries behind `after` (from the start if absent), by key, then value; 0: all.
-  /// For maps too large for one answer, each call is a moment of its own.
+  /// Returns up to `count` entries after `after` (from the start if absent), ordered by key, then
+  /// value; 0: all. Use it to page through large maps. The pages are not one consistent snapshot.
   [[nodiscard]] future<std::vector<entry>> entries(
       const std::optional<entry>& after = {}, std::size_t count = 0, freshness level = {}) const {
     const auto from = after ? std::optional{encoded(after->first, after->second)} : std::nullopt;

@@ -21,7 +21,7 @@ namespace atomix {
 /// In which order the values of a key are listed.
 enum class value_order : std::uint8_t {
   insertion,  ///< the oldest first
-  natural,    ///< of their bytes
+  natural,    ///< sorted by their bytes
 };
 
 /// The settings of one multimap, for all clients.
@@ -32,8 +32,8 @@ struct multimap_config {
 /// What a `multimap_event` reports.
 enum class multimap_change : std::uint8_t {
   added,    ///< a key got a value that it did not have
-  removed,  ///< on demand or by the end of its time to live
-  cleared,  ///< all entries at once: none is named
+  removed,  ///< an entry was removed, or expired
+  cleared,  ///< all entries were removed; the event has no entry
 };
 
 /// A change of a multimap.
@@ -43,7 +43,7 @@ struct multimap_event {
   index_t index;                         ///< log index of what caused it
   std::optional<std::pair<K, V>> entry;  ///< absent for `cleared`
   bool expired = false;                  ///< removed because its time to live ended
-  absl::Status status;  ///< not ok: the stored bytes are no `K` or `V`; then the entry is absent
+  absl::Status status;                   ///< not ok: the entry could not be decoded, and is absent
 };
 
 /// The calls of `multimap` that do not depend on its types. Programs use `multimap<K, V>`.
@@ -62,7 +62,7 @@ class multimap_base : public handle {
   }
   /// Removes all entries.
   [[nodiscard]] future<void> clear() const;
-  /// Sets the configuration, unless that was done before, and returns what holds.
+  /// Sets the configuration, unless that was done before, and returns the configuration in force.
   [[nodiscard]] future<multimap_config> configure(const multimap_config& wanted) const;
 
  protected:
@@ -82,7 +82,7 @@ class multimap_base : public handle {
   [[nodiscard]] future<bool> contains_key_bytes(std::string key, freshness level) const;
   [[nodiscard]] future<bool> contains_entry_bytes(entry_bytes entry, freshness level) const;
   [[nodiscard]] future<bool> contains_value_bytes(std::string value, freshness level) const;
-  /// Behind `after`, at most `limit`; 0: all.
+  /// Returns up to `limit` entries after `after`; 0: all.
   [[nodiscard]] future<std::vector<entry_bytes>> scan(
       std::optional<entry_bytes> after, std::size_t limit, freshness level) const;
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;

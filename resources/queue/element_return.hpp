@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Puts an element back that a call has removed and cannot use.
+/// \file Puts back an element that a call has removed and cannot use.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -18,12 +18,14 @@ class element_return : public std::enable_shared_from_this<element_return> {
   element_return(const std::shared_ptr<invoker>& session, std::string queue)
       : session_(session), queue_(std::move(queue)) {}
 
-  /// Without this the element goes to the head, or to the end if another such element is there.
+  /// Sets the place to which the element returns. Without it, the element goes to the head, or to
+  /// the end if another returned element is there.
   void set_place(std::uint64_t place) { place_ = place; }
-  /// Only the first call counts. It goes on in the next session if this one ends before it is sent.
+  /// Puts the element back; only the first call counts. If the session ends before the command is
+  /// sent, it is sent in the next one.
   void start(const std::string& element);
-  /// Starts, and waits for the outcome for a moment if this thread may. Returns the codec's `error`
-  /// with that outcome.
+  /// Calls `start`, and waits briefly for the outcome if this thread may block. Returns the codec's
+  /// `error` with that outcome.
   [[nodiscard]] absl::Status after_error(const std::string& element, const absl::Status& error);
 
  private:
@@ -32,7 +34,8 @@ class element_return : public std::enable_shared_from_this<element_return> {
   const std::weak_ptr<invoker> session_;
   const std::string queue_;
   const promise<void> returned_{nullptr};
-  std::atomic<std::uint64_t> place_ = 1;  // of the first entry of a log, so before all elements
+  // By default the first index of a log, which is before all elements.
+  std::atomic<std::uint64_t> place_ = 1;
   std::atomic<bool> has_started_ = false;
 };
 

@@ -23,7 +23,7 @@ void machine::apply(commit_context& c, const proto::Offer& op) {
   add(c, c.index(), op.value());
 }
 
-// The limit of the configuration does not count: the element was there before.
+// The configured limit does not apply, because the element was in the queue before.
 void machine::apply(commit_context& c, const proto::GiveBack& op) {
   if (elements_.size() >= count_limit(backlog_items_max)
       || bytes_ + op.value().size() > bytes_limit(backlog_bytes_max))
@@ -114,7 +114,7 @@ void machine::apply(commit_context& c, const proto::Accept& op) {
   const index_t request{op.request()};
   const auto found = ready_.find(request);
   if (found == ready_.end() || found->second != c.session()) {
-    reply.set_waits(true);  // for the event of a deletion
+    reply.set_waits(true);  // the request waits for the event of a deletion
     return c.reply(reply);
   }
   reply.set_waits(elements_.empty() && !accepting_.at(request));

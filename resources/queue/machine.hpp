@@ -5,8 +5,8 @@
 /// Since version 1 a request is only told that an element is ready, and its client accepts it with
 /// another command. So a client that has died or given up takes nothing with it.
 ///
-/// Invariant: while a request waits, there are no more elements than requests that are ready (but
-/// for closings that are yet to be settled).
+/// Invariant: while a request waits, there are no more elements than requests that are ready
+/// (except between a session's closing and `settle`).
 #pragma once
 
 #include "resources/machine/backlog_limit.hpp"
@@ -55,7 +55,7 @@ class machine {
       proto::TimedOut,
       proto::Deleted,
       proto::Ready>;
-  static constexpr std::size_t requests_max = 100'000;  ///< that wait
+  static constexpr std::size_t requests_max = 100'000;  ///< waiting requests
 
   void apply(commit_context& c, const proto::Offer& op);
   void apply(commit_context& c, const proto::Poll& op);
@@ -92,11 +92,11 @@ class machine {
  private:
   using elements = large_map<index_t, std::string>;
 
-  using requests = std::map<index_t, session_id>;  // in the order of asking
+  using requests = std::map<index_t, session_id>;  // in the order of arrival
 
   void add(commit_context& c, index_t place, const std::string& value);
   std::string take_out(commit_context& c, elements::iterator at);
-  /// Gives the elements that no request is ready for to those that wait.
+  /// Offers each element that is not reserved yet to a waiting request.
   void serve(commit_context& c);
   void make_ready(commit_context& c, index_t request);
   void end_request(commit_context& c, index_t request);
@@ -104,10 +104,11 @@ class machine {
   elements elements_;  // by place
   requests waiting_;
   requests ready_;
-  std::map<index_t, bool> accepting_;  // of both; true: its time is over
-  std::uint64_t elements_max_ = 0;     // as configured; 0: not yet
+  // Waiting and ready requests that must accept; true: it has timed out.
+  std::map<index_t, bool> accepting_;
+  std::uint64_t elements_max_ = 0;  // as configured; 0: not configured yet
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
-  std::size_t bytes_ = 0;  // of the elements, from which it follows
+  std::size_t bytes_ = 0;  // the size of all elements; derived from `elements_`
 };
 
 }  // namespace atomix::resources::queue

@@ -19,10 +19,11 @@ namespace atomix {
 /// `T` needs a `codec`. Thread-safe.
 ///
 /// An element is given to one client once. If that client ends before it has worked on it, the
-/// element is lost: `atomix::tasks` gives it to another one. If `poll` or `take` cannot decode an
-/// element, they put it back and return the codec's error: a `queue<std::string>` can remove it.
+/// element is lost: `atomix::tasks` would give it to another client. If `poll` or `take` cannot
+/// decode an element, they put it back and return the codec's error: a `queue<std::string>` can
+/// remove it.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
 class queue : public queue_base {
  public:
@@ -48,11 +49,11 @@ class queue : public queue_base {
   [[nodiscard]] future<void> offer(const T& element) const {
     return offer_bytes(codec<T>::encode(element));
   }
-  /// Removes the first element; absent if there is none.
+  /// Removes and returns the first element; absent if the queue is empty.
   [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
-  /// Removes the first element, or waits for one. Those that wait are served in order. The wait
-  /// ends with `cancel` of the future, or when its last copy goes without a continuation; an
-  /// element that nobody has read goes back to its place then.
+  /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
+  /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
+  /// continuation. An element that was never read then returns to its place.
   [[nodiscard]] future<T> take() const {
     return resources::decoded<T>(
         removed(begin_take({})), [](const maybe& element) -> absl::StatusOr<T> {
@@ -60,12 +61,12 @@ class queue : public queue_base {
           return *element;
         });
   }
-  /// The same, but gives up after `patience`, in log time: absent then.
-  /// Errors: invalid_argument – it is negative.
+  /// Like `take()`, but returns nothing after `patience` of log time.
+  /// Errors: invalid_argument – `patience` is negative.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
     return removed(begin_take(patience));
   }
-  /// The first element, which stays.
+  /// Returns the first element without removing it.
   [[nodiscard]] future<maybe> peek(freshness level = {}) const {
     return resources::decoded<maybe>(peek_bytes(level), resources::decode_optional<T>);
   }
@@ -77,8 +78,8 @@ class queue : public queue_base {
   [[nodiscard]] future<bool> contains(const T& element, freshness level = {}) const {
     return contains_bytes(codec<T>::encode(element), level);
   }
-  /// At most `count` elements behind the place `after`, in order; 0: all. For queues too large for
-  /// one answer, each call is a moment of its own.
+  /// Returns up to `count` elements after the place `after`, in order; 0: all. Use it to page
+  /// through large queues. The pages are not one consistent snapshot.
   [[nodiscard]] future<std::vector<queued<T>>> elements(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<queued<T>>(
@@ -98,7 +99,7 @@ class queue : public queue_base {
     return listen(
         resources::element_listener<queue_event, T>(queue_change::added, std::move(callback)));
   }
-  /// Also `clear`: that once, without an element.
+  /// Reports each removal. `clear` is reported once, without an element.
   [[nodiscard]] subscription on_remove(listener callback) const {
     return listen(
         resources::element_listener<queue_event, T>(queue_change::removed, std::move(callback)));

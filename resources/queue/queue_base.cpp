@@ -32,7 +32,7 @@ std::optional<queue_event<std::string>> queue_event_of(index_t index, std::strin
     return change{queue_change::removed, index, e->value(), {}};
   if (decode_as<queue_machine::events, queue_proto::Cleared>(event))
     return change{queue_change::cleared, index, {}, {}};
-  return std::nullopt;  // the end of a request
+  return std::nullopt;  // this event only ends a request
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ struct queue_config {
 enum class queue_change : std::uint8_t {
   added,    ///< an element entered the queue
   removed,  ///< an element was taken or removed
-  cleared,  ///< all elements at once: none is named
+  cleared,  ///< all elements were removed; the event has no element
 };
 
 /// A change of a queue.
@@ -39,7 +39,7 @@ struct queue_event {
   queue_change kind;         ///< what happened
   index_t index;             ///< log index of what caused it
   std::optional<T> element;  ///< absent for `cleared`
-  absl::Status status;       ///< not ok: the stored bytes are no `T`; then the element is absent
+  absl::Status status;       ///< not ok: the element could not be decoded, and is absent
 };
 
 /// An element that is in the queue.
@@ -54,8 +54,8 @@ class queue_base : public handle {
  public:
   /// Identifies this resource type in the log and in `resource_name::type`.
   static constexpr std::string_view type_name = "queue";
-  /// The key of an error's payload that has the bytes of an element which may not be back in the
-  /// queue.
+  /// The key of a status payload. It holds the bytes of an element that may not have been put back
+  /// into the queue.
   static constexpr const char* element_payload = "atomix/element";
 
   /// The number of elements. Does not transfer them.
@@ -66,7 +66,7 @@ class queue_base : public handle {
   }
   /// Removes all elements.
   [[nodiscard]] future<void> clear() const;
-  /// Sets the configuration, unless that was done before, and returns what holds.
+  /// Sets the configuration, unless that was done before, and returns the configuration in force.
   /// Errors: invalid_argument – a value is out of its range.
   [[nodiscard]] future<queue_config> configure(const queue_config& wanted) const;
 
@@ -76,7 +76,7 @@ class queue_base : public handle {
   /// A call that removes an element.
   struct removal {
     future<bytes> element;  ///< absent if there was none
-    /// Puts it back because of the codec's error, and returns the error for the caller.
+    /// Puts the element back after a codec error, and returns the error for the caller.
     std::function<absl::Status(const std::string& element, const absl::Status& error)> put_back;
   };
 
@@ -85,9 +85,9 @@ class queue_base : public handle {
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
   [[nodiscard]] future<bytes> poll_bytes() const;
   [[nodiscard]] removal begin_poll() const;
-  /// Absent: for ever.
+  /// Without `patience` it waits forever.
   [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> patience) const;
-  /// Absent: for ever.
+  /// Without `patience` it waits forever.
   [[nodiscard]] future<bytes> take_bytes(std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bytes> peek_bytes(freshness level) const;
   [[nodiscard]] future<bool> remove_bytes(std::string element) const;

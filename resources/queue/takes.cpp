@@ -13,7 +13,7 @@
 
 namespace atomix::resources::queue {
 
-/// Thread-safe: users give it up on their own threads.
+/// One `take` call. Thread-safe, because users cancel it on their own threads.
 class takes::call {
  public:
   enum class wish : std::uint8_t { element, cancelled, abandoned };
@@ -42,7 +42,7 @@ class takes::call {
     withdrawable_ = request;
     follow_wish(lock);
   }
-  /// False: it is withdrawn.
+  /// Returns false if the request was withdrawn.
   [[nodiscard]] bool end_waiting() {
     const std::lock_guard lock{mutex_};
     withdrawable_ = {};
@@ -57,7 +57,7 @@ class takes::call {
   }
 
  private:
-  // Releases the lock.
+  // Withdraws the request, or returns its element, if the user has given up. Releases the lock.
   void follow_wish(std::unique_lock<std::mutex>& lock) {
     const index_t request = wish_ == wish::element ? index_t{} : std::exchange(withdrawable_, {});
     const auto unread = wish_ == wish::abandoned ? std::exchange(unread_, {}) : std::nullopt;

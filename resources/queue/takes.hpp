@@ -4,8 +4,8 @@
 ///
 ///   asking --> waiting <--> accepting --> has the element
 ///
-/// One that is given up is withdrawn; if it has accepted an element that nobody reads, it gives
-/// that back. Before version 1 of the queue the element comes unasked, and nothing is withdrawn.
+/// An abandoned call is withdrawn; if it has accepted an element that is never read, it puts that
+/// back. Before version 1 of the queue the element comes unasked, and nothing is withdrawn.
 #pragma once
 
 #include "resources/handle/future.hpp"

@@ -65,7 +65,8 @@ bool machine::asks_for_removal(std::string_view operation) {
          || is_temporary_call<commands, proto::Acquire>(operation);
 }
 
-// Version 0 has not noted it. If it was set to 1, a new semaphore has the same total.
+// Version 0 did not record whether the total was set. A total of 1 counts as unset, as in a new
+// semaphore.
 void machine::on_upgrade(commit_context& c) {
   if (c.version() == 1) is_total_set_ = permit_count() != 1;
 }

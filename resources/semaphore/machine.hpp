@@ -34,7 +34,7 @@ class machine : public permit_pool {
   void query(query_context& c, const proto::GetState& op) const;
   void on_upgrade(commit_context& c);
 
-  /// A total that was set stays: a new semaphore would have one permit.
+  /// A semaphore whose total was set is never removed, because a new one would have one permit.
   [[nodiscard]] bool holds_nothing() const {
     return !is_total_set_ && grants().empty() && waiting_count() == 0;
   }

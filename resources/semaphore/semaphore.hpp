@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix::semaphore`: a number of permits, granted in the order of asking.
+/// \file `atomix::semaphore`: a number of permits, granted in request order.
 #pragma once
 
 #include "resources/handle/fenced_grant.hpp"
@@ -14,8 +14,8 @@ namespace atomix {
 /// The result of `semaphore::state`.
 struct semaphore_state {
   std::uint64_t permits = 0;  ///< the total, free or held
-  std::uint64_t held = 0;     ///< permits; more than `permits` for a while after they were reduced
-  std::uint64_t waiting = 0;  ///< calls
+  std::uint64_t held = 0;  ///< permits in use; may exceed `permits` for a while after a reduction
+  std::uint64_t waiting = 0;  ///< calls that wait for permits
 };
 
 /// A fair counting semaphore.
@@ -36,26 +36,28 @@ class semaphore : public handle {
   /// Errors: invalid_argument – more than 1,000,000,000.
   [[nodiscard]] future<void> set_permits(std::uint64_t permits) const;
 
-  /// Waits for its turn, and until so many are free. Dropping the future unread gives the call up.
+  /// Waits for its turn, and until `permits` permits are free. Dropping the future unread cancels
+  /// the call.
   /// Errors: invalid_argument – 0 permits; failed_precondition – more than the semaphore has;
   ///         cancelled – by the future; aborted – the semaphore was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<fenced_grant> acquire(std::uint64_t permits = 1) const;
-  /// The same, but waits for at most `patience` of log time; then absent.
+  /// Like `acquire`, but returns nothing after `patience` of log time.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
       std::chrono::milliseconds patience = {}, std::uint64_t permits = 1) const;
 
   /// A copy that asks the cluster to remove the semaphore whenever no call holds or waits. After
   /// `set_permits` it stays until `destroy`, so that it never falls back to one permit.
   [[nodiscard]] semaphore temporary() const { return made_temporary(*this); }
-  /// The same for a semaphore of `total` permits: each request brings the total, so none is set.
+  /// `temporary` with `total` permits: each request carries the total, so `set_permits` is not
+  /// needed.
   /// Errors of its requests: failed_precondition – the semaphore is in use with another total, or
   ///         another was set; invalid_argument – `total` is outside [1, 1,000,000,000], or a member
   ///         of the cluster is too old for this call.
   [[nodiscard]] semaphore temporary(std::uint64_t total) const;
   /// Removes the semaphore if no call holds or waits, and no total was set. False if it stays.
   [[nodiscard]] future<bool> prune() const;
-  /// Waits for the permits, here, and holds them for as long as the result lives.
+  /// Blocks until the permits are granted, and holds them until the result is destroyed.
   /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
       std::chrono::milliseconds patience = std::chrono::milliseconds::max(),
@@ -63,7 +65,7 @@ class semaphore : public handle {
 
   /// How many permits exist and are held, and how many calls wait.
   [[nodiscard]] future<semaphore_state> state(freshness level = {}) const;
-  /// Whether the grant with this token is held: true at some moment of the call.
+  /// Whether the grant with this token was held at some moment during the call.
   [[nodiscard]] future<bool> check(index_t token) const;
 
  private:

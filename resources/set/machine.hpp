@@ -43,7 +43,7 @@ class machine {
   auto state() { return std::tie(elements_, expiring_, listeners_); }
 
  private:
-  large_map<std::string, timer_key> elements_;  // 0: no time to live
+  large_map<std::string, timer_key> elements_;  // each with its timer; 0: no time to live
   expiring_keys expiring_;
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };

@@ -20,13 +20,13 @@ namespace atomix {
 /// A time to live counts in log time. It ends with a removal, at most an election timeout and a
 /// tick late, never early. A negative one is refused with invalid_argument.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
 class set : public set_base {
  public:
   using event = set_event<T>;                          ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // of the whole resource
+  using handle::remove;                                // removes the whole resource
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   set(const std::shared_ptr<invoker>& session, const std::string& name) : set_base(session, name) {}
@@ -49,12 +49,12 @@ class set : public set_base {
     return contains_bytes(codec<T>::encode(element), level);
   }
 
-  /// A copy of the whole set, in order, of one moment.
+  /// Returns all elements at one moment, in order.
   [[nodiscard]] future<std::vector<T>> values(freshness level = {}) const {
     return values_after(std::nullopt, 0, level);
   }
-  /// At most `count` elements behind `after` (from the start if absent): for sets too large for one
-  /// answer. Each call is a moment of its own. An empty list: there are no more.
+  /// Returns up to `count` elements after `after` (from the start if absent), or an empty list at
+  /// the end. Use it to page through large sets. The pages are not one consistent snapshot.
   [[nodiscard]] future<std::vector<T>> values_after(
       const std::optional<T>& after, std::size_t count, freshness level = {}) const {
     return resources::all_decoded<T>(
@@ -70,7 +70,7 @@ class set : public set_base {
     return listen(
         resources::element_listener<set_event, T>(set_change::added, std::move(callback)));
   }
-  /// Removals, also those by the end of a time to live, and `clear`: that once, without an element.
+  /// Reports each removal, including expiry. `clear` is reported once, without an element.
   [[nodiscard]] subscription on_remove(listener callback) const {
     return listen(
         resources::element_listener<set_event, T>(set_change::removed, std::move(callback)));

@@ -21,8 +21,8 @@ namespace atomix {
 /// What a `set_event` reports.
 enum class set_change : std::uint8_t {
   added,    ///< the element was absent before
-  removed,  ///< on demand or by the end of its time to live
-  cleared,  ///< all elements at once: none is named
+  removed,  ///< an element was removed, or expired
+  cleared,  ///< all elements were removed; the event has no element
 };
 
 /// A change of a set.
@@ -32,7 +32,7 @@ struct set_event {
   index_t index;             ///< log index of what caused it
   std::optional<T> element;  ///< absent for `cleared`
   bool expired = false;      ///< removed because its time to live ended
-  absl::Status status;       ///< not ok: the stored bytes are no `T`; then the element is absent
+  absl::Status status;       ///< not ok: the element could not be decoded, and is absent
 };
 
 /// The calls of `set` that do not depend on its type. Programs use `set<T>`.
@@ -59,7 +59,7 @@ class set_base : public handle {
   [[nodiscard]] future<bool> add_bytes(std::string element, time_to_live ttl) const;
   [[nodiscard]] future<bool> remove_bytes(std::string element) const;
   [[nodiscard]] future<bool> contains_bytes(std::string element, freshness level) const;
-  /// Behind `after`, at most `limit`; 0: all.
+  /// Returns up to `limit` elements after `after`; 0: all.
   [[nodiscard]] future<std::vector<std::string>> scan(
       bytes after, std::size_t limit, freshness level) const;
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;

@@ -15,11 +15,11 @@ namespace atomix {
 struct shared_lock_state {
   std::uint64_t readers = 0;  ///< shared grants that are held
   bool has_writer = false;    ///< if true, there are no readers
-  std::uint64_t waiting = 0;  ///< calls, of readers and writers
+  std::uint64_t waiting = 0;  ///< waiting calls, of both readers and writers
 };
 
 /// A fair lock for many readers or one writer.
-/// Granted in the order of asking, so a writer that waits holds back later readers. Each call is a
+/// It is granted in request order, so a waiting writer holds back later readers. Each call is a
 /// reader or writer of its own, also within one session: a holder that asks again may wait for
 /// itself. A grant ends with its session. Thread-safe.
 class shared_lock : public handle {
@@ -33,23 +33,23 @@ class shared_lock : public handle {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] shared_lock with(consistency level) const { return asking(*this, level); }
 
-  /// Waits for the lock as the writer. Dropping the future unread gives the call up.
+  /// Waits for the lock as the writer. Dropping the future unread cancels the call.
   /// Errors: cancelled – by the future; aborted – the lock was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<fenced_grant> acquire() const;
-  /// The same as a reader.
+  /// Like `acquire`, but as a reader.
   [[nodiscard]] future<fenced_grant> acquire_shared() const;
-  /// As `acquire`, but waits for at most `patience` of log time; then absent.
+  /// Like `acquire`, but returns nothing after `patience` of log time.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
       std::chrono::milliseconds patience = {}) const;
-  /// As `acquire_shared`, but waits for at most `patience` of log time; then absent.
+  /// Like `acquire_shared`, but returns nothing after `patience` of log time.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire_shared(
       std::chrono::milliseconds patience = {}) const;
-  /// Waits for the lock as the writer, here, and holds it for as long as the result lives.
+  /// Blocks until the write lock is granted, and holds it until the result is destroyed.
   /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
       std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
-  /// The same as a reader.
+  /// Like `hold`, but as a reader.
   [[nodiscard]] absl::StatusOr<grant_guard> hold_shared(
       std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
 
@@ -60,7 +60,7 @@ class shared_lock : public handle {
 
   /// How the lock is held, and how many calls wait. To validate a token, use `check`.
   [[nodiscard]] future<shared_lock_state> state(freshness level = {}) const;
-  /// Whether the grant with this token is held: true at some moment of the call.
+  /// Whether the grant with this token was held at some moment during the call.
   [[nodiscard]] future<bool> check(index_t token) const;
 
  private:

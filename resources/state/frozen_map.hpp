@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a `large_map` held when it was frozen. Only entries that change before they are
-/// written are copied. A value that is a large container itself is frozen in turn.
+/// \file A copy-on-write view of a `large_map`, for snapshots. Only entries that change before they
+/// are written are copied. A value that is a large container itself is frozen in turn.
 #pragma once
 
 #include "resources/state/state.hpp"
@@ -36,7 +36,7 @@ class frozen_map final : public frozen_entries {
     if (is_unwritten(key)) originals_.try_emplace(key);
   }
   void moved_to(const Map& entries) { entries_ = &entries; }
-  /// The map gives up its entries, and reports no more changes.
+  /// Takes over the entries of a map that is being cleared. That map reports no more changes.
   void adopt(Map& entries) {
     adopted_.swap(entries);
     entries_ = &adopted_;
@@ -49,7 +49,8 @@ class frozen_map final : public frozen_entries {
       return !next_ && inner_ == nullptr;
     }
     if (!next_) return true;
-    constexpr std::size_t entry_cost = 64;  // reaching an entry, in bytes that take as long to copy
+    // The cost of reaching an entry, in bytes that take as long to copy.
+    constexpr std::size_t entry_cost = 64;
     auto live = entries_->lower_bound(*next_);
     const auto end = entries_->upper_bound(last_);
     for (std::size_t spent = 0; live != end || !originals_.empty();) {
@@ -76,11 +77,12 @@ class frozen_map final : public frozen_entries {
 
  private:
   struct original {
-    std::string bytes;                     // empty: the key is new
-    std::shared_ptr<frozen_entries> rest;  // follows them
+    std::string bytes;  // the saved entry; empty: the key was added after the freeze
+    std::shared_ptr<frozen_entries> rest;  // the part of the entry that follows `bytes`
   };
 
-  // Returns what is left to write.
+  // Writes one entry. If its value is a large container, returns that part frozen, to be written
+  // later.
   std::shared_ptr<frozen_entries> write_entry(
       const typename Map::value_type& entry, state_writer& to) const {
     if constexpr (freezes<typename Map::mapped_type>) {
@@ -105,7 +107,7 @@ class frozen_map final : public frozen_entries {
 
   const Map* entries_;
   Map adopted_;
-  std::optional<key_type> next_;  // none: all are written
+  std::optional<key_type> next_;  // the next key to write; none: all are written
   key_type last_;
   type_version version_;
   std::map<key_type, original, std::less<>> originals_;

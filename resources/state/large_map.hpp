@@ -77,7 +77,7 @@ class large_map {
     const auto found = lower_bound(key);
     return change(found == end() || key < found->first ? insert(found, {key, Value{}}) : found);
   }
-  /// Changes nothing if the key is there. Fastest if it belongs just before `hint`.
+  /// Inserts the entry unless its key exists. Fastest if it belongs just before `hint`.
   iterator insert(iterator hint, std::pair<Key, Value> entry) {
     const std::size_t before = size();
     const auto place = entries_.try_emplace(hint, std::move(entry.first), std::move(entry.second));
@@ -106,7 +106,8 @@ class large_map {
     cache_ = {};
   }
 
-  /// For snapshots. Requires: it is not empty, and the result of an earlier call is gone.
+  /// Returns a copy-on-write view of the entries, for a snapshot.
+  /// Requires: the map is not empty, and the result of an earlier call is destroyed.
   [[nodiscard]] std::shared_ptr<frozen_entries> freeze(
       type_version version = newest_version) const {
     ATOMIX_CHECK(!empty() && frozen_.expired(), "a map is frozen for one snapshot at a time");
@@ -116,7 +117,7 @@ class large_map {
   }
 
  private:
-  // Requires: this one is empty and not frozen.
+  // Takes over the content of `other`. Requires: this map is empty and not frozen.
   void take(large_map& other) noexcept {
     entries_.swap(other.entries_);
     cache_ = std::exchange(other.cache_, {});  // iterators follow their entries

@@ -14,7 +14,7 @@
 
 namespace atomix::resources::detail {
 
-/// For keys that are not strings it does nothing.
+/// The general case, for keys that are not strings, caches nothing.
 template <class Tree, class Key = typename Tree::key_type>
 class lookup_cache {
  public:
@@ -30,7 +30,7 @@ class lookup_cache<Tree, std::string> {
 
   iterator lower_bound(const Tree& tree, const std::string& key) {
     if (buckets_.empty()) return tree.lower_bound(key);
-    if (tree.empty() || tree.rbegin()->first < key) return tree.end();  // ascending keys
+    if (tree.empty() || tree.rbegin()->first < key) return tree.end();  // fast path: appending
     const std::size_t hash = hash_of(key);
     for (const slot& known : bucket_of(hash))
       if (known.hash == hash && known.place->first == key) return known.place;
@@ -38,7 +38,7 @@ class lookup_cache<Tree, std::string> {
     if (found->first == key) remember({hash, found});
     return found;
   }
-  /// After the entry at `place` was added.
+  /// Call this after the entry at `place` was added.
   void inserted(const Tree& tree, iterator place) {
     if (tree.size() < tree_size_min) return;
     // On average a bucket is at most half full.
@@ -46,7 +46,7 @@ class lookup_cache<Tree, std::string> {
     if (buckets_.size() < wanted) grow(std::bit_ceil(wanted));
     remember({hash_of(place->first), place});
   }
-  /// Before the key is erased.
+  /// Call this before the key is erased.
   void forget(const std::string& key) {
     if (buckets_.empty()) return;
     const std::size_t hash = hash_of(key);
@@ -70,7 +70,7 @@ class lookup_cache<Tree, std::string> {
     return std::max<std::size_t>(std::hash<std::string>{}(key), 1);
   }
   auto& bucket_of(std::size_t hash) { return buckets_[hash & (buckets_.size() - 1)].slots; }
-  // A full bucket loses its last key.
+  // Caches a position. In a full bucket it replaces the last slot.
   void remember(const slot& added) {
     auto& slots = bucket_of(added.hash);
     const auto is_empty = [](const slot& known) {

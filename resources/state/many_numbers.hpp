@@ -29,7 +29,8 @@ class many_numbers : public Container {
         numbers_.push_back(number);
     }
     [[nodiscard]] bool write_some(state_writer& to, std::size_t budget) override {
-      constexpr std::size_t number_cost = 16;  // in bytes that take as long to copy
+      // The cost of one number, in bytes that take as long to copy.
+      constexpr std::size_t number_cost = 16;
       for (std::size_t spent = 0; next_ < numbers_.size() && spent <= budget; spent += number_cost)
         walk_state(numbers_[next_++], to);
       return next_ == numbers_.size();

@@ -20,8 +20,8 @@ class sliced_state {
   sliced_state() = default;
   explicit sliced_state(std::string encoded) { pieces_.push_back(std::move(encoded)); }
 
-  /// The state that `show` walks. None if more than `bytes_max` would have to be encoded at once,
-  /// or if `show` returns false.
+  /// Captures the state that `show` walks. Returns nothing if more than `bytes_max` would have to
+  /// be encoded at once, or if `show` returns false.
   [[nodiscard]] static std::optional<sliced_state> of(
       const std::function<bool(state_walk&)>& show, std::size_t bytes_max);
 
@@ -29,21 +29,21 @@ class sliced_state {
   /// Requires: it is not complete, and nothing else uses the state during the call.
   std::size_t encode_some(std::size_t budget);
   [[nodiscard]] bool is_complete() const { return next_ == deferred_.size(); }
-  /// What `of` has encoded.
+  /// The number of bytes that `of` has encoded at once.
   [[nodiscard]] std::size_t first_bytes() const { return first_bytes_; }
-  /// Joined, they are what `saved` would have returned. Requires: it is complete.
+  /// Returns the pieces, which together equal the result of `saved`. Requires: `is_complete()`.
   [[nodiscard]] std::vector<std::string> take() { return std::move(pieces_); }
 
  private:
   class first_walk;
   struct deferred {
     std::shared_ptr<frozen_entries> entries;
-    std::string following;  // up to the next large map
+    std::string following;  // the bytes that follow, up to the next large map
   };
 
   std::vector<std::string> pieces_;
   std::vector<deferred> deferred_;
-  std::size_t next_ = 0;  // of these
+  std::size_t next_ = 0;  // the index in `deferred_`
   std::size_t first_bytes_ = 0;
 };
 

@@ -6,9 +6,9 @@
 ///   auto state() { return std::tie(balance_, accounts_); }
 ///
 /// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, pairs, optionals,
-/// containers of the standard library, and classes that have a `state()` too. A member that follows
-/// from others is left out; `void on_loaded()`, if there is one, makes it again after loading.
-/// Later versions of a type add members with `since` (resources/state/state_fields.hpp).
+/// containers of the standard library, and classes that have a `state()` too. A member that is
+/// derived from others is left out; an optional `void on_loaded()` rebuilds it after loading. Later
+/// versions of a type add members with `since` (resources/state/state_fields.hpp).
 /// For many thousands of entries, prefer `large_map` (resources/state/large_map.hpp).
 #pragma once
 
@@ -33,18 +33,19 @@ namespace atomix::resources {
 
 class state_writer;
 
-/// The entries that a container had at one moment. The container may change or end meanwhile.
+/// The entries that a container had at one moment. The container may change or be destroyed
+/// meanwhile.
 class frozen_entries {
  public:
   frozen_entries() = default;
   frozen_entries(const frozen_entries&) = delete;
   frozen_entries& operator=(const frozen_entries&) = delete;
   virtual ~frozen_entries() = default;
-  /// Writes the next entries, about `budget` bytes. True: all are written.
+  /// Writes the next entries, about `budget` bytes. Returns true when all are written.
   [[nodiscard]] virtual bool write_some(state_writer& to, std::size_t budget) = 0;
 };
 
-/// Takes a state piece by piece, in a fixed order.
+/// A visitor that gets a state piece by piece, in a fixed order.
 class state_walk : public state_version {
  public:
   state_walk() = default;
@@ -55,11 +56,12 @@ class state_walk : public state_version {
   virtual void number(std::uint64_t value) = 0;
   /// Takes the next string. The view is valid during the call only.
   virtual void bytes(std::string_view value) = 0;
-  /// Whether it also takes what is `not_compared`.
+  /// Whether the walk also wants the `not_compared` members.
   [[nodiscard]] virtual bool takes_all() const { return false; }
-  /// Whether it ignores all that follows.
+  /// Whether the walk ignores all further input.
   [[nodiscard]] virtual bool has_stopped() const { return false; }
-  /// Where to put frozen entries, which it reads later. Null: it takes the entries now.
+  /// Returns where to put frozen entries, which the walk reads later. Null: it needs the entries
+  /// now.
   [[nodiscard]] virtual std::shared_ptr<frozen_entries>* place_for_frozen() { return nullptr; }
 };
 
@@ -70,7 +72,7 @@ concept freezes = requires(const T& value) {
   { value.freeze(newest_version) } -> std::same_as<std::shared_ptr<frozen_entries>>;
 };
 
-/// False: `walk` needs the entries now.
+/// Gives `walk` the entries in frozen form. Returns false if it needs them now.
 template <class T>
 bool defer_entries(const T& entries, state_walk& walk) {
   if constexpr (freezes<T>) {
@@ -86,11 +88,11 @@ void walk_sorted(const T& entries, state_walk& walk);
 
 }  // namespace detail
 
-/// Shows `value` to `walk`.
+/// Passes `value` to `walk`, member by member.
 template <class T>
 void walk_state(const T& value, state_walk& walk) {
   if constexpr (describes_state<T>) {
-    // Members are named for loading, too; here they are only read.
+    // `state()` is not const because loading uses it too; here it is only read.
     walk_state(const_cast<T&>(value).state(), walk);  // NOLINT(*-const-cast)
   } else if constexpr (detail::is_tuple<T>) {
     std::apply([&walk](const auto&... member) { (walk_state(member, walk), ...); }, value);
@@ -126,7 +128,7 @@ void walk_state(const T& value, state_walk& walk) {
   }
 }
 
-/// Writes a state down.
+/// Serializes a state.
 class state_writer final : public state_walk {
  public:
   /// Which members are written.
@@ -158,11 +160,11 @@ class state_writer final : public state_walk {
   [[nodiscard]] std::string take() { return std::exchange(written_, {}); }
 
  private:
-  std::string written_;  // numbers with seven bits a byte, the lowest first
+  std::string written_;  // numbers are varints: seven bits per byte, lowest first
   scope scope_ = scope::saved;
 };
 
-/// Shows the entries of a hash table in an order that depends on their values alone.
+/// Walks the entries of a hash table in an order that depends on their values alone.
 template <class T>
 void detail::walk_sorted(const T& entries, state_walk& walk) {
   std::multimap<std::string, const typename T::value_type*> sorted;
@@ -175,7 +177,7 @@ void detail::walk_sorted(const T& entries, state_walk& walk) {
     walk_state(*item, walk);
 }
 
-/// Puts what `from` has in place of `value`. Whether it fits is known by `from` in the end.
+/// Loads `value` from the reader. Malformed input shows afterwards in `from.ok()`.
 template <class T>
 void load_state(T& value, state_reader& from) {
   if constexpr (describes_state<T>) {
@@ -220,7 +222,8 @@ void load_state(T& value, state_reader& from) {
   }
 }
 
-/// What the state of a T is made of, as text: equal for types that read each other's bytes.
+/// Appends the structure of T's state as text, which is equal for types that read each other's
+/// bytes.
 /// `Outer` are the classes that contain it.
 template <class T, class... Outer>
 void append_shape(std::string& out, type_version version = newest_version) {
@@ -229,7 +232,7 @@ void append_shape(std::string& out, type_version version = newest_version) {
         (append_shape<std::remove_cvref_t<Member>, Outer...>(out, version), ...);
       };
   if constexpr ((std::same_as<T, Outer> || ...)) {
-    out += '^';  // it contains itself, like the node of a tree
+    out += '^';  // a recursive type, like the node of a tree
   } else if constexpr (describes_state<T>) {
     append_shape<detail::fields_of<T>, T, Outer...>(out, version);
   } else if constexpr (detail::is_tuple<T>) {
@@ -264,7 +267,7 @@ template <class T>
   return shape;
 }
 
-/// `value` as bytes, for `load_from`.
+/// Serializes `value` for `load_from`.
 template <class T>
 [[nodiscard]] std::string saved(const T& value, type_version version = newest_version) {
   state_writer writer{version};
@@ -272,7 +275,7 @@ template <class T>
   return writer.take();
 }
 
-/// False if `bytes` are malformed: then `value` is of no use any more.
+/// Loads `value` from `bytes`. Returns false if they are malformed; `value` is then unusable.
 template <class T>
 [[nodiscard]] bool load_from(
     std::string_view bytes, T& value, type_version version = newest_version) {

@@ -13,8 +13,8 @@
 
 namespace atomix::resources {
 
-/// Members that are saved and loaded, but in which replicas may differ for a while: a part of what
-/// `state` returns, behind those that are compared.
+/// Members that are saved and loaded, but in which replicas may differ for a while. In `state()`
+/// they come after the compared members.
 template <class... Members>
 struct not_compared {
   /// Refers to the members, and copies nothing. Use it inside `fields`.
@@ -40,7 +40,7 @@ template <class... Members>
   return std::tuple<Members...>(std::forward<Members>(members)...);
 }
 
-/// Members that a version of the type has added, behind all earlier ones. Until that version is in
+/// Members that a version of the type has added, after all earlier ones. Until that version is in
 /// force they are neither saved nor compared. Then they begin with their initial values.
 template <type_version Version, class... Members>
 [[nodiscard]] added_fields<Version, Members...> since(Members&&... members) {
@@ -73,7 +73,7 @@ template <class T>
 inline constexpr bool is_optional = false;
 template <class T>
 inline constexpr bool is_optional<std::optional<T>> = true;
-/// Of `raft/base/strong.hpp`.
+/// A type of `raft/base/strong.hpp`.
 template <class T>
 concept strong_number = !is_optional<T> && requires(const T& value) {
   { value.value() } -> std::same_as<std::uint64_t>;
@@ -89,7 +89,7 @@ concept unordered = requires { typename T::hasher; };
 template <class T>
 concept mapping = requires { typename T::mapped_type; };
 
-// Of a map, with a key that can be written.
+// The element type of a container; for a map, with a non-const key.
 template <class T>
 struct element {
   using type = typename T::value_type;
@@ -108,7 +108,7 @@ using second_of = std::remove_cvref_t<decltype(std::declval<T>().second)>;
 
 }  // namespace detail
 
-/// It has a `state()` as resources/state/state.hpp describes it.
+/// A class with a `state()` as resources/state/state.hpp describes it.
 template <class T>
 concept describes_state = requires(T& it) {
   it.state();

@@ -12,10 +12,10 @@
 
 namespace atomix::resources {
 
-/// Malformed input is detected, and read as 0 or "".
+/// Reads numbers and strings. Malformed input reads as 0 or "", and makes `ok()` false.
 class state_reader : public state_version {
  public:
-  /// The next piece of the input, valid until the next call. Empty at the end.
+  /// Returns the next piece of the input, valid until the next call. Empty at the end.
   using source = std::function<std::string_view()>;
 
   explicit state_reader(std::string_view written) : rest_(written) {}
@@ -33,7 +33,7 @@ class state_reader : public state_version {
     fail();
     return 0;
   }
-  /// Valid until the next call.
+  /// Reads a string. The view is valid until the next call.
   [[nodiscard]] std::string_view bytes() {
     const std::uint64_t size = number();
     if (size <= rest_.size()) return take(size);
@@ -48,7 +48,7 @@ class state_reader : public state_version {
     rest_ = {};
   }
   [[nodiscard]] bool ok() const { return ok_; }
-  /// All was read, and none of it is malformed.
+  /// Whether all input was read and none of it was malformed.
   [[nodiscard]] bool ended_well() { return ok_ && !has_more(); }
 
  private:

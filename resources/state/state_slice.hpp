@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Shows a state to a walk in slices of bounded size. Equal states are cut at equal places,
+/// \file Passes a state to a walk in slices of bounded size. Equal states are cut at equal places,
 /// so replicas can compare a large state a little at a time.
 #pragma once
 
@@ -16,22 +16,22 @@
 
 namespace atomix::resources {
 
-/// From a value to one of its parts.
+/// One step of a path from a value to one of its parts.
 struct state_step {
-  /// The numbers are in the log: only add.
+  /// These numbers are stored in the log: only append.
   enum class kind : std::uint8_t { field, element, number_key, text_key, other_key };
   kind to = kind::field;
   std::uint64_t place = 0;  ///< of a field or an element, from 0
   std::string key = {};     ///< as `saved` writes it
   auto state() { return std::tie(to, place, key); }
 };
-/// Outermost step first. Empty: the beginning.
+/// A path into a state, outermost step first. Empty: the beginning.
 using state_position = std::vector<state_step>;
 
 class state_slice final : public state_walk {
  public:
-  /// Passes on to `sink` what lies at `from` and behind it: about `budget` bytes, and at least one
-  /// value. Any position is safe, also one of another state.
+  /// Passes the state from position `from` onwards to `sink`: about `budget` bytes, and at least
+  /// one value. Any position is safe, also one of another state.
   state_slice(state_walk& sink, state_position from, std::size_t budget)
       : sink_(sink), from_(std::move(from)), budget_(budget) {}
 
@@ -47,22 +47,24 @@ class state_slice final : public state_walk {
   /// Where the next slice begins. Empty: the state has ended.
   [[nodiscard]] const state_position& next() const { return next_; }
 
-  // For `walk_slice`.
-  /// The next step towards the beginning of the slice; null if that is reached.
+  // The following functions are for `walk_slice`.
+  /// Returns the next step on the path to the start of the slice, or null once the start is
+  /// reached.
   [[nodiscard]] const state_step* descend() {
     return is_descending() ? &from_[descended_++] : nullptr;
   }
   [[nodiscard]] bool is_descending() const { return descended_ < from_.size(); }
   void end_descent() { descended_ = from_.size(); }
   [[nodiscard]] bool is_full() const { return spent_ > 0 && spent_ >= budget_; }
-  /// Called for the innermost step first. Returns false.
+  /// Records one step of the position at which the slice ends, innermost step first. Returns false.
   bool stop_at(state_step step) {
     next_.insert(next_.begin(), std::move(step));
     return false;
   }
 
  private:
-  // Reaching a value, in bytes that take as long to hash. All programs must agree on it.
+  // The cost of reaching a value, in bytes that take as long to hash. All programs must agree on
+  // it.
   static constexpr std::size_t value_cost = 32;
 
   state_walk& sink_;
@@ -73,13 +75,13 @@ class state_slice final : public state_walk {
   state_position next_;
 };
 
-/// False: the slice has ended inside of `value`.
+/// Passes the part of `value` that is in the slice. Returns false if the slice ends inside `value`.
 template <class T>
 bool walk_slice(const T& value, state_slice& slice);
 
 namespace detail {
 
-/// Sorted, and no key twice.
+/// A sorted container with unique keys.
 template <class T>
 concept keyed =
     !unordered<T> && ((freezes<T> && mapping<T>) || requires { typename T::insert_return_type; });

@@ -6,12 +6,12 @@
 
 namespace atomix::resources {
 
-/// Counts from 0. See docs/use/resources/your_own_type.md.
+/// The version of a resource type, from 0. See docs/use/resources/your_own_type.md.
 using type_version = unsigned;
-/// Outside of a cluster everything that a program has is in force.
+/// The default outside of a cluster: every version that the program has is in force.
 inline constexpr type_version newest_version = std::numeric_limits<type_version>::max();
 
-/// The version that a reader or writer of states goes by.
+/// The type version that a reader or writer of states uses.
 class state_version {
  public:
   /// Skips the members that later versions have added with `since`.

@@ -16,20 +16,21 @@ class change_cursor {
 
   /// The query to send.
   [[nodiscard]] const proto::Changes& next() const { return next_; }
-  /// Later queries wait if there are no changes, and pass compactions that concern only other keys.
+  /// Makes later queries wait if there are no changes, and skip compactions that concern only other
+  /// keys.
   void wait_from_now_on() {
     next_.set_waits(true);
     next_.set_follows(true);
   }
-  /// Takes its answer. Returns the events of the revisions that are complete now.
+  /// Takes the answer to that query. Returns the events of the revisions that are complete now.
   /// Requires: the answer does not say `compacted`.
   [[nodiscard]] std::vector<proto::Event> advance(proto::Changed& answer);
-  /// All events up to this revision were returned. 0 before the first answer.
+  /// The revision up to which all events were returned; 0 before the first answer.
   [[nodiscard]] std::int64_t through() const { return through_; }
 
  private:
   proto::Changes next_;
-  std::vector<proto::Event> incomplete_;  // of the revision that `next_` continues
+  std::vector<proto::Event> incomplete_;  // events of the revision that `next_` continues
   std::int64_t through_ = 0;
 };
 

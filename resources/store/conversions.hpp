@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file From the messages of a store to the types of its handle. Keys and values are moved.
+/// \file Converts the messages of a store to the types of its handle. Keys and values are moved.
 #pragma once
 
 #include "resources/store/store.pb.h"

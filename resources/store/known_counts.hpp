@@ -22,12 +22,13 @@ class known_counts {
   };
   using by_first_key = std::map<std::string, std::int64_t>;
 
-  /// The range that begins at `key` or next after it, with its count. Null if none is known.
+  /// Returns the first known range that begins at or after `key`, with its count; null if there is
+  /// none.
   [[nodiscard]] const by_first_key::value_type* find(const ranges& of, const std::string& key);
   void add(const ranges& of, by_first_key counts);
 
  private:
-  /// Moves them to the front. Null if they are not there.
+  /// Returns the counts for these ranges and marks them as recently used; null if there are none.
   by_first_key* use(const ranges& of);
 
   std::list<std::pair<ranges, by_first_key>> latest_;

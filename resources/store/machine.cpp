@@ -8,7 +8,7 @@
 namespace atomix::resources::store {
 namespace {
 
-constexpr timer_key sweep_timer = 0;  // the others are the ids of leases
+constexpr timer_key sweep_timer = 0;  // all other timer keys are ids of leases
 constexpr std::uint64_t swept_by_timer = 1'000;
 
 bool fails(commit_context& c, const absl::Status& check) {
@@ -129,7 +129,7 @@ void machine::apply(commit_context& c, const proto::Grant& op) {
   if (leases_.all().contains(op.id())) return c.fail(error_for(refusal::lease_exists));
   if (data_bytes(keys_, leases_) + overhead_bytes > limits_.quota_bytes)
     return c.fail(error_for(refusal::over_quota));
-  // Where a client has chosen the same id, ours is one that no later index has.
+  // If a client has already chosen this id, step to one that no later log index can equal.
   constexpr std::uint64_t id_step = (1ULL << 53U) + 1;
   std::int64_t id = op.id() != 0 ? op.id() : index_of(c);
   while (id == 0 || leases_.all().contains(id))

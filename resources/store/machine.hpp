@@ -10,14 +10,14 @@
 
 namespace atomix::resources::store {
 
-/// A restored log begins above this, at the time of day in microseconds. Revisions stay below it
-/// until then.
+/// A restored log begins above this index, because it uses the time of day in microseconds. Until a
+/// restore, revisions stay below it.
 inline constexpr std::int64_t restored_index_min = 1'000'000'000'000'000;
 
 class machine : public operations {
  public:
-  /// 1: revisions outlast a deletion, and are shorter after a restore. A lease belongs to the
-  /// principal that granted it. `Txn::steps_max` and `Changes::follows` count.
+  /// Version 1: revisions outlast a deletion, and are shorter after a restore. A lease belongs to
+  /// the principal that granted it. `Txn::steps_max` and `Changes::follows` take effect.
   static constexpr type_version version = 1;
   using undo = op_list<proto::Renew, proto::Revoke, proto::TimeToLive>;
   using freeing_commands = op_list<proto::Remove, proto::Compact, proto::Skip, proto::Configure>;
@@ -34,7 +34,7 @@ class machine : public operations {
   void apply(commit_context& c, const proto::Skip& op);
   void apply(commit_context& c, const proto::Configure& op);
 
-  // In machine_queries.cpp.
+  // Defined in machine_queries.cpp.
   void query(query_context& c, const proto::Scan& op) const;
   void query(query_context& c, const proto::Changes& op) const;
   void query(query_context& c, const proto::Txn& op) const;
@@ -79,13 +79,13 @@ class machine : public operations {
   [[nodiscard]] plan plan_for(const commit_context& c) const {
     return {keys_, leases_, limits_, c.tenant(), c.version()};
   }
-  /// Around all changes of one revision.
+  /// `begin` and `commit` enclose all changes of one revision.
   void begin(const commit_context& c);
   void commit(commit_context& c);
 
   void run(commit_context& c, const proto::Put& op, proto::PutResult& result);
   void run(commit_context& c, const proto::Remove& op, proto::RemoveResult& result);
-  /// Takes the path that a plan has put into `result`.
+  /// `run` follows the branches that a `plan` has recorded in `result`.
   using step_writer = absl::FunctionRef<void(const proto::Step&, proto::StepResult&)>;
   void run(const proto::Txn& op, proto::TxnResult& result, step_writer write) const;
   void remove(commit_context& c, const record& entry);
@@ -94,7 +94,7 @@ class machine : public operations {
   void skip_to(commit_context& c, std::int64_t revision);
 
   [[nodiscard]] proto::RangeResult read(const proto::Range& op) const;
-  /// Returns where to go on.
+  /// Adds the changes from `from` on to `reply`, and returns where to continue.
   change_id collect(const proto::Changes& op, change_id from, proto::Changed& reply) const;
   [[nodiscard]] bool is_other_than(std::uint64_t store) const {
     return store != 0 && store != began_.value();

@@ -140,8 +140,8 @@ void key_history::compact(std::int64_t revision) {
   at_.compacted = revision;
 }
 
-// The changes at the compacted revision stay whole: a watch from there gets its deletions, and the
-// values before.
+// The changes at the compacted revision are kept in full: a watch from there gets its deletions,
+// and the previous values.
 void key_history::sweep(std::uint64_t count) {
   if (!needs_sweep()) return;
   const change_id end{at_.compacted + (planted(bug::deletion_lost_at_compaction) ? 1 : 0), 0};

@@ -33,8 +33,9 @@ struct change {
   std::string value = {};
   std::int64_t lease = 0;
   std::int64_t created = 0;
-  std::int64_t version = 0;           ///< 0: a deletion
-  std::uint64_t outdated_before = 0;  ///< the bytes that all earlier changes have made history
+  std::int64_t version = 0;  ///< 0: a deletion
+  /// The bytes that all earlier changes have turned into history.
+  std::uint64_t outdated_before = 0;
 
   [[nodiscard]] std::uint64_t bytes() const { return key.size() + value.size() + overhead_bytes; }
   auto state() { return std::tie(key, value, lease, created, version, outdated_before); }
@@ -54,48 +55,51 @@ class key_history {
   key_history& operator=(key_history&&) noexcept = default;
   ~key_history() = default;
 
-  /// It rises with the first change after `commit`.
+  /// The current revision. It rises with the first change after `commit`.
   [[nodiscard]] std::int64_t revision() const { return at_.revision; }
   [[nodiscard]] std::int64_t compacted() const { return at_.compacted; }
   [[nodiscard]] std::uint64_t keys() const { return at_.keys; }
   [[nodiscard]] std::uint64_t present_bytes() const { return at_.present_bytes; }
-  /// Of what a compaction could free.
+  /// The bytes that a compaction could free.
   [[nodiscard]] std::uint64_t past_bytes() const { return at_.outdated - at_.freed; }
   [[nodiscard]] const change_log& changes() const { return changes_; }
 
   /// Here and below, a revision of 0 or less is the present one.
   [[nodiscard]] absl::Status check_readable(std::int64_t revision) const;
-  /// Null if the key does not exist then.
+  /// Returns the key's entry at `revision`, or null if the key did not exist then.
   [[nodiscard]] const record* find(const std::string& key, std::int64_t revision = 0) const;
   /// Visits the keys of the range in order, until `visit` returns false. Keys that exist only at
   /// other revisions come with null.
   using visitor = absl::FunctionRef<bool(const std::string& key, const record* entry)>;
   void scan(const key_range& range, std::int64_t revision, visitor visit) const;
-  /// True only if no key of the range has changed at `revision` or later. It looks at a few keys.
+  /// True only if no key of the range has changed at `revision` or later. It checks only a few
+  /// keys, so false negatives are possible.
   [[nodiscard]] bool is_unchanged_since(const key_range& range, std::int64_t revision) const;
   /// True only if no key of the range has changed from `from` on, and before the compacted
   /// revision. Requires: version 1.
   [[nodiscard]] bool has_compacted_nothing_of(const key_range& range, change_id from) const;
 
-  /// Returns the key's entry before, or null. Requires: it has not changed since `commit`.
+  /// Writes a key, and returns its previous entry or null.
+  /// Requires: the key has not changed since `commit`.
   const record* put(const proto::Put& request);
   void remove(const record& entry);
-  /// Ends a revision, and compacts until the past is within the limit.
+  /// Ends a revision, and compacts until the history fits into `past_bytes_max`.
   void commit(std::uint64_t past_bytes_max);
   /// Requires: `compacted() <= revision <= revision()`.
   void compact(std::int64_t revision);
-  /// Does nothing unless `revision` is later.
+  /// Raises the current revision to `revision`, if that is later.
   void skip_to(std::int64_t revision) { at_.revision = std::max(at_.revision, revision); }
-  /// The same for an empty history. An earlier store may have used the revisions in between.
+  /// Starts an empty history at `revision`. An earlier store may have used the revisions below it.
   void begin_at(std::int64_t revision) { at_.revision = at_.first = revision; }
-  /// Such a revision counts as compacted. Revision 1 is the empty store, in any case.
+  /// Whether the revision belongs to a deleted store, and so counts as compacted. Revision 1 always
+  /// means the empty store.
   [[nodiscard]] bool is_of_earlier_store(std::int64_t revision) const {
     return revision > 1 && revision < at_.first;
   }
   [[nodiscard]] std::int64_t oldest() const { return std::max(at_.compacted, at_.first); }
-  /// No watcher may pass the revisions that are compacted now.
+  /// Forgets which keys the compacted revisions removed, so that no watcher may skip them.
   void forget_removals() { removals_.forget_before(at_.compacted); }
-  /// Frees what so many compacted changes have outdated.
+  /// Frees the records that the next `count` compacted changes have replaced.
   void sweep(std::uint64_t count);
   [[nodiscard]] bool needs_sweep() const { return at_.swept.first < at_.compacted; }
 
@@ -107,11 +111,11 @@ class key_history {
     std::int64_t revision = 1;
     std::int64_t compacted = 0;
     std::int64_t first = 0;  // see `begin_at`
-    change_id swept;         // all changes before it
+    change_id swept;         // all changes before this one are swept
     std::uint64_t keys = 0;
     std::uint64_t present_bytes = 0;
-    std::uint64_t outdated = 0;  // bytes, by all changes
-    std::uint64_t freed = 0;     // bytes, by those below `compacted`
+    std::uint64_t outdated = 0;  // the bytes that all changes have replaced
+    std::uint64_t freed = 0;     // the part of that replaced by changes below `compacted`
 
     auto state() {
       return std::tie(revision, compacted, first, swept, keys, present_bytes, outdated, freed);
@@ -120,7 +124,7 @@ class key_history {
   // The changes of one key, oldest first.
   struct versions {
     absl::InlinedVector<change_log::iterator, 2> all;
-    std::ptrdiff_t first = 0;  // those before it are freed
+    std::ptrdiff_t first = 0;  // the versions before this position are freed
 
     [[nodiscard]] const record* at(std::int64_t revision) const;
   };
@@ -132,7 +136,7 @@ class key_history {
   change_log changes_;
   erased_removals removals_;
   absl::btree_map<std::string, versions> index_;
-  std::uint64_t open_changes_ = 0;  // since `commit`
+  std::uint64_t open_changes_ = 0;  // the number of changes since `commit`
 };
 
 }  // namespace atomix::resources::store

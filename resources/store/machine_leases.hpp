@@ -39,15 +39,16 @@ class lease_table {
   [[nodiscard]] std::int64_t first_of(session_id session) const;
   /// A tenant may use only its own leases. Errors: not_found, permission_denied.
   [[nodiscard]] absl::Status check_use(std::int64_t id, std::string_view tenant) const;
-  /// The same for renewing a lease and attaching keys. Since version 1, any tenant may do so for a
-  /// lease that was granted without a name: its program may have got a name and a rule since.
+  /// Like `check_use`, for renewing a lease and attaching keys. Since version 1, any tenant may do
+  /// so for a lease that was granted without a name: its program may have got a name and a rule
+  /// since.
   [[nodiscard]] absl::Status check_keeping(
       std::int64_t id, std::string_view tenant, type_version in_force) const;
 
   void add(std::int64_t id, lease granted);
   /// Returns the new deadline.
   log_time renew(std::int64_t id, log_time now);
-  /// Returns its keys.
+  /// Removes a lease, and returns its keys.
   key_set remove(std::int64_t id);
   /// Both do nothing for the id 0.
   void attach(std::int64_t id, const std::string& key);

@@ -50,7 +50,7 @@ absl::Status plan::check(const proto::Txn& request, proto::TxnResult& path) {
   return verdict();
 }
 
-// Puts that make nothing larger pass in a full store, too.
+// A put that does not increase the size is accepted even in a full store.
 absl::Status plan::verdict() const {
   if (!error_.ok()) return error_;
   if (answer_bytes_ > answer_bytes_max) return answer_too_large();

@@ -14,8 +14,8 @@ namespace atomix::resources::store {
 struct limits {
   std::uint64_t history_bytes = 64U << 20U;
   std::uint64_t quota_bytes = 2ULL << 30U;
-  std::uint64_t keys_max = 100'000;      ///< it can only be lower
-  std::uint64_t slice_keys_max = 4'096;  ///< likewise
+  std::uint64_t keys_max = 100'000;      ///< can be configured lower, but not higher
+  std::uint64_t slice_keys_max = 4'096;  ///< can be configured lower, but not higher
 
   auto state() { return std::tie(history_bytes, quota_bytes, keys_max, slice_keys_max); }
 };
@@ -25,7 +25,7 @@ struct limits {
   return keys.present_bytes() + leases.all().size() * overhead_bytes;
 }
 
-/// For one request. All its arguments outlive it.
+/// The check of one request. All arguments must outlive it.
 class plan {
  public:
   plan(
@@ -56,10 +56,10 @@ class plan {
   const limits& limits_;
   std::string_view tenant_;
   type_version version_;
-  absl::Status error_;  // the first one
+  absl::Status error_;  // the first error
   std::uint64_t entries_visited_ = 0;
-  std::uint64_t keys_visited_ = 0;  // with those of other revisions
-  std::uint64_t answer_bytes_ = 0;  // at most
+  std::uint64_t keys_visited_ = 0;  // includes keys that exist only at other revisions
+  std::uint64_t answer_bytes_ = 0;  // an upper bound
   absl::InlinedVector<const proto::Put*, 4> puts_;
   std::map<std::int64_t, std::uint64_t> attached_;  // the number of new keys, by lease
 };

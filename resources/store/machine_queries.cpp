@@ -50,7 +50,7 @@ void machine::query(query_context& c, const proto::Changes& op) const {
   change_id from{op.from(), op.position()};
   if (op.from() == 0) from = future;
   if (op.from() < 0) from = {keys_.compacted(), 0};
-  // What happened during the wait in other ranges is neither scanned nor needed any more.
+  // Skip the changes to other ranges during the wait: they need no scan, and may be compacted.
   if (const auto touch = c.first_touch()) {
     const bool is_touched = *touch != query_context::untouched;
     from = std::max(from, is_touched ? change_id{static_cast<std::int64_t>(*touch), 0} : future);
@@ -61,7 +61,7 @@ void machine::query(query_context& c, const proto::Changes& op) const {
   proto::Changed reply;
   reply.set_revision(keys_.revision());
   reply.set_store(began_.value());
-  // A cursor from 2 has seen only the empty store.
+  // A cursor that starts at revision 2 has seen only the empty store.
   if (from.first < keys_.compacted() || (op.from() > 2 && keys_.is_of_earlier_store(op.from()))
       || is_of_other_restore(op.from(), keys_.revision())) {
     reply.set_compacted(std::max<std::int64_t>(1, keys_.oldest()));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where the removals were that compactions have erased. With this, a watcher that was
-/// overtaken by a compaction can go on if it has missed nothing.
+/// \file Remembers roughly which keys were removed in compacted revisions. With this, a watcher
+/// that was overtaken by a compaction can go on if it has missed nothing.
 #pragma once
 
 #include "resources/machine/key_range.hpp"
@@ -12,12 +12,13 @@
 
 namespace atomix::resources::store {
 
-/// It has the lowest and the highest removed key of each of the last revisions with removals.
+/// This class keeps the lowest and the highest removed key of each of the last revisions with
+/// removals.
 class erased_removals {
  public:
   /// Requires: revisions do not decrease.
   void add(std::int64_t revision, const std::string& key);
-  /// From now on, any key may have been removed before this revision.
+  /// Forgets the details before this revision: any key may then have been removed there.
   void forget_before(std::int64_t revision);
   /// False only if no key of the range was among the removals of `revision` and later ones.
   [[nodiscard]] bool may_concern(const key_range& range, std::int64_t revision) const;
@@ -27,7 +28,7 @@ class erased_removals {
  private:
   struct span {
     std::int64_t revision = 0;
-    std::string lowest;  // both are shortened
+    std::string lowest;  // `lowest` and `highest` are both truncated
     std::string highest;
 
     auto state() { return std::tie(revision, lowest, highest); }

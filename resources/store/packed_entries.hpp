@@ -13,10 +13,10 @@
 namespace atomix::resources::store {
 
 void pack_entry(const proto::Entry& entry, std::string& packed);
-/// `use` may move from the entry. False if the bytes are malformed.
+/// Calls `use` for each entry, which it may move from. Returns false if the bytes are malformed.
 [[nodiscard]] bool unpack_entries(
     std::string_view packed, absl::FunctionRef<void(proto::Entry&)> use);
-/// Empty if there is none, or if the bytes are malformed.
+/// Returns the key of the last entry; empty if there is none, or if the bytes are malformed.
 [[nodiscard]] std::string last_key_in(std::string_view packed);
 
 }  // namespace atomix::resources::store

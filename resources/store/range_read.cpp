@@ -39,7 +39,7 @@ class range_read : public std::enable_shared_from_this<range_read> {
     if (!scan_.packs()) return 0;
     return limit() > 0 ? std::min(count_, limit()) : count_;
   }
-  // It has its entries, and knows whether there are more.
+  // Whether the read has all its entries, and knows whether more follow.
   [[nodiscard]] bool has_enough() const {
     return scan_.packs() ? limit() > 0 && count_ > limit() : chosen_->wanted() == 0U;
   }
@@ -69,14 +69,14 @@ class range_read : public std::enable_shared_from_this<range_read> {
     count_ += slice.count();
     for (proto::Entry& entry : *slice.mutable_kvs()) {
       if (scan_.packs()) {
-        pack_entry(entry, *slice.mutable_packed());  // the server is older
+        pack_entry(entry, *slice.mutable_packed());  // an older server does not pack entries
       } else {
         bytes_ += sizeof entry + entry.key().size() + entry.value().size();
         chosen_->add(std::move(entry));
       }
     }
     if (slice.packed().empty()) return;
-    // The same bound holds for both forms.
+    // Count the bytes as if unpacked, so that the same limit holds for both forms.
     bytes_ += slice.packed().size()
               + static_cast<std::uint64_t>(packed_entries() - packed_before) * sizeof(proto::Entry);
     packed_.push_back(std::move(*slice.mutable_packed()));
@@ -109,7 +109,8 @@ class range_read : public std::enable_shared_from_this<range_read> {
     if (known != nullptr && known->first == request_.range.key()) known_count_ = known->second;
   }
 
-  // Otherwise it shortens the scan to the part whose count is not known.
+  // Returns whether the count of the remaining keys is known. Otherwise shortens the scan to the
+  // part whose count is not.
   bool knows_rest_after(const proto::Scanned& slice) {
     if (scan_.is_sequel()) passed_.emplace(slice.next(), count_);
     const auto* const rest = request_.counts->find(ranges_of(slice), slice.next());
@@ -119,7 +120,7 @@ class range_read : public std::enable_shared_from_this<range_read> {
     return rest->first == slice.next();
   }
 
-  // The next page of a long range begins right behind the last key of this one.
+  // The next page of a long range begins right after the last key of this one.
   void note_next_page() {
     if (request_.counts == nullptr || !request_.counts_all || packed_.empty()) return;
     if (scan_.is_sequel() || known_count_)
@@ -148,9 +149,9 @@ class range_read : public std::enable_shared_from_this<range_read> {
   std::int64_t present_ = 0;
   std::int64_t count_ = 0;
   std::uint64_t bytes_ = 0;
-  known_counts::by_first_key passed_;        // where slices ended, and the count before
+  known_counts::by_first_key passed_;        // where slices ended, and the count up to there
   std::optional<std::int64_t> known_rest_;   // the count beyond the end of `scan_`
-  std::optional<std::int64_t> known_count_;  // of the whole range
+  std::optional<std::int64_t> known_count_;  // the number of keys in the whole range
   std::vector<std::string> packed_;
 };
 

@@ -10,11 +10,11 @@ namespace atomix::resources::store {
 struct range_request {
   proto::Range range;
   consistency level = consistency::atomic;
-  bool counts_all = true;  ///< else it stops at the limit, and `count` means nothing
+  bool counts_all = true;  ///< false: it stops at the limit, and `count` is meaningless
   /// Asked before each further slice, with the bytes read so far. An error ends the read.
   std::function<absl::Status(std::uint64_t bytes)> may_go_on = nullptr;
   std::shared_ptr<known_counts> counts = nullptr;  ///< used on the session's thread
-  bool packs = false;  ///< unless entries are filtered or sorted, they come as `packed`
+  bool packs = false;  ///< return entries in `packed`, unless they are filtered or sorted
 };
 
 struct range_answer {
@@ -24,7 +24,8 @@ struct range_answer {
   std::size_t packed_entries = 0;
 };
 
-/// A read of the present starts again, a few times, if a compaction overtakes it.
+/// Reads the range. A read of the current revision restarts, a few times, if a compaction overtakes
+/// it.
 void read_range(remote from, range_request request, receiver<range_answer> done);
 
 }  // namespace atomix::resources::store

@@ -14,12 +14,14 @@ namespace atomix::resources::store {
 template <class T>
 using receiver = std::function<void(absl::StatusOr<T>)>;
 
-/// The call has failed with its session, or for lack of one. The next one waits for a new session.
+/// Whether the call failed because its session ended, or there was none. The next call waits for a
+/// new session.
 [[nodiscard]] inline bool is_outage(const absl::Status& error) {
   return absl::IsAborted(error) || is_without_session(error);
 }
 
-/// Receivers run on the session's thread. It does not own the session, which would then end there.
+/// Receivers run on the session's thread. It does not own the session, which could otherwise be
+/// destroyed on its own thread.
 class remote {
  public:
   remote(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -52,7 +54,7 @@ class remote {
       done(parse_reply<Reply>(reply));
     };
   }
-  /// Without a `level` it is a command.
+  /// Sends a query at `level`, or a command if `level` is absent.
   void call(std::string operation, std::optional<consistency> level, completion done) const;
 
   std::weak_ptr<invoker> session_;

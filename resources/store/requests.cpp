@@ -61,7 +61,7 @@ absl::Status refuse_if(bool is_wrong, refusal why) {
   return is_wrong ? error_for(why) : absl::OkStatus();
 }
 
-// A nested transaction gets the room that is left.
+// A nested transaction may have only as many steps as its parent leaves.
 absl::Status validate_parts(const proto::Txn& txn, int room) {
   room -= std::max({txn.compare_size(), txn.success_size(), txn.failure_size()});
   absl::Status first = refuse_if(room < 0, refusal::too_many_steps);
@@ -90,7 +90,7 @@ struct planned_write {
   }
 };
 
-// Appends the writes of both branches. False if two that can happen together collide.
+// Appends the writes of both branches. Returns false if two that can happen together collide.
 bool collect_writes(const proto::Txn& txn, std::vector<planned_write>& all) {
   for (const auto* branch : {&txn.success(), &txn.failure()}) {
     const auto first = std::ssize(all);

@@ -31,13 +31,14 @@ enum class refusal : std::uint8_t {
   future_revision,
   deleted,
 };
-/// `detail` follows the text.
+/// Returns the error for a refusal. `detail` is appended to its text.
 [[nodiscard]] absl::Status error_for(refusal why, const std::string& detail = {});
 [[nodiscard]] bool is_error_for(refusal why, const absl::Status& error);
 [[nodiscard]] absl::Status compacted_at(std::int64_t oldest);
 
 inline constexpr std::uint64_t lease_ms_max = 9'000'000'000'000;  ///< 285 years, as in etcd
-inline constexpr std::string_view lowest_key{"\0", 1};  ///< as a `range_end`: there is none
+/// As a `range_end` it means that the range has no end.
+inline constexpr std::string_view lowest_key{"\0", 1};
 
 template <class Request>
 [[nodiscard]] key_range range_of(const Request& request) {
@@ -65,7 +66,7 @@ template <class Request>
 [[nodiscard]] absl::Status validate(const proto::Range& request);
 [[nodiscard]] absl::Status validate(const proto::Put& request);
 [[nodiscard]] absl::Status validate(const proto::Remove& request);
-/// Looks at both branches, at every depth.
+/// Checks both branches, at every depth.
 /// For `steps_max`, see `proto::Txn`.
 [[nodiscard]] absl::Status validate(const proto::Txn& request, std::uint32_t steps_max = 0);
 /// Limits for the conditions of a transaction, and for the steps of a branch.

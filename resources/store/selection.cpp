@@ -50,7 +50,7 @@ void selection::add(proto::Entry&& entry) {
   if (!is_within(entry.mod_revision(), r.min_mod_revision(), r.max_mod_revision())) return;
   if (!is_within(entry.create_revision(), r.min_create_revision(), r.max_create_revision())) return;
   *result_.add_kvs() = std::move(entry);
-  // So memory grows with the limit, and not with the range.
+  // Cut early, so that memory grows with the limit and not with the range.
   if (r.limit() > 0 && result_.kvs_size() / 2 > r.limit()) sort_and_cut();
 }
 

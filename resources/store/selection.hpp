@@ -15,10 +15,10 @@ class selection {
   /// `request` outlives it.
   explicit selection(const proto::Range& request) : request_(request) {}
 
-  /// How many more entries it needs, in the order of their keys. None: all.
+  /// How many more entries are needed, in key order; nothing if all are.
   [[nodiscard]] std::optional<std::uint64_t> wanted() const;
   [[nodiscard]] bool needs_values() const;
-  /// The result has the first entries of the range, as they come.
+  /// Whether the result is simply the first entries of the range, neither filtered nor sorted.
   [[nodiscard]] bool is_plain() const;
   /// Requires: keys ascend.
   void add(proto::Entry&& entry);

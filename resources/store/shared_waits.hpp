@@ -11,7 +11,7 @@
 
 namespace atomix::resources::store {
 
-/// For one session and store. Thread-safe.
+/// The shared queries of one session and store. Thread-safe.
 class shared_waits : public std::enable_shared_from_this<shared_waits> {
  public:
   /// The answer may be older than this call, which is harmless for a cursor that waits.

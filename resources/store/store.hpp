@@ -7,10 +7,11 @@
 
 namespace atomix {
 
-/// Keys are bytes, ordered as such. `V` needs a `codec`; handles with different types may share a
-/// store. Calls and transactions are strictly serializable. Thread-safe.
+/// A key-value store. Keys are bytes, in lexicographic order. `V` needs a `codec`; handles with
+/// different types may share a store. Calls and transactions are strictly serializable.
+/// Thread-safe.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class V = std::string>
 class store : public store_base {
  public:
@@ -18,7 +19,7 @@ class store : public store_base {
   using event = store_event<V>;  ///< the change of one key
   /// Gets the changes that one revision has made in the range, all at once.
   using listener = std::function<void(const std::vector<event>&)>;
-  /// Makes a key's next value from its present one. Absent: the key does not exist.
+  /// Computes a key's next value from its current one. Absent: the key does not exist.
   using updater = std::function<std::optional<V>(const std::optional<V>&)>;
 
   /// Sends nothing. The store is created by its first write.
@@ -28,7 +29,7 @@ class store : public store_base {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] store with(consistency level) const { return asking(*this, level); }
 
-  /// Absent if the key does not exist. Errors: as `range`.
+  /// Returns the key's entry, or nothing if the key does not exist. Errors: as `range`.
   [[nodiscard]] future<std::optional<entry>> get(
       const std::string& key, const read_options& options = {}) const {
     return resources::decoded<std::optional<entry>>(
@@ -45,7 +46,8 @@ class store : public store_base {
     }
   }
 
-  /// Writes a key, which then ends with `lease`, and with no earlier one. Returns the new revision.
+  /// Writes a key and attaches it to `lease`, in place of any earlier lease. Returns the new
+  /// revision.
   /// Errors: not_found – the lease has ended; resource_exhausted – the store is full.
   [[nodiscard]] future<store_revision> put(
       const std::string& key, const V& value, lease_id lease = 0) const {
@@ -58,9 +60,10 @@ class store : public store_base {
         [self = *this](const detail::txn_request& request) { return self.run(request); }};
   }
 
-  /// Replaces the value by what `change` makes of it, atomically, and returns that. The key keeps
-  /// its lease. `change` is called again whenever another write comes between. It runs beside
-  /// the callbacks, on a thread of the client. A client's updates of one key run in their order.
+  /// Atomically replaces the value with the result of `change`, and returns that result. The key
+  /// keeps its lease. `change` is called again whenever another write intervenes. It runs on a
+  /// thread of the client, concurrently with the callbacks. One client's updates of a key run in
+  /// order.
   [[nodiscard]] future<std::optional<V>> update(const std::string& key, updater change) const {
     const auto on_bytes = [change =
                                std::move(change)](const bytes& stored) -> absl::StatusOr<bytes> {
@@ -82,8 +85,9 @@ class store : public store_base {
     };
     return watch_bytes(keys, on_bytes, options);
   }
-  /// The changes of a range until now, with the entries before them. 0: from the oldest revision.
-  /// Errors: out_of_range – some of them are compacted.
+  /// Returns the changes of a range from revision `from` until now, each with the previous entry.
+  /// 0: from the oldest revision.
+  /// Errors: out_of_range – some of the changes are compacted.
   [[nodiscard]] future<std::vector<event>> history(
       const key_range& keys, store_revision from = 0) const {
     return resources::decoded<std::vector<event>>(

@@ -13,27 +13,28 @@ namespace atomix {
 struct read_options {
   store_revision revision = 0;  ///< 0: the present one
   std::uint64_t limit = 0;      ///< the most entries to return; 0: all
-  freshness level = {};         ///< absent: that of the handle
+  freshness level = {};         ///< absent: the handle's default level
 };
 
 /// The bounds of a store. Sizes count keys, values, and 192 bytes for each entry or lease.
 struct store_limits {
-  std::uint64_t history_bytes = 0;  ///< older revisions are compacted beyond it; at first 64 MiB
-  std::uint64_t quota_bytes = 0;    ///< of present entries and leases; at first 2 GiB
+  /// Older revisions are compacted beyond this size; default 64 MiB.
+  std::uint64_t history_bytes = 0;
+  std::uint64_t quota_bytes = 0;  ///< limit on current entries and leases; default 2 GiB
 };
 
 /// How large a store is.
 struct store_usage {
-  store_revision revision = 0;      ///< the present one
-  store_revision compacted = 0;     ///< earlier ones are gone
-  std::uint64_t keys = 0;           ///< that exist now
-  std::uint64_t leases = 0;         ///< that have not ended
+  store_revision revision = 0;      ///< the current revision
+  store_revision compacted = 0;     ///< earlier revisions are compacted
+  std::uint64_t keys = 0;           ///< the number of existing keys
+  std::uint64_t leases = 0;         ///< the number of live leases
   std::uint64_t data_bytes = 0;     ///< what counts for the quota
   std::uint64_t history_bytes = 0;  ///< what a compaction would free
-  store_limits limits = {};         ///< that are in force
+  store_limits limits = {};         ///< the limits in force
 };
 
-/// Users take `store<V>`.
+/// The calls of `store` that do not depend on its type. Programs use `store<V>`.
 class store_base : public handle {
  public:
   /// Identifies the type in the log.
@@ -56,19 +57,19 @@ class store_base : public handle {
   /// A lease that ends with the present session.
   [[nodiscard]] future<store_lease> session_lease() const;
   /// A lease that ends after `ttl` in log time, unless a client renews it. The longest duration
-  /// means for ever; `lease` then reports it as both times.
+  /// means for ever; `lease` then reports it as both `ttl` and `remaining`.
   [[nodiscard]] future<lease_id> grant(std::chrono::milliseconds ttl) const;
-  /// Gives a lease its whole time to live again. False if it has ended.
+  /// Restarts the time to live of a lease. Returns false if the lease has ended.
   [[nodiscard]] future<bool> renew(lease_id id) const;
-  /// Ends a lease now. False if it had ended.
+  /// Ends a lease now. Returns false if it had already ended.
   [[nodiscard]] future<bool> revoke(lease_id id) const;
-  /// Absent if the lease has ended.
+  /// Describes a lease. Returns nothing if it has ended.
   [[nodiscard]] future<std::optional<lease_info>> lease(lease_id id) const;
   /// The id and time to live of every lease.
   [[nodiscard]] future<std::vector<lease_info>> leases(freshness level = {}) const;
 
   /// Drops the revisions before this one.
-  /// Errors: out_of_range – it lies in the future, or is not above the last compaction.
+  /// Errors: out_of_range – the revision lies in the future, or is not above the last compaction.
   [[nodiscard]] future<store_usage> compact(store_revision revision) const;
   /// Raises the revision to this one and compacts there, unless the store has reached it. For keys
   /// that come from another system, whose clients remember its revisions.

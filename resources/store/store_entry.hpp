@@ -24,10 +24,10 @@ template <class V = std::string>
 struct store_entry {
   std::string key;              ///< any bytes, at least one
   V value;                      ///< decoded by `codec<V>`
-  store_revision created = 0;   ///< by the first put since the key last did not exist
-  store_revision modified = 0;  ///< by the last put
+  store_revision created = 0;   ///< the revision that created the key
+  store_revision modified = 0;  ///< the revision of the last put
   std::int64_t version = 0;     ///< the number of puts since `created`, that one included
-  lease_id lease = 0;           ///< with which the key ends
+  lease_id lease = 0;           ///< the key is removed when this lease ends
 
   /// Compares all fields.
   bool operator==(const store_entry&) const = default;
@@ -37,19 +37,20 @@ struct store_entry {
 template <class V = std::string>
 struct store_range {
   std::vector<store_entry<V>> entries;  ///< in the order of their keys
-  store_revision revision = 0;          ///< at which they were read; watch from the next one
-  bool more = false;                    ///< the limit has cut the range
+  store_revision revision = 0;          ///< the revision of the read; watch from the next one
+  bool more = false;                    ///< the limit has cut off further entries
 };
 
 /// The change of one key.
 template <class V = std::string>
 struct store_event {
-  std::string key;                              ///< that has changed
-  store_revision revision = 0;                  ///< of the change
-  bool is_removal = false;                      ///< by a call, or by the end of its lease
-  std::optional<store_entry<V>> entry = {};     ///< afterwards
-  std::optional<store_entry<V>> previous = {};  ///< if it was asked for, and the key existed
-  absl::Status status = {};  ///< not ok: stored bytes are no `V`, and that entry is absent
+  std::string key;                           ///< the key that changed
+  store_revision revision = 0;               ///< of the change
+  bool is_removal = false;                   ///< removed by a call, or by the end of its lease
+  std::optional<store_entry<V>> entry = {};  ///< the entry after the change
+  /// The entry before the change, if it was asked for and the key existed.
+  std::optional<store_entry<V>> previous = {};
+  absl::Status status = {};  ///< not ok: a value could not be decoded, and its entry is absent
 };
 
 namespace detail {

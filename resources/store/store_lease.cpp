@@ -32,8 +32,8 @@ absl::Status session_ended() {
   return absl::AbortedError("The session has ended.");
 }
 
-// Renews a lease three times in its time to live. The lease of a session needs none, but a renewal
-// shows whether it was revoked. All but `give_up` runs on the session's thread.
+// Renews a lease three times per time to live. A session's lease needs no renewal, but one shows
+// whether it was revoked. Everything except `give_up` runs on the session's thread.
 class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
  public:
   lease_keeper(const std::shared_ptr<invoker>& session, const std::string& name, milliseconds ttl)
@@ -44,13 +44,14 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
         lost_(session->notices()) {}
 
   [[nodiscard]] future<void> lost() const { return lost_.get_future(); }
-  /// The same for users, who need no event loop to learn of it. Requires: after `begin`.
+  /// The future of the loss for users, which fails by the clock even without the event loop.
+  /// Requires: called after `begin`.
   [[nodiscard]] future<void> lost_by_clock() const {
     return failing_at(deadline_, lost_, ttl_.count() == 0 ? session_ended() : not_renewed());
   }
 
-  /// Call it before the grant or renewal `number` is sent: that is when its time begins at the
-  /// earliest. This client's clock may be slow by a tenth.
+  /// Call it before the grant or renewal `number` is sent: the lease's time cannot begin earlier.
+  /// This client's clock may be slow by a tenth.
   void start_clock(std::uint64_t number) {
     if (ttl_.count() == 0) return;
     const milliseconds trusted = ttl_ - ttl_ / 10;
@@ -94,7 +95,7 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
     is_suspended_ = now == session_state::suspended;
     if (is_suspended_ || now == session_state::connected) return;
     if (now == session_state::closed || ttl_.count() == 0) return lost_.set(session_ended());
-    // If no session follows, no timer runs any more, and this fails.
+    // If no new session follows, no timer runs any more, so this check must report the loss.
     if (now == session_state::expired) check_session();
   }
 
@@ -139,7 +140,7 @@ class lease_keeper : public std::enable_shared_from_this<lease_keeper> {
   std::shared_ptr<grant_deadline> deadline_;
   std::uint64_t promised_ms_ = 0;  // the deadline, if the last request is confirmed
   lease_id id_ = 0;
-  std::uint64_t sent_ = 0;  // renewals; the grant has the number 0
+  std::uint64_t sent_ = 0;  // the number of the last renewal; the grant has the number 0
   std::uint64_t confirmed_ = 0;
   bool is_suspended_ = false;
   listening states_;

@@ -14,8 +14,8 @@ namespace atomix {
 struct lease_info {
   lease_id id = 0;                         ///< within its store
   std::chrono::milliseconds ttl{0};        ///< as granted; 0: it follows a session
-  std::chrono::milliseconds remaining{0};  ///< unless it is renewed
-  std::vector<std::string> keys = {};      ///< that end with it, in order
+  std::chrono::milliseconds remaining{0};  ///< time until it ends, unless it is renewed
+  std::vector<std::string> keys = {};      ///< the keys that end with it, in order
 };
 
 /// A lease that this client keeps. It is revoked when its last copy is destroyed. Thread-safe.
@@ -24,7 +24,7 @@ class store_lease {
   /// No lease.
   store_lease() = default;
 
-  /// For `store::put`.
+  /// The id to pass to `store::put`.
   [[nodiscard]] lease_id id() const { return id_; }
   /// Ready, always with an error, when the client must no longer rely on the lease. If renewals get
   /// no answer, that is before the cluster removes its keys. Continuations do not wait behind other
@@ -32,7 +32,7 @@ class store_lease {
   /// Errors: deadline_exceeded – it was not renewed in time; aborted – its session has ended;
   /// not_found – it was revoked; cancelled – its last copy is gone; the error of a renewal.
   [[nodiscard]] future<void> lost() const { return lost_; }
-  /// False once it is `lost`.
+  /// Returns false once `lost` is ready.
   [[nodiscard]] bool is_held() const { return !lost_.is_ready(); }
 
  private:

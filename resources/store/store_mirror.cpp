@@ -13,7 +13,7 @@ namespace atomix {
 
 namespace stores = resources::store;
 
-// It changes on the session's thread, so a callback may wait for it.
+// The data of a mirror. It changes on the session's thread, so a callback may wait for it.
 class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
  public:
   copy(const stores::remote& from, key_range keys)

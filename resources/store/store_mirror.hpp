@@ -23,7 +23,7 @@ class store_mirror_base {
   /// Begins to load `keys` from the store called `name`.
   store_mirror_base(
       std::shared_ptr<invoker> session, const std::string& name, const key_range& keys);
-  /// The entries with their bytes.
+  /// Returns the entries with their values still encoded.
   [[nodiscard]] absl::StatusOr<store_range<>> read(const std::optional<key_range>& keys) const;
 
  private:
@@ -41,14 +41,16 @@ class store;
 template <class V = std::string>
 class store_mirror : public store_mirror_base {
  public:
-  /// Errors: unavailable – it is not `ready` yet; out_of_range – the key is not in its range; the
-  /// errors of `ready`, also later; those of the codec.
+  /// Returns the key's entry in the local copy, or nothing.
+  /// Errors: unavailable – the mirror is not `ready` yet; out_of_range – the key is outside its
+  ///         range; the errors of `ready`, also later; those of the codec.
   [[nodiscard]] absl::StatusOr<std::optional<store_entry<V>>> get(const std::string& key) const {
     const auto found = read(key);
     if (!found.ok()) return found.status();
     return detail::first_entry<V>(*found);
   }
-  /// A part of its range, or all of it. Errors: as `get`.
+  /// Returns the entries of `keys` in the local copy, or of the whole mirrored range.
+  /// Errors: as `get`.
   [[nodiscard]] absl::StatusOr<store_range<V>> range(
       const std::optional<key_range>& keys = {}) const {
     const auto found = read(keys);

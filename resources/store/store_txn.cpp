@@ -15,7 +15,7 @@ namespace {
 using atomix::detail::txn_request;
 using atomix::detail::txn_step;
 
-// The enumerations have the same order.
+// The handle's enumerations have the same order as Protobuf's.
 proto::Compare message_for(const store_condition& condition) {
   using field = store_condition::field;
   auto c = request_for<proto::Compare>(condition.keys);
@@ -68,7 +68,8 @@ txn_result<> take_result(proto::TxnResult& reply) {
   return result;
 }
 
-// A transaction that fails returns the newer entry, so each attempt takes one round.
+// One `update`, as a compare-and-set loop. A failed transaction returns the newer entry, so each
+// attempt takes one round trip.
 class key_update : public std::enable_shared_from_this<key_update> {
  public:
   using bytes = std::optional<std::string>;
@@ -132,7 +133,7 @@ class key_update : public std::enable_shared_from_this<key_update> {
   const std::string key_;
   const function change_;
   const promise<bytes> result_;
-  bytes written_;  // by the last attempt
+  bytes written_;  // the value that the last attempt wrote
   update_line::turn turn_;
 };
 

@@ -33,11 +33,11 @@ struct store_condition {
     not_equal,  ///< `!=`
   };
 
-  key_range keys;           ///< it must hold for all of them that exist
-  field what;               ///< of each entry
-  relation how;             ///< to `bytes` for the value, else to `number`
-  std::int64_t number = 0;  ///< the operand of a number
-  std::string bytes = {};   ///< the operand of a value
+  key_range keys;           ///< the condition must hold for all existing keys in this range
+  field what;               ///< the field of each entry to compare
+  relation how;             ///< compares the value with `bytes`, and other fields with `number`
+  std::int64_t number = 0;  ///< the operand for numeric fields
+  std::string bytes = {};   ///< the operand for the value
 };
 
 /// Makes conditions on a key, or on all keys of a range: `stored_key("a").version() == 2`. If no
@@ -49,22 +49,22 @@ class stored_key {
   struct part {
     key_range keys;  ///< of the entries
 
-    /// It equals `operand`.
+    /// The condition that the field equals `operand`.
     template <class T>
     store_condition operator==(const T& operand) const {
       return compare(store_condition::relation::equal, operand);
     }
-    /// It differs from `operand`.
+    /// The condition that the field differs from `operand`.
     template <class T>
     store_condition operator!=(const T& operand) const {
       return compare(store_condition::relation::not_equal, operand);
     }
-    /// It is less than `operand`.
+    /// The condition that the field is less than `operand`.
     template <class T>
     store_condition operator<(const T& operand) const {
       return order(store_condition::relation::less, operand);
     }
-    /// It is greater than `operand`.
+    /// The condition that the field is greater than `operand`.
     template <class T>
     store_condition operator>(const T& operand) const {
       return order(store_condition::relation::greater, operand);
@@ -104,9 +104,9 @@ class stored_key {
   [[nodiscard]] part<store_condition::field::modified> modified() const { return {keys_}; }
   /// The id of its lease.
   [[nodiscard]] part<store_condition::field::lease> lease() const { return {keys_}; }
-  /// The key exists, or some key of the range.
+  /// The condition that the key, or some key of the range, exists.
   [[nodiscard]] store_condition exists() const { return version() > 0; }
-  /// No key of the range exists.
+  /// The condition that no key of the range exists.
   [[nodiscard]] store_condition is_absent() const { return version() == 0; }
 
  private:
@@ -117,8 +117,8 @@ class stored_key {
 template <class V = std::string>
 struct txn_result {
   bool succeeded = false;       ///< all conditions held, so `then` ran; else `otherwise`
-  store_revision revision = 0;  ///< of the store afterwards
-  std::uint64_t removed = 0;    ///< keys, by all steps
+  store_revision revision = 0;  ///< the store's revision afterwards
+  std::uint64_t removed = 0;    ///< the number of keys that all steps removed
   std::vector<std::vector<store_entry<V>>> reads = {};  ///< one for each `get` that ran
 };
 
@@ -171,7 +171,7 @@ class store_txn {
   /// A step that reads. It sees the steps before it.
   store_txn& get(const key_range& keys) { return add({detail::txn_step::kind::get, keys}); }
 
-  /// Runs it atomically. All its changes have one revision.
+  /// Runs the transaction atomically. All its changes have one revision.
   /// Errors: those of its steps; then none has taken effect.
   [[nodiscard]] future<txn_result<V>> commit() const {
     return resources::decoded<txn_result<V>>(send_(request_), decode);

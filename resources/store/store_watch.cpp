@@ -25,7 +25,8 @@ proto::Changes changes_of(const key_range& keys, store_revision from, bool with_
   return start;
 }
 
-// The session's thread and that of the callbacks take turns. Others only call `end`.
+// A running watch. The session's thread and the callback thread use it in turn. Other threads only
+// call `end`.
 class running_watch : public std::enable_shared_from_this<running_watch> {
  public:
   struct listeners {
@@ -102,7 +103,7 @@ struct history_read {
   change_cursor cursor;
   promise<event_list> result;
   event_list events = {};
-  std::optional<store_revision> until = {};  // the present at its start
+  std::optional<store_revision> until = {};  // the store's revision when the read began
 };
 
 void read_history(const std::shared_ptr<history_read>& read) {

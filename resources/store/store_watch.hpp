@@ -21,8 +21,8 @@ struct watch_options {
 };
 
 /// Delivers every change of its range once and in order, across new leaders, outages and expired
-/// sessions. It asks for more only when its listener has returned. It ends with its owner; a call
-/// of the listener that runs at that moment may still end.
+/// sessions. It asks for more only when its listener has returned. It ends on destruction; a
+/// listener call that is already running may still finish.
 class store_watch {
  public:
   /// Watches nothing.
@@ -34,7 +34,7 @@ class store_watch {
   /// Errors: out_of_range – changes were compacted before they were delivered; not_found – the
   /// store was deleted; permission_denied; failed_precondition – the client is closed; cancelled.
   [[nodiscard]] future<void> ended() const { return ended_; }
-  /// Ends it.
+  /// Ends the watch.
   void cancel() { running_.cancel(); }
 
  private:

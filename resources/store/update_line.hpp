@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The updates of one key by one client take turns. At the same time, each would make all
-/// others start again.
+/// \file The updates of one key by one client take turns. If they ran concurrently, each would
+/// force the others to retry.
 #pragma once
 
 #include <deque>

@@ -3,13 +3,13 @@
 /// each, and tasks that have failed too often.
 ///
 /// Invariants: a task is delayed, waits, belongs to one worker, or has failed; if a task waits for
-/// its first try, no worker is idle (but for closings that are yet to be settled).
+/// its first try, no worker is idle (except between a session's closing and `settle`).
 ///
 /// Version 1 adds delays, pauses, time limits, keys and confirmed starts. The timer of a task has
 /// the task's number as its key.
 ///
 /// Version 2 adds the timetable: tasks that wait for a time of day, and tasks that repeat. A time
-/// that has come is served by the next try that begins, so missed runs become one.
+/// that has come is served by the next try that begins, so missed runs are merged into one.
 #pragma once
 
 #include "resources/machine/backlog_limit.hpp"
@@ -122,21 +122,22 @@ class machine {
   void retry_at_once_by_default() { times_.pause_ms = times_.pause_max_ms = 0; }
 
  private:
-  using worker_id = std::pair<session_id, std::uint64_t>;  // the session and its number
+  // The session, and the worker's number in it.
+  using worker_id = std::pair<session_id, std::uint64_t>;
   struct task {
     std::string content;
-    session_id submitter;     // none: the end is not reported
-    std::uint64_t tries = 0;  // with one that is only offered
+    session_id submitter;     // none: no session waits for the task's end
+    std::uint64_t tries = 0;  // includes a try that is only offered
     std::string reason;       // of the last failure
     std::string key;
-    bool never_began = false;  // false also if that is not known
+    bool never_began = false;  // true only if it is certain that no try began
     auto state() {
       return fields(content, submitter, tries, reason, since<1>(key), since<2>(never_began));
     }
   };
-  /// Of a task that repeats, or has not had its time of day yet.
+  /// The schedule of a task that repeats, or whose time of day has not come yet.
   struct plan {
-    std::uint64_t next_ms = 0;   // 0: the next time of day that is told
+    std::uint64_t next_ms = 0;   // the time of the next run; 0: the next time of day in the log
     std::uint64_t every_ms = 0;  // 0: it does not repeat
     bool is_resting = false;     // the task waits for `next_ms`, and for nothing else
     bool is_due = false;         // a time has come, and no try has begun since
@@ -149,10 +150,10 @@ class machine {
     std::uint64_t key_ms = 3'600'000;
     auto state() { return std::tie(pause_ms, pause_max_ms, limit_ms, key_ms); }
   };
-  /// Of a worker that is not idle. The values are in snapshots.
+  /// The state of a worker that is not idle. The values are stored in snapshots.
   enum class phase : std::uint8_t {
     running,
-    offered,   // its `Started` is to come
+    offered,   // a task is offered, and the worker has not sent `Started` yet
     overdue,   // the time limit has passed
     detached,  // the task is no longer its own, but it has not reported the end of its try
   };
@@ -163,7 +164,7 @@ class machine {
   /// Ends the wait of `retries_` for a preferred worker. No task has this number.
   static constexpr timer_key holding_timer = 0;
 
-  // In machine.cpp.
+  // Defined in machine.cpp.
   /// `Operation` is `Schedule` or `Plan`.
   template <class Operation>
   void submit(commit_context& c, const Operation& op, std::uint64_t delay_ms, const plan& when);
@@ -171,14 +172,14 @@ class machine {
   void repeat(commit_context& c, index_t number, bool reports);
   /// Puts a task that has no worker before all that wait for their first try.
   void put_first(commit_context& c, index_t number);
-  /// Tries again after `pause_ms`, or gives up.
+  /// Handles a failed try: schedules a retry after `pause_ms`, or gives up.
   void fail(commit_context& c, index_t number, std::string_view reason, std::uint64_t pause_ms);
   /// Sends `how` to all sessions that wait for this task.
   void report(commit_context& c, all_tasks::iterator which, proto::Ended how);
   void end(commit_context& c, all_tasks::iterator which, const proto::Ended& how);
   /// Keeps the key of a task that is done.
   void keep_key(commit_context& c, all_tasks::iterator which);
-  /// The failed ones that an operation concerns.
+  /// Removes and returns the failed tasks that `op` concerns.
   template <class Operation>
   [[nodiscard]] std::set<index_t> take_failed(const Operation& op);
   void reply_configuration(commit_context& c) const;
@@ -187,9 +188,9 @@ class machine {
   [[nodiscard]] std::uint64_t pause_ms_after(std::uint64_t tries) const;
   [[nodiscard]] proto::Stage stage_of(index_t number) const;
 
-  // In machine_workers.cpp.
+  // Defined in machine_workers.cpp.
   void assign(commit_context& c);
-  /// False if no preferred worker is idle.
+  /// Assigns the tasks that wait for a retry. Returns false if no preferred worker is idle.
   [[nodiscard]] bool assign_retries(commit_context& c);
   void give(commit_context& c, index_t number, worker_id worker);
   void start_try(commit_context& c, index_t number);
@@ -198,17 +199,17 @@ class machine {
   void revoke(commit_context& c, index_t number, bool is_cancelled);
   /// Takes a task from its worker, which stays busy.
   void detach(commit_context& c, index_t number);
-  /// Requires: it is busy, and owns no task.
+  /// Requires: the worker is busy, and owns no task.
   void make_idle(worker_id worker);
-  /// Returns the task that it owned, or none, and the phase of its try.
+  /// Removes a worker. Returns the task that it owned, or none, and the phase of its try.
   std::pair<index_t, phase> remove_worker(commit_context& c, all_workers::iterator which);
   [[nodiscard]] phase phase_of(worker_id worker) const;
   [[nodiscard]] std::uint64_t failures_of(session_id session) const;
 
-  // In machine_timetable.cpp.
-  /// A new task has no delay, or no more.
+  // Defined in machine_timetable.cpp.
+  /// Releases a new task that has no delay, or whose delay is over.
   void release(index_t number);
-  /// A run of a task that repeats is over: it waits for its next time, unless that has come.
+  /// Ends one run of a repeating task, which then waits for its next time unless that has come.
   void end_run(index_t number);
   void forget_plan(index_t number);
   [[nodiscard]] bool is_resting(index_t number) const;
@@ -219,24 +220,27 @@ class machine {
   numbers failed_;
   all_workers workers_;
   std::deque<worker_id> idle_;
-  std::uint64_t tries_max_ = 0;  // as configured; 0: not yet
+  std::uint64_t tries_max_ = 0;  // as configured; 0: not configured yet
   times times_;
-  numbers delayed_;          // until their timers
-  numbers retries_;          // wait for a further try
+  numbers delayed_;          // tasks that wait for their timers
+  numbers retries_;          // tasks that wait for another try
   bool is_holding_ = false;  // `holding_timer` is set
   large_map<std::string, index_t> keys_;
-  large_map<index_t, std::string> done_keys_;  // of tasks that are done, until their timers
+  // The keys of finished tasks, until their timers fire.
+  large_map<index_t, std::string> done_keys_;
   std::map<std::pair<index_t, index_t>, session_id> repeaters_;  // by task and request
   std::set<worker_id> confirming_;
-  std::map<worker_id, phase> phases_;             // absent: idle or running
-  std::map<session_id, std::uint64_t> failures_;  // in a row, of its workers; absent: 0
+  std::map<worker_id, phase> phases_;  // absent: idle or running
+  // Consecutive failures of each session's workers; absent: 0.
+  std::map<session_id, std::uint64_t> failures_;
   large_map<index_t, plan> plans_;
-  std::uint64_t time_of_day_ms_ = 0;  // the latest that it was told
-  // Follow from the others.
-  std::set<std::pair<std::uint64_t, index_t>> timetable_;  // by `next_ms`; after their delays
-  std::size_t bytes_ = 0;                                  // of contents
-  std::map<index_t, worker_id> owners_;                    // by task
-  std::set<session_id> closed_;                            // at this entry, not settled yet
+  std::uint64_t time_of_day_ms_ = 0;  // the latest time of day in the log
+  // Derived from the other fields.
+  // Tasks whose delay is over, by `next_ms`.
+  std::set<std::pair<std::uint64_t, index_t>> timetable_;
+  std::size_t bytes_ = 0;                // the size of all tasks' contents
+  std::map<index_t, worker_id> owners_;  // by task
+  std::set<session_id> closed_;          // sessions closed at this entry, until `settle`
 };
 
 }  // namespace atomix::resources::tasks

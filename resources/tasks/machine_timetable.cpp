@@ -19,7 +19,8 @@ std::uint64_t next_time_after(std::uint64_t now, std::uint64_t due, std::uint64_
 
 }  // namespace
 
-// A time that has passed by what the machine knows may be ahead of this leader's clock.
+// A time that the machine has already seen pass may be ahead of this leader's clock, so 0 asks for
+// any time.
 std::optional<std::uint64_t> machine::awaited_time_of_day() const {
   if (timetable_.empty()) return std::nullopt;
   const std::uint64_t first = timetable_.begin()->first;
@@ -77,7 +78,7 @@ bool machine::is_resting(index_t number) const {
 void machine::load_timetable() {
   timetable_.clear();
   for (const auto& [number, when] : plans_) {
-    // After a try, a delay is a pause.
+    // A delay after a try is only a pause before the retry, which does not hold the timetable back.
     const bool is_held_back = delayed_.contains(number) && tasks_.at(number).tries == 0;
     if (!is_held_back) timetable_.emplace(when.next_ms, number);
   }

@@ -29,8 +29,8 @@ void machine::assign(commit_context& c) {
   if (was_holding && !is_holding_) c.cancel(holding_timer);
 }
 
-// Preferred are the workers of the sessions with the fewest failures in a row, also if they are
-// busy: a broken worker is always idle.
+// Retries prefer the workers of the sessions with the fewest consecutive failures, even busy ones,
+// because a broken worker is always idle.
 bool machine::assign_retries(commit_context& c) {
   if (retries_.empty() || idle_.empty()) return false;
   std::uint64_t fewest = std::numeric_limits<std::uint64_t>::max();
@@ -83,7 +83,7 @@ void machine::start_try(commit_context& c, index_t number) {
   if (times_.limit_ms != 0) c.schedule(number.value(), later(c.now(), times_.limit_ms));
 }
 
-// While a task is only offered, a `Finish` is that of a try in an earlier session.
+// While a task is only offered, a `Finish` belongs to a try in an earlier session.
 void machine::apply(commit_context& c, const proto::Finish& op) {
   const worker_id worker{c.session(), op.listener()};
   const index_t number{op.task()};
@@ -193,7 +193,7 @@ void machine::on_session_closed(commit_context&, session_id session) {
   closed_.insert(session);
 }
 
-// A worker that is in a try stays until its client has stopped that, and gives the task back.
+// A worker that is in a try stays until its client has stopped the try and given the task back.
 void machine::on_revoked(commit_context& c, session_id session) {
   auto i = workers_.lower_bound({session, 0});
   while (i != workers_.end() && i->first.first == session) {
@@ -206,8 +206,9 @@ void machine::on_revoked(commit_context& c, session_id session) {
   }
 }
 
-// All that end are out before their tasks are given to others. The oldest task is then the first.
-// A try that ends with its session is not followed by a pause: the session's timeout was one.
+// Removes the workers of all closed sessions before their tasks go to others, oldest task first.
+// A try that ends with its session is not followed by a pause: the session's timeout has served as
+// one.
 void machine::settle(commit_context& c) {
   const std::set<session_id> closed = std::exchange(closed_, {});
   std::map<index_t, phase> left;

@@ -14,7 +14,7 @@ namespace {
 
 using time_of_day = std::chrono::system_clock::time_point;
 
-// Rounded up, and never 0, which means "no time".
+// Converts to milliseconds, rounded up and never 0, which means "no time".
 std::uint64_t ms_since_1970(time_of_day time) {
   if (time == time_of_day::max()) return std::numeric_limits<std::uint64_t>::max();
   const auto since = std::max(time.time_since_epoch(), time_of_day::duration{1});

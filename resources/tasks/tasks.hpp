@@ -26,8 +26,8 @@ concept returns_future = std::is_same_v<result_of_work<Work, T>, future<void>>;
 
 /// A work queue in which each task is done at least once.
 /// Tasks wait in the order of their submission, at most 1,000,000 and 256 MiB, for a worker of any
-/// client. One whose worker fails is tried again after a pause, and at once if the worker's session
-/// ends: see `tasks_config`. `T` needs a `codec`. Thread-safe.
+/// client. A task whose worker fails is tried again after a pause, and at once if the worker's
+/// session ends: see `tasks_config`. `T` needs a `codec`. Thread-safe.
 ///
 /// A task may be done twice: a worker may end after it has done it and before the cluster knows.
 template <class T = std::string>
@@ -40,9 +40,9 @@ class tasks : public tasks_base {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] tasks with(consistency level) const { return asking(*this, level); }
 
-  /// Ready when the cluster has the task: its number.
-  /// Errors: resource_exhausted – too many tasks are there; invalid_argument – an option is out of
-  /// its range.
+  /// Submits a task, and returns its number once the cluster has it.
+  /// Errors: resource_exhausted – there are too many tasks; invalid_argument – an option is out of
+  ///         its range.
   [[nodiscard]] future<index_t> submit(const T& task, const task_options& options = {}) const {
     return submit_bytes(codec<T>::encode(task), options);
   }
@@ -51,11 +51,12 @@ class tasks : public tasks_base {
       const T& task, const task_options& options) const {
     return submit_or_find_bytes(codec<T>::encode(task), options);
   }
-  /// Ready when a worker has done the task; if it repeats, once. Errors: as `submit`; aborted – it
-  /// failed in all its tries, with the last reason, it was cancelled, or the list of tasks was
-  /// deleted: see `is_task_failure`.
+  /// Submits a task. The future is ready when a worker has done it, or its first run if it repeats.
+  /// Errors: as `submit`; aborted – it failed in all its tries, with the last reason, it was
+  ///         cancelled, or the list of tasks was deleted: see `is_task_failure`.
   /// Certainty: not_done only if the task was refused, or removed before any try began. A try that
-  /// failed may have had effects, and may still run. If the session ends, the task goes on.
+  ///            failed may have had effects, and may still run. If the session ends, the task goes
+  ///            on.
   [[nodiscard]] future<void> run(const T& task, const task_options& options = {}) const {
     return run_bytes(codec<T>::encode(task), options);
   }
@@ -71,8 +72,8 @@ class tasks : public tasks_base {
   [[nodiscard]] task_worker work(Work work) const {
     return work_on_bytes(decoding(returning_future(std::move(work))));
   }
-  /// The same on threads of the worker's own, one for each task at once, so `work` holds up no
-  /// callback. It must be thread-safe. `local_replica` and the simulator use no threads.
+  /// Calls `work` on the worker's own threads, one per concurrent task, so that it delays no
+  /// callback. `work` must be thread-safe. `local_replica` and the simulator use no threads.
   template <returns_status<T> Work>
   [[nodiscard]] task_worker work(Work work, const worker_options& options) const {
     return work_on_bytes(
@@ -85,7 +86,7 @@ class tasks : public tasks_base {
     return work_on_bytes(decoding(std::move(work)), options);
   }
 
-  /// Tasks in all stages, by number: at most `count` behind number `after`; 0: all.
+  /// Lists tasks in all stages by number: at most `count` after the number `after`; 0: all.
   /// Errors: resource_exhausted – they have more than 32 MiB: ask for fewer.
   [[nodiscard]] future<std::vector<listed_task<T>>> list(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
@@ -96,7 +97,7 @@ class tasks : public tasks_base {
           return listed_task<T>{t.number, *std::move(content), t.stage, t.tries, t.reason, t.key};
         });
   }
-  /// The same for the tasks that failed in all their tries.
+  /// Like `list`, for the tasks that failed in all their tries.
   [[nodiscard]] future<std::vector<failed_task<T>>> failed(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<failed_task<T>>(
@@ -106,7 +107,7 @@ class tasks : public tasks_base {
           return failed_task<T>{each.number, *std::move(content), each.tries, each.reason};
         });
   }
-  /// The same for the tasks that repeat, or wait for a time of day.
+  /// Like `list`, for the tasks that repeat or wait for a time of day.
   [[nodiscard]] future<std::vector<scheduled_task<T>>> scheduled(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {
     return resources::all_decoded<scheduled_task<T>>(

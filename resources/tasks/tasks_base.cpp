@@ -24,7 +24,7 @@ using resources::tasks::encode_submission;
 
 constexpr absl::string_view task_failure_mark = "atomix/task-failure";
 
-// Of `Retry`, `Discard` and `Cancel`.
+// Builds a `Retry`, `Discard` or `Cancel` for one task, or for all.
 template <class Operation>
 Operation about(std::optional<index_t> number) {
   Operation op;
@@ -89,7 +89,7 @@ struct tasks_base::requests final : resources::pending_requests<void> {
     if (!accepted.ok()) return done.set(accepted);
     wait(reply->index, done);
   }
-  // The tasks stay.
+  // The waiting calls fail, but their tasks stay in the cluster.
   void on_denied(const resources::denial_notice& notice) override {
     if (!notice.may_read) fail_all(unknown_outcome(notice.error()));
   }
@@ -184,7 +184,7 @@ future<tasks_config> tasks_base::configure(const tasks_config& wanted) const {
     all->set_only_first(true);
     return command<tasks_machine>(*all, reading<tasks_proto::Configuration>(&tasks_config_in));
   }
-  // Every version of the type has this one.
+  // Every version of the type has this command.
   tasks_proto::Configure op;
   op.set_tries_max(wanted.tries_max);
   return command<tasks_machine>(op, reading<tasks_proto::Configuration>(&tasks_config_in));

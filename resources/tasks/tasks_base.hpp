@@ -21,13 +21,15 @@ namespace atomix {
 /// The settings of one list of tasks, for all clients.
 struct tasks_config {
   std::uint64_t tries_max = 10;  ///< a task that fails this often is set aside; at least 1
-  /// Between the first failure of a task and its next try. It doubles with each further try.
+  /// The pause between the first failure of a task and its next try. It doubles with each further
+  /// try.
   std::chrono::milliseconds pause{1'000};
   /// The longest pause, unless `pause` is longer. A retry also waits this long for a busy worker
   /// that has failed less often than the idle ones.
   std::chrono::milliseconds pause_max{60'000};
   std::chrono::milliseconds time_limit{0};  ///< a try that takes longer has failed; 0: no limit
-  std::chrono::milliseconds key_lifetime{3'600'000};  ///< of the key of a task that is done
+  /// How long the key of a finished task is remembered.
+  std::chrono::milliseconds key_lifetime{3'600'000};
 };
 
 /// Changes of a `tasks_config`. What is absent stays as it is.
@@ -61,25 +63,27 @@ class task_key {
 
 /// The settings of one submission.
 struct task_options {
-  /// No worker gets the task earlier. In log time, which stands still while there is no leader.
+  /// No worker gets the task before this delay has passed. It counts in log time, which stands
+  /// still while there is no leader.
   std::chrono::milliseconds delay{0};
-  /// Nor before this time of day, by the leader's clock: an outage does not postpone it. A cluster
-  /// without version 2 of `tasks` takes it as a delay, by this client's clock.
+  /// No worker gets the task before this time of day, by the leader's clock: an outage does not
+  /// postpone it. A cluster without version 2 of `tasks` takes it as a delay, by this client's
+  /// clock.
   std::optional<std::chrono::system_clock::time_point> at = {};
-  /// If a task with this key is in the list, or was done within `key_lifetime`, the call stands for
+  /// If a task with this key is in the list, or was done within `key_lifetime`, the call refers to
   /// that task and adds none. At most 256 bytes; empty: no key.
   task_key key = {};
   /// The task is due again this long after `at`, and so on, until it is cancelled. Without `at`,
   /// the times count from when it is first due. It keeps its number and its key. Runs do not
-  /// overlap, and those that were missed become one. 0: it does not repeat.
+  /// overlap, and missed runs are merged into one. 0: it does not repeat.
   std::chrono::milliseconds every{0};
 };
 
 /// The result of `tasks_base::counts`.
 struct task_counts {
-  std::uint64_t waiting = 0;   ///< with the delayed ones
-  std::uint64_t assigned = 0;  ///< workers have them
-  std::uint64_t failed = 0;    ///< in all their tries
+  std::uint64_t waiting = 0;   ///< includes the delayed tasks
+  std::uint64_t assigned = 0;  ///< tasks that workers have
+  std::uint64_t failed = 0;    ///< tasks that failed in all their tries
   std::uint64_t workers = 0;   ///< registered ones, busy or idle
 };
 
@@ -92,12 +96,12 @@ struct failed_task {
   std::string reason;       ///< of the last failure
 };
 
-/// Where a task is on its way. A task that is done is no longer listed.
+/// The stage of a task. A task that is done is no longer listed.
 enum class task_stage : std::uint8_t {
-  waiting,   ///< for a worker
-  delayed,   ///< until its time, or the end of a pause
+  waiting,   ///< it waits for a worker
+  delayed,   ///< it waits for its time, or for the end of a pause
   assigned,  ///< a worker has it
-  failed,    ///< in all its tries
+  failed,    ///< it failed in all its tries
 };
 
 /// One entry of `tasks::list`.
@@ -106,7 +110,7 @@ struct listed_task {
   index_t number;                          ///< as `submit` returned it
   T content;                               ///< as it was submitted
   task_stage stage = task_stage::waiting;  ///< at the time of the query
-  std::uint64_t tries = 0;                 ///< with the one that is assigned
+  std::uint64_t tries = 0;                 ///< includes the current try
   std::string reason;                      ///< of the last failure
   std::string key;                         ///< `task_options::key`; empty if it has none
 };
@@ -124,7 +128,7 @@ struct scheduled_task {
 };
 
 /// The task that a submission has added, or has found by its key. A cluster without version 2 of
-/// `tasks` does not say what became of a known task: it is neither done nor has a stage here.
+/// `tasks` does not say what became of a known task: `is_done` is then false and `stage` absent.
 struct submitted_task {
   index_t number;          ///< as `submit` returns it
   bool was_known = false;  ///< nothing was added: this task has the key, and keeps its options
@@ -153,19 +157,20 @@ class tasks_base : public handle {
 
   /// How many tasks are in each stage, and how many workers there are.
   [[nodiscard]] future<task_counts> counts(freshness level = {}) const;
-  /// Lets failed tasks start over: this one, or all. Returns how many there were.
+  /// Restarts the failed task `number`, or all failed tasks. Returns how many there were.
   [[nodiscard]] future<std::uint64_t> retry(std::optional<index_t> number = {}) const;
-  /// Forgets failed tasks: this one, or all. Returns how many there were. Of a task that repeats,
-  /// it forgets only the run that failed.
+  /// Removes the failed task `number`, or all failed tasks. Returns how many there were. For a
+  /// repeating task, it removes only the run that failed.
   [[nodiscard]] future<std::uint64_t> discard(std::optional<index_t> number = {}) const;
-  /// Sets the configuration, unless that was done before, and returns what holds.
+  /// Sets the configuration, unless that was done before, and returns the configuration in force.
   /// Errors: invalid_argument – a value is out of its range.
   [[nodiscard]] future<tasks_config> configure(const tasks_config& wanted) const;
-  /// Changes the configuration, and returns what holds. Pauses and tries that have begun keep their
-  /// times. Errors: as `configure`.
+  /// Changes the configuration, and returns the new one. Pauses and tries that have begun keep
+  /// their times.
+  /// Errors: as `configure`.
   [[nodiscard]] future<tasks_config> reconfigure(const tasks_changes& changes) const;
-  /// Forgets a task in any stage, with its key and its repetitions. A handler that runs is told by
-  /// `revoked`. False if there is no such task, for example because it is done.
+  /// Removes a task in any stage, with its key and its repetitions. A handler that runs is notified
+  /// through `revoked`. Returns false if there is no such task, for example because it is done.
   [[nodiscard]] future<bool> cancel(index_t number) const;
 
  protected:

@@ -16,7 +16,7 @@ namespace atomix {
 
 struct task_worker::state {
   std::vector<std::shared_ptr<background_work>> active;  // the slots, until the worker stops
-  std::vector<std::weak_ptr<background_work>> slots;     // a stopped one lives until its try ends
+  std::vector<std::weak_ptr<background_work>> slots;     // a stopped slot lives until its try ends
   std::optional<future<void>> ready;                     // until the worker stops
   std::vector<std::shared_ptr<callback_queue>> threads;
   std::shared_ptr<resources::loss_notifier<absl::Status>> denied;

@@ -16,7 +16,7 @@
 namespace atomix {
 
 namespace resources {
-/// For an `assigned_task` that a test makes itself.
+/// Returns a future that is never ready, for an `assigned_task` that a test makes itself.
 [[nodiscard]] inline future<void> never_revoked() {
   // Not destroyed: that would run its continuations when the program ends.
   static const auto& never = *new promise<void>;
@@ -28,7 +28,7 @@ namespace resources {
 template <class T>
 struct assigned_task {
   index_t number;           ///< the same in each try
-  std::uint64_t tries = 1;  ///< with this one
+  std::uint64_t tries = 1;  ///< includes the current try
   T content;                ///< as it was submitted
   /// Becomes ready when the handler should stop, because its result no longer counts. A long
   /// handler polls `is_ready`, or uses `then`. Otherwise it becomes ready, with ok, after the
@@ -52,19 +52,19 @@ struct assigned_task {
 
 /// The settings of `tasks::work`.
 struct worker_options {
-  std::size_t concurrency = 1;  ///< tasks at once; 0 counts as 1
+  std::size_t concurrency = 1;  ///< how many tasks run at once; 0 counts as 1
 };
 
-/// Gets tasks for as long as it lives, also in the next session if its own expires. Then the tasks
-/// of the old session are tried again, by any worker.
+/// A worker, which gets tasks until it is destroyed. If its session expires, it continues in the
+/// next one, and any worker retries the tasks of the old session.
 class task_worker {
  public:
-  /// Ready when the task has ended; its status says how.
+  /// Runs one task. The future is ready when the task has ended, and its status says how.
   using body = std::function<future<void>(const assigned_task<std::string>&)>;
   /// Where `body` is called.
   enum class runs_on : std::uint8_t {
     callback_thread,  ///< with the client's other callbacks
-    own_threads       ///< on one thread for each task at once
+    own_threads       ///< on one thread per concurrent task
   };
 
   task_worker() = default;
@@ -84,15 +84,17 @@ class task_worker {
   /// Stops. If the worker has threads of its own, it also waits until their handlers return.
   ~task_worker() { stop(); }
 
-  /// Once the cluster has taken note. Requires: not stopped.
+  /// Ready when the cluster has registered the worker.
+  /// Requires: not stopped.
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. The worker
   ///         then starts in the next session.
   [[nodiscard]] future<void> ready() const;
-  /// Calls `listener` once if an access rule stops the worker; at once if that has happened. The
-  /// last listener given counts. Requires: it was started.
+  /// Calls `listener` once if an access rule stops the worker; at once if that has happened. A
+  /// later listener replaces an earlier one.
+  /// Requires: it was started.
   void on_denied(std::function<void(const absl::Status&)> listener) const;
-  /// Takes no further task. Does not wait: one that is being done is finished and reported. If its
-  /// handler now ends with the code `cancelled`, the task goes back, and the try does not count.
+  /// Takes no further task. Does not wait: a running task is finished and reported. If its handler
+  /// now ends with the code `cancelled`, the task goes back, and the try does not count.
   void stop();
   /// Stops, and waits until the tasks that are being done are reported. After `grace` they are
   /// revoked and go back, and their tries do not count. Returns false in that case.

@@ -56,7 +56,7 @@ future<void> worker_slot::enlist() {
 // The machine has forgotten the try. If this slot registered again now, it would get a task that it
 // cannot start before the handler returns.
 void worker_slot::withdraw_if_busy() {
-  subscription ended;  // goes outside the lock
+  subscription ended;  // destroyed outside the lock
   const std::lock_guard lock{mutex_};
   if (current_ == nullptr) return;
   ended = std::move(registration_);
@@ -79,7 +79,7 @@ void worker_slot::abandon() {
     stops_ = true;
     ended = std::move(registration_);
   }
-  // First: a handler that fails because it is revoked must not use a try.
+  // Cancel first, so that a handler that fails because it is revoked does not use up a try.
   ended.cancel();
   if (const auto now = current())
     now->revoked.set(absl::CancelledError("The worker has given the task back."));
@@ -110,7 +110,7 @@ void worker_slot::on_state(session_state state) {
   if (const auto now = current()) now->revoked.set(session_ended());
 }
 
-// Before the registration ends, which gives the task back.
+// Revokes the try before the registration ends, which gives the task back.
 void worker_slot::on_denied(const denial_notice& notice) {
   if (const auto now = current()) now->revoked.set(notice.error());
 }
@@ -120,7 +120,7 @@ void worker_slot::stop_denied(const absl::Status& why) {
   denied_.set(why);
 }
 
-// The machine assigns to idle workers only, so an earlier `next_` no longer holds.
+// The machine assigns to idle workers only, so an earlier `next_` is obsolete.
 void worker_slot::on_assigned(proto::Assigned task) {
   {
     const std::lock_guard lock{mutex_};
@@ -160,7 +160,8 @@ void worker_slot::dispatch(const shared_attempt& now) {
     slot->run(now);
   };
   {
-    // Under the lock, this is not the last owner of the thread, which would wait for the handler.
+    // Post under the lock, so that this is never the thread's last owner, which would wait for the
+    // handler.
     const std::lock_guard lock{mutex_};
     if (const auto own = stops_ ? nullptr : thread_.lock()) return own->post(job);
   }

@@ -32,8 +32,9 @@ class worker_slot final : public resource_observer, public background_work {
       std::shared_ptr<const task_worker::body> work,
       const std::shared_ptr<callback_queue>& thread);
 
-  /// Registers with the cluster. Requires: owned by a shared pointer; called once.
-  /// `denied` hears it if an access rule stops this slot.
+  /// Registers with the cluster.
+  /// Requires: owned by a shared pointer; called once.
+  /// `denied` is set if an access rule stops this slot.
   [[nodiscard]] future<void> begin(promise<void> denied);
   [[nodiscard]] future<void> finish() override;
   void abandon() override;
@@ -46,7 +47,7 @@ class worker_slot final : public resource_observer, public background_work {
   };
   using shared_attempt = std::shared_ptr<const attempt>;
 
-  // On the session's thread, so that a running handler does not delay them.
+  // These run on the session's thread, so that a running handler does not delay them.
   void on_event(index_t at, std::string_view event) override;
   void on_state(session_state state) override;
   void on_denied(const denial_notice& notice) override;
@@ -67,14 +68,14 @@ class worker_slot final : public resource_observer, public background_work {
 
   const std::shared_ptr<invoker> by_;
   const resource_name tasks_;
-  std::shared_ptr<const task_worker::body> work_;  // until the last try has ended
+  std::shared_ptr<const task_worker::body> work_;  // kept until the last try has ended
   const std::weak_ptr<callback_queue> thread_;
   const promise<void> finished_;
   promise<void> denied_;      // set by `begin`
   mutable std::mutex mutex_;  // guards all below
   subscription registration_;
   shared_attempt current_;
-  std::optional<proto::Assigned> next_;  // came while `current_` was under way
+  std::optional<proto::Assigned> next_;  // a task that arrived while `current_` was under way
   bool is_withdrawn_ = false;            // it registers again when `current_` ends
   bool stops_ = false;
 };

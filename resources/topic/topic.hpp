@@ -16,14 +16,14 @@ namespace atomix {
 template <class T>
 struct topic_message {
   index_t number;  ///< grows from one message to the next
-  /// Not ok: what was published is no `T`.
+  /// The message, or an error if it could not be decoded as a `T`.
   absl::StatusOr<T> content = absl::UnknownError("There is no content.");
 };
 
-/// Messages for the clients that are subscribed at that moment, each once, in the same order for
-/// all. `T` needs a `codec`. Thread-safe.
+/// Delivers each message once to the clients that are subscribed at that moment, in the same order
+/// for all. `T` needs a `codec`. Thread-safe.
 ///
-/// Certainty: a failed `publish` says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed `publish`, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
 class topic : public topic_base {
  public:
@@ -40,7 +40,8 @@ class topic : public topic_base {
   /// names that are used once. This lasts until the removal, whoever else uses the topic.
   [[nodiscard]] topic temporary() const { return made_temporary(*this); }
 
-  /// Ready when the cluster has stored the message: how many clients it is sent to.
+  /// Publishes a message. Once the cluster has stored it, returns the number of clients that it is
+  /// sent to.
   [[nodiscard]] future<std::uint64_t> publish(const T& content) const {
     return publish_bytes(codec<T>::encode(content));
   }

@@ -43,7 +43,7 @@ void machine::on_timer(commit_context& c, timer_key) {
 }
 
 void machine::write(commit_context& c, content value, std::uint64_t ttl_ms) {
-  // Nothing lives on a deadline of the value before; and what is unset has nothing to expire.
+  // A write cancels the time to live of the previous value, and an unset value has none.
   c.cancel(ttl_timer);
   if (ttl_ms != 0 && value) c.schedule(ttl_timer, later(c.now(), ttl_ms));
   replace(c, std::move(value));

@@ -47,7 +47,7 @@ class machine {
   [[nodiscard]] proto::Current current() const;
 
   content value_;
-  index_t version_;  // of the last write or expiry
+  index_t version_;  // the index of the last write or expiry
   typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
 };
 

@@ -21,7 +21,7 @@ struct value_change {
   index_t index;               ///< log index of what caused it
   std::optional<T> old_value;  ///< before the change
   std::optional<T> new_value;  ///< after the change
-  absl::Status status;         ///< not ok: stored bytes are no `T`; that value is absent
+  absl::Status status;         ///< not ok: a value could not be decoded, and is absent
 };
 
 /// What was read, and when it was written.
@@ -55,7 +55,7 @@ class value_base : public handle {
 
 /// A value that is unset at first. `T` needs a `codec`. Thread-safe.
 ///
-/// Certainty: a failed write says by `certainty_of` whether it may have taken effect.
+/// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
 class value : public value_base {
  public:
@@ -68,7 +68,7 @@ class value : public value_base {
   /// A copy whose queries ask for `level` unless the call says otherwise.
   [[nodiscard]] value with(consistency level) const { return asking(*this, level); }
 
-  /// Absent if unset or expired.
+  /// Returns the value, or nothing if it is unset or expired.
   [[nodiscard]] future<std::optional<T>> get(freshness level = {}) const {
     return resources::decoded<std::optional<T>>(read(level), [](const versioned<std::string>& raw) {
       return resources::decode_optional<T>(raw.value);

@@ -22,7 +22,8 @@ bool finish_within(
 future<void> when_all(
     const std::vector<future<void>>& all, const std::shared_ptr<callback_queue>& callbacks) {
   const promise<void> joined{callbacks};
-  // Each future drops its share when it is ready.
+  // `joined` is set when the last copy of `pending` is gone. Each future drops its copy when it is
+  // ready.
   const std::shared_ptr<void> pending{nullptr, [joined](void*) { joined.set(absl::OkStatus()); }};
   for (const future<void>& each : all) {
     resources::when_ready(each, [joined, pending](const absl::Status& how) {

@@ -15,13 +15,14 @@ class background_work {
  public:
   virtual ~background_work() = default;
 
-  /// Takes no further work. Ready when what is under way has ended, and the cluster was told.
+  /// Stops taking work. The future is ready when the running work has ended, and the cluster has
+  /// been told.
   [[nodiscard]] virtual future<void> finish() = 0;
-  /// Gives back what is still under way.
+  /// Returns the running work to the cluster.
   virtual void abandon() = 0;
 };
 
-/// Lets all that still exist finish, for at most `grace`; then abandons the rest. Blocks.
+/// Lets all work that still exists finish, for at most `grace`; then abandons the rest. Blocks.
 /// Returns whether all have finished.
 bool finish_within(
     const std::vector<std::weak_ptr<background_work>>& all, std::chrono::milliseconds grace);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a client offers to do for others, such as taking tasks, for as long as it wants.
+/// \file Registers a client for work that it does for others, such as taking tasks.
 #pragma once
 
 #include "resources/handle/listen_operations.hpp"
@@ -15,9 +15,9 @@
 namespace atomix::resources {
 
 /// A subscription by the commands `begin` and `end` of `Machine`, which have a field `listener`. If
-/// the resource is deleted, the machine says so with the event `Dismissed`, and this begins again:
-/// like any use, that creates the resource again. `on_event` gets the number of the listener and
-/// each event. It gets `Dismissed` after `begin` was sent again.
+/// the resource is deleted, the machine says so with the event `Dismissed`, and the subscription
+/// sends `begin` again: like any use, that creates the resource again. `on_event` gets the number
+/// of the listener and each event. It gets `Dismissed` after `begin` was sent again.
 template <class Machine, class Dismissed, class Begin, class End>
 [[nodiscard]] subscription register_for(
     const std::shared_ptr<invoker>& session,

@@ -10,7 +10,7 @@
 
 namespace atomix::resources {
 
-/// `what`: "lock 'deploy'".
+/// The error of a `hold` that timed out. `what` names the resource, as in "lock 'deploy'".
 [[nodiscard]] inline absl::Status not_free_within(
     const std::string& what, std::chrono::milliseconds patience) {
   return absl::DeadlineExceededError(

@@ -22,18 +22,18 @@ class pending_requests : public resource_observer {
   /// `when` ends the error message "The session ended ...". Requires: a string literal.
   explicit pending_requests(const char* when = "before the answer came") : when_(when) {}
 
-  /// `request`: the log index of the command, which the event names.
+  /// Registers a waiting call. `request` is the log index of its command, which the event names.
   void wait(index_t request, promise<T> answer) {
     waiting_.emplace(request, std::move(answer));
     pin();
   }
 
  protected:
-  /// Whether it needs events although no call waits. After a change, call `update_pin`.
+  /// Whether this observer needs events although no call waits. After a change, call `update_pin`.
   [[nodiscard]] virtual bool holds_grants() const { return false; }
   void update_pin() { pin_while(!waiting_.empty() || holds_grants()); }
   [[nodiscard]] bool is_waiting(index_t request) const { return waiting_.contains(request); }
-  /// Ignores the requests of other handles.
+  /// Completes a waiting call. Ignores the requests of other handles.
   void settle(index_t request, result_t<T> answer) {
     const auto found = waiting_.extract(request);
     if (found.empty()) return;

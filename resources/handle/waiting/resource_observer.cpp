@@ -47,7 +47,7 @@ void resource_observer::send_restoring(
   if (session() == nullptr) return;
   ++restoring_;
   const auto end = [this, done](absl::StatusOr<outcome> reply) {
-    done(std::move(reply));  // may send the next one
+    done(std::move(reply));  // this may send the next command
     if (--restoring_ != 0) return;
     for (const auto& then : std::exchange(after_restoring_, {}))
       then();

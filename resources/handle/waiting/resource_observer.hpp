@@ -34,20 +34,22 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
  protected:
   virtual void on_event(index_t at, std::string_view event) = 0;
   virtual void on_state(session_state state) = 0;
-  /// The session may no longer write, so the machine has ended what it waited for. Without
+  /// Called when the session may no longer write, so that the machine has ended its waits. Without
   /// `may_read`, no further event comes.
   virtual void on_denied(const denial_notice& notice) = 0;
-  /// The resource was deleted, and the machine's event about that may have been withheld.
+  /// Called when the resource was deleted, and the machine's event about that may have been
+  /// withheld.
   virtual void on_unseen_deletion() {}
 
-  /// Until `unpin` it gets events, and the session owns it, even if all handles are destroyed.
+  /// Subscribes to events until `unpin`. Meanwhile the session owns this object, even if all
+  /// handles are destroyed.
   void pin();
   /// Requires: the caller owns this object too.
   void unpin();
   void pin_while(bool is_needed) { is_needed ? pin() : unpin(); }
-  /// For an observer that is never pinned: it gets events from now on.
+  /// Subscribes to events for good. For an observer that is never pinned.
   void listen_to_events();
-  /// For a grant that is being reported: see `invoker::deadline`.
+  /// The deadline for a grant that is being reported: see `invoker::deadline`.
   [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const {
     const auto by = session();
     return by == nullptr ? nullptr : by->deadline();
@@ -56,7 +58,7 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   void send_command(std::string operation, completion done) const {
     if (const auto by = session()) by->command(resource_, std::move(operation), std::move(done));
   }
-  /// For a command that no user can repeat: see `command_with_retry`. This object lives until
+  /// Sends a command that no user can repeat: see `command_with_retry`. This object lives until
   /// `done` has run.
   void send_with_retry(
       const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
@@ -65,7 +67,7 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   void send_restoring(
       const std::string& operation, const completion& done, const std::function<bool()>& is_wanted);
   [[nodiscard]] const std::string& name() const { return resource_.name; }
-  /// Null if it is destroyed.
+  /// Returns null if the session is destroyed.
   [[nodiscard]] std::shared_ptr<invoker> session() const { return session_.lock(); }
 
  private:
@@ -81,11 +83,11 @@ class resource_observer : public std::enable_shared_from_this<resource_observer>
   listening states_;
   listening pinned_;
   listening denials_;
-  listening deletions_;  // since the right to read was lost
+  listening deletions_;  // active since the right to read was lost
 };
 
-/// The one `Observer` of all handles of this session and resource. A type of resource may have only
-/// one such class.
+/// Returns the one `Observer` for all handles of this session and resource. A type of resource may
+/// have only one such class.
 template <class Observer>
 [[nodiscard]] std::shared_ptr<Observer> shared_observer(
     const std::shared_ptr<invoker>& session, const resource_name& resource) {

@@ -13,13 +13,13 @@ namespace atomix::resources {
 
 class waiting_calls final : public pending_requests<index_t> {
  public:
-  /// Absent: for ever.
+  /// How long a call waits; absent: forever.
   using patience = std::optional<std::chrono::milliseconds>;
 
   [[nodiscard]] static std::shared_ptr<waiting_calls> of(
       const std::shared_ptr<invoker>& session, const resource_name& resource);
 
-  /// Sends a command that may wait. `T` is made of its token: a `fenced_grant`, the `index_t`
+  /// Sends a command that may wait. Its token is converted to `T`: a `fenced_grant`, the `index_t`
   /// itself, or a `bool`; an optional one if the call may give up. Dropping the future unread
   /// withdraws the call, and releases what it was granted. Any thread may call it.
   template <class T, class Machine, class Command>
@@ -58,7 +58,7 @@ class waiting_calls final : public pending_requests<index_t> {
   [[nodiscard]] std::shared_ptr<waiting_calls> shared() {
     return std::static_pointer_cast<waiting_calls>(shared_from_this());
   }
-  /// `token` gets none if the call gives up.
+  /// `token` is set to none if the call gives up.
   [[nodiscard]] std::shared_ptr<call_control> send(
       std::string operation, const promise<index_t>& token, bool grants);
   void withdraw(index_t request, const future<index_t>& token);
